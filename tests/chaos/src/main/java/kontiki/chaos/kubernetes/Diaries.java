@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import kontiki.chaos.history.ApiStep;
 import kontiki.chaos.history.Observation;
 import kontiki.chaos.history.Outcome;
@@ -26,26 +26,24 @@ final class Diaries {
   private static final int MIN_REST_MILLIS = 3_000;
   private static final int MAX_REST_MILLIS = 12_000;
 
-  /** Before the first page: with it all lines are of one length. */
-  private static final int COVER = 1_000_000;
-
   /**
-   * A full disk takes a line as a whole or not at all: eight bytes never lie in two blocks. What it
-   * does not take is written again.
+   * A full disk takes a line as a whole or not at all: sixteen bytes never lie in two blocks. What
+   * it does not take is written again.
    */
   private static final String WRITER =
       """
       cd /diary
       httpd -p 8080 -h .
-      page=$(tail -n 1 pages)
+      mark=$(head -c 7 /proc/sys/kernel/random/uuid)
+      page=$(tail -n 1 pages | head -c 7)
       page=${page:-%d}
       while true; do
         page=$((page + 1))
-        echo $page >>pages || page=$((page - 1))
+        echo $page $mark >>pages || page=$((page - 1))
         usleep 200000
       done
       """
-          .formatted(COVER);
+          .formatted(Diary.COVER);
 
   private static final String SET =
       """
@@ -69,7 +67,7 @@ final class Diaries {
 
   private final ApiSession session;
   private final Workloads workloads;
-  private final AtomicLongArray read = new AtomicLongArray(PODS);
+  private final List<Diary> diaries = Stream.generate(Diary::new).limit(PODS).toList();
 
   Diaries(ApiSession session, Workloads workloads) {
     this.session = session;
@@ -93,8 +91,7 @@ final class Diaries {
   int read() {
     for (int pod = 0; pod < PODS; pod++) {
       try {
-        long last = pages(pod).size();
-        read.accumulateAndGet(pod, last, Math::max);
+        diaries.get(pod).compare(pages(pod));
       } catch (IOException struck) {
         // Its pod, or somebody on the way to it, is struck just now.
       }
@@ -118,7 +115,7 @@ final class Diaries {
     workloads.settle("statefulsets/" + NAME, PODS);
     for (int pod = 0; pod < PODS; pod++) {
       int number = pod;
-      int wanted = (int) read.get(pod) + 1;
+      int wanted = diaries.get(pod).length() + 1;
       session.record(
           new ApiStep.Settle("diaries/" + NAME + "-" + pod, wanted), () -> whole(number, wanted));
     }
@@ -126,19 +123,18 @@ final class Diaries {
 
   private Outcome whole(int pod, int wanted) throws InterruptedException {
     long deadline = System.nanoTime() + Workloads.SETTLED_WITHIN.toNanos();
+    Diary diary = diaries.get(pod);
     String last = "";
     while (System.nanoTime() < deadline) {
       try {
-        List<String> pages = pages(pod);
-        for (int i = 0; i < pages.size(); i++) {
-          if (!pages.get(i).equals(Integer.toString(COVER + i + 1))) {
-            return new Outcome.Failed("line " + (i + 1) + " of its diary says " + pages.get(i));
-          }
+        diary.compare(pages(pod));
+        if (diary.fault().isPresent()) {
+          return new Outcome.Failed(diary.fault().orElseThrow());
         }
-        if (pages.size() >= wanted) {
+        if (diary.length() >= wanted) {
           return new Outcome.Read(0, new Observation.Present(Integer.toString(wanted), 0));
         }
-        last = pages.size() + " pages";
+        last = "no page beyond " + diary.length();
       } catch (IOException e) {
         last = String.valueOf(e.getMessage());
       }
@@ -147,7 +143,7 @@ final class Diaries {
     return new Outcome.Failed("its diary has " + last);
   }
 
-  private List<String> pages(int pod) throws IOException {
+  private String pages(int pod) throws IOException {
     String path =
         "/api/v1/namespaces/%s/pods/%s-%d:8080/proxy/pages"
             .formatted(session.namespace(), NAME, pod);
@@ -157,7 +153,7 @@ final class Diaries {
       if (answer.status() != 200) {
         throw new IOException("no answer but " + answer.status());
       }
-      return body.lines().toList();
+      return body;
     } catch (ApiException unreachable) {
       throw new IOException(unreachable);
     }
