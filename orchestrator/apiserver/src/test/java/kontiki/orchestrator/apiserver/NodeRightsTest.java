@@ -149,9 +149,10 @@ class NodeRightsTest {
                 .formatted(CONTAINER))
         .ok();
     admin.await(PODS, event -> "with-claim".equals(event.stringAt("object", "metadata", "name")));
-    String bound = "{'status':{'phase':'Bound'}}";
-    node.patch(claims + "/mine/status", "merge-patch", bound).ok();
-    node.patch(claims + "/theirs/status", "merge-patch", bound).refused(403);
+    String grown =
+        "{'status':{'capacity':{'storage':'2Gi'},'conditions':[],'allocatedResourceStatuses':null}}";
+    node.patch(claims + "/mine/status", "merge-patch", grown).ok();
+    node.patch(claims + "/theirs/status", "merge-patch", grown).refused(403);
   }
 
   @Test

@@ -1,8 +1,14 @@
 package kontiki.orchestrator.apiserver.admission;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.Difference;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.authentication.User;
 import kontiki.orchestrator.apiserver.authorization.Attributes;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.Decision;
@@ -10,6 +16,8 @@ import kontiki.orchestrator.apiserver.authorization.PodReferences;
 import kontiki.orchestrator.apiserver.registry.Call;
 import kontiki.orchestrator.apiserver.registry.ObjectMeta;
 import kontiki.orchestrator.apiserver.status.StatusException;
+import kontiki.pki.ca.CertificateRequest;
+import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +26,30 @@ import org.jspecify.annotations.Nullable;
  * (https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction).
  */
 public final class NodeRestriction implements AdmissionPlugin {
+  /** By these a pod names claims, which its node may then read. */
+  private static final List<String> CLAIMS_OF_PODS =
+      List.of(
+          "resourceClaimStatuses",
+          "extendedResourceClaimStatus",
+          "nodeAllocatableResourceClaimStatuses");
+
+  /** What changes in a claim when a kubelet has let its file system grow. */
+  private static final List<String> RESIZING =
+      List.of(
+          "metadata.resourceVersion",
+          "metadata.managedFields",
+          "status.capacity",
+          "status.conditions",
+          "status.allocatedResources",
+          "status.allocatedResourceStatuses");
+
+  /** The signers of nodes' certificates, and what stands before the node's name in each. */
+  private static final Map<String, String> SIGNERS =
+      Map.of(
+          "kubernetes.io/kube-apiserver-client-kubelet", User.NODE_PREFIX,
+          "kubernetes.io/kubelet-serving", User.NODE_PREFIX,
+          "kontiki.io/node-to-node", "");
+
   private final Lookup nodes;
   private final Lookup pods;
   private final DriverTokens drivers;
@@ -99,20 +131,29 @@ public final class NodeRestriction implements AdmissionPlugin {
   public void validate(AdmissionRequest request) {
     Call call = request.call();
     String node = call.user().nodeName();
+    if (call.user().name().equals(User.NODE_PREFIX)
+        && call.user().groups().contains(User.NODES_GROUP)) {
+      throw call.resource()
+          .forbidden(
+              call.name(), "could not determine node from user \"" + User.NODE_PREFIX + "\"");
+    }
     if (node.isEmpty()) {
       return;
     }
     switch (call.type().groupResource()) {
       case "nodes" -> node(request, node);
       case "pods" -> pod(request, node);
-      case "leases.coordination.k8s.io", "csinodes.storage.k8s.io" -> {
-        JsonObject object = request.object();
-        if (object != null && !node.equals(ObjectMeta.name(object))) {
-          throw refuse(call, node, "can only write the object of its own name");
+      case "persistentvolumeclaims" -> claim(request, node);
+      case "certificatesigningrequests.certificates.k8s.io" -> certificate(request, node);
+      case "csinodes.storage.k8s.io" -> ownName(request, node);
+      case "leases.coordination.k8s.io" -> {
+        if (!call.namespace().equals("kube-node-lease")) {
+          throw refuse(call, node, "can only access leases in the namespace kube-node-lease");
         }
+        ownName(request, node);
       }
       case "resourceslices.resource.k8s.io" -> {
-        JsonObject slice = request.object();
+        JsonObject slice = request.old() == null ? request.object() : request.old();
         if (slice != null && !node.equals(slice.stringAt("spec", "nodeName"))) {
           throw refuse(call, node, "can only write a ResourceSlice of its own");
         }
@@ -120,6 +161,57 @@ public final class NodeRestriction implements AdmissionPlugin {
       default -> {
         // Authorization has decided.
       }
+    }
+  }
+
+  private static void ownName(AdmissionRequest request, String node) {
+    JsonObject object = request.old() == null ? request.object() : request.old();
+    if (object != null && !node.equals(ObjectMeta.name(object))) {
+      throw refuse(request.call(), node, "can only write the object of its own name");
+    }
+  }
+
+  private static void claim(AdmissionRequest request, String node) {
+    Call call = request.call();
+    JsonObject claim = request.object();
+    JsonObject old = request.old();
+    if (claim == null || old == null || !call.subresource().equals("status")) {
+      throw refuse(call, node, "may only update PVC status");
+    }
+    List<String> others =
+        Stream.of("metadata", "spec", "status")
+            .flatMap(part -> Difference.between(part, old.get(part), claim.get(part)).stream())
+            .map(Difference::path)
+            .filter(path -> RESIZING.stream().noneMatch(path::startsWith))
+            .toList();
+    if (!others.isEmpty()) {
+      throw refuse(
+          call,
+          node,
+          "is not allowed to update fields other than those of resizing: "
+              + String.join(", ", others));
+    }
+  }
+
+  private static void certificate(AdmissionRequest request, String node) {
+    JsonObject asked = request.object();
+    if (asked == null || request.old() != null) {
+      return;
+    }
+    String prefix = SIGNERS.get(String.valueOf(asked.stringAt("spec", "signerName")));
+    if (prefix != null && !commonName(request.call(), asked).equals(prefix + node)) {
+      throw refuse(request.call(), node, "can only create a node CSR with CN=" + prefix + node);
+    }
+  }
+
+  /** As the signer will read it. */
+  private static String commonName(Call call, JsonObject asked) {
+    byte[] pem =
+        Base64.getDecoder().decode(Objects.toString(asked.stringAt("spec", "request"), ""));
+    try {
+      return CertificateRequest.parse(new String(pem, StandardCharsets.US_ASCII)).commonName();
+    } catch (PkiException e) {
+      throw call.resource().forbidden(call.name(), "unable to parse csr: " + e.getMessage());
     }
   }
 
@@ -144,6 +236,10 @@ public final class NodeRestriction implements AdmissionPlugin {
       // Who owns a node can have it deleted, and made anew without its taints.
       throw refuse(call, node, "is not allowed to modify ownerReferences");
     }
+    Object source = object.at("spec", "configSource");
+    if (source != null && (old == null || !source.equals(old.at("spec", "configSource")))) {
+      throw refuse(call, node, "is not allowed to set a configSource");
+    }
     List<String> forbidden = NodeLabels.forbidden(labels(old), labels(object));
     if (!forbidden.isEmpty()) {
       throw refuse(call, node, "is not allowed to modify labels: " + String.join(", ", forbidden));
@@ -157,6 +253,14 @@ public final class NodeRestriction implements AdmissionPlugin {
 
   private void pod(AdmissionRequest request, String node) {
     Call call = request.call();
+    if (!List.of("", "status", "eviction").contains(call.subresource())) {
+      throw refuse(
+          call,
+          node,
+          "asks for an unexpected pod subresource \""
+              + call.subresource()
+              + "\", only 'status' and 'eviction' are allowed");
+    }
     JsonObject pod =
         request.operation() == AdmissionRequest.Operation.CREATE ? request.object() : request.old();
     if (pod == null) {
@@ -167,6 +271,8 @@ public final class NodeRestriction implements AdmissionPlugin {
       case CREATE -> {
         if (call.subresource().isEmpty()) {
           mirror(call, pod, bound, node);
+        } else {
+          eviction(call, node);
         }
       }
       case UPDATE -> {
@@ -174,9 +280,7 @@ public final class NodeRestriction implements AdmissionPlugin {
         if (!status || !bound.equals(node)) {
           throw refuse(call, node, "can only update the status of pods that are bound to itself");
         }
-        if (!labels(pod).equals(labels(request.object()))) {
-          throw refuse(call, node, "cannot update labels through pod status");
-        }
+        podStatus(call, pod, Objects.requireNonNull(request.object()), node);
       }
       case DELETE -> {
         if (!bound.equals(node)) {
@@ -184,8 +288,30 @@ public final class NodeRestriction implements AdmissionPlugin {
         }
       }
       case CONNECT -> {
-        // Nodes have no right to connect.
+        // Refused by its subresource.
       }
+    }
+  }
+
+  private static void podStatus(Call call, JsonObject old, JsonObject pod, String node) {
+    if (!labels(old).equals(labels(pod))) {
+      throw refuse(call, node, "cannot update labels through pod status");
+    }
+    for (String field : CLAIMS_OF_PODS) {
+      if (!Objects.equals(old.at("status", field), pod.at("status", field))) {
+        throw refuse(call, node, "cannot update status." + field);
+      }
+    }
+  }
+
+  /** Before anything is taken from the pod's disruption budget. */
+  private void eviction(Call call, String node) {
+    JsonObject pod = pods.find(call.namespace(), call.name());
+    if (pod == null) {
+      throw pods.resource().notFound(call.name());
+    }
+    if (!node.equals(pod.stringAt("spec", "nodeName"))) {
+      throw refuse(call, node, "can only evict pods that are bound to itself");
     }
   }
 

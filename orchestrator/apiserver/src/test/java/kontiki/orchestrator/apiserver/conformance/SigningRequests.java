@@ -28,14 +28,18 @@ public final class SigningRequests {
 
   /** A new request as its object has it: PEM in base64. */
   public static String request() throws Exception {
+    return request("CN=e2e-example,O=e2e");
+  }
+
+  /** The same for a subject. */
+  public static String request(String subject) throws Exception {
     KeyPairGenerator keys = KeyPairGenerator.getInstance("EC");
     keys.initialize(256);
     KeyPair pair = keys.generateKeyPair();
     StringWriter pem = new StringWriter();
     try (JcaPEMWriter writer = new JcaPEMWriter(pem)) {
       writer.writeObject(
-          new JcaPKCS10CertificationRequestBuilder(
-                  new X500Principal("CN=e2e-example,O=e2e"), pair.getPublic())
+          new JcaPKCS10CertificationRequestBuilder(new X500Principal(subject), pair.getPublic())
               .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate())));
     }
     return base64(pem.toString());
