@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.admission;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +13,6 @@ import kontiki.orchestrator.apiserver.authorization.Attributes;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.Decision;
 import kontiki.orchestrator.apiserver.registry.Call;
-import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
 import org.bouncycastle.openssl.PEMParser;
@@ -95,12 +95,11 @@ public final class CertificateSigners implements AdmissionPlugin {
       String text = new String(pem, StandardCharsets.US_ASCII);
       if (new PEMParser(new StringReader(text)).readObject()
           instanceof PKCS10CertificationRequest request) {
-        for (RDN part : request.getSubject().getRDNs(BCStyle.O)) {
-          if (IETFUtils.valueToString(part.getFirst().getValue()).equals(User.MASTERS_GROUP)) {
-            return true;
-          }
-        }
-        return false;
+        // One part of a subject can hold several names.
+        return Arrays.stream(request.getSubject().getRDNs())
+            .flatMap(part -> Arrays.stream(part.getTypesAndValues()))
+            .filter(one -> one.getType().equals(BCStyle.O))
+            .anyMatch(one -> IETFUtils.valueToString(one.getValue()).equals(User.MASTERS_GROUP));
       }
     } catch (IOException | IllegalArgumentException e) {
       throw call.resource().forbidden(call.name(), "unable to parse csr: " + e.getMessage());
