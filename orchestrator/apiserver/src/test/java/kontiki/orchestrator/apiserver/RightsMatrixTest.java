@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.selector.FieldSelector;
@@ -25,17 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Each built-in role, controller and node may do what Kubernetes lets it do, and nothing else:
  * every cell of the table is put to the running server's authorizer, and some as a review and as
- * the request itself.
+ * the request itself; all of those that are served with {@code -Dmatrix.all=true}.
  */
 class RightsMatrixTest {
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
   private static final String NODE = "kn1";
 
-  /** Each verb is tried on one of these, which have all verbs. */
-  private static final List<ResourceType> TRIED =
-      ResourceCatalog.builtin().types().stream()
-          .filter(type -> List.of("pods", "secrets", "leases").contains(type.plural()))
-          .toList();
+  private static final List<String> OF_ONE = List.of("get", "create", "update", "patch", "delete");
+  private static final List<String> OF_MANY = List.of("list", "watch", "deletecollection");
 
   @TempDir static Path folder;
   private static TestApiServer server;
@@ -122,61 +124,135 @@ class RightsMatrixTest {
     assertThat(differences).as("what differs from rights.txt").isEmpty();
   }
 
+  /** One request of somebody to a resource that is served, or to a part of it. */
+  private record Trial(String subject, String verb, ResourceType type, String part) {
+    Cell cell() {
+      return new Cell(verb, type.group(), type.plural() + (part.isEmpty() ? "" : "/" + part), "");
+    }
+
+    boolean isAllowed() {
+      return table.allows(subject, cell()) || table.allows("group system:authenticated", cell());
+    }
+
+    /** Nodes ask about what is there, all others about what is not. */
+    String name() {
+      if (verb.equals("deletecollection") || (verb.equals("create") && part.isEmpty())) {
+        return "";
+      }
+      return subject.startsWith("node ") ? question(subject, cell()).name() : "none";
+    }
+
+    String namespace() {
+      return type.namespaced() ? question(subject, cell()).namespace() : "";
+    }
+
+    String selector() {
+      String node = "spec.nodeName=" + (subject.equals("node own") ? NODE : "other");
+      return name().isEmpty() ? node : node + ",metadata.name=" + name();
+    }
+  }
+
+  private static List<Trial> allTrials() {
+    List<Trial> all = new ArrayList<>();
+    for (String subject : table.subjects()) {
+      for (ResourceType type : ResourceCatalog.builtin().types()) {
+        OF_MANY.forEach(verb -> all.add(new Trial(subject, verb, type, "")));
+        for (String verb : OF_ONE) {
+          all.add(new Trial(subject, verb, type, ""));
+          type.subresources().forEach(part -> all.add(new Trial(subject, verb, type, part.name())));
+        }
+      }
+    }
+    return all;
+  }
+
+  /**
+   * A yes and a no for each subject, resource and verb; and all that a node may do with its own,
+   * also tried on another's.
+   */
+  private static List<Trial> sample() {
+    List<Trial> all = allTrials();
+    Collections.shuffle(all, new Random(1));
+    Set<String> seen = new TreeSet<>();
+    List<Trial> chosen = new ArrayList<>();
+    for (Trial trial : all) {
+      Cell cell = trial.cell();
+      String answer = trial.isAllowed() + " ";
+      boolean isNew =
+          seen.addAll(
+              List.of(
+                  answer + trial.subject(),
+                  answer + cell.verb(),
+                  answer + cell.group() + "/" + cell.resource()));
+      if (isNew || (trial.subject().startsWith("node ") && table.allows("node own", cell))) {
+        chosen.add(trial);
+      }
+    }
+    return chosen;
+  }
+
   @Test
   void aReviewSaysWhatBecomesOfTheRequest() throws Exception {
     List<String> differences = new ArrayList<>();
-    int next = 0;
-    List<String> people =
-        table.subjects().stream()
-            .filter(subject -> !subject.startsWith("node ") && !subject.startsWith("account "))
-            .toList();
-    for (String subject : people) {
-      for (String verb : TRIED.getFirst().verbs()) {
-        ResourceType type = TRIED.get(next++ % TRIED.size());
-        Cell cell = new Cell(verb, type.group(), type.plural(), "");
-        boolean reviewed = isReviewed(question(subject, cell));
-        if (reviewed != table.allows(subject, cell)
-            || reviewed != isServed(user(subject), verb, type.path("default"))) {
-          differences.add(subject + ": " + cell + (reviewed ? " reviewed" : " not reviewed"));
-        }
+    for (Trial trial : Boolean.getBoolean("matrix.all") ? allTrials() : sample()) {
+      User user = user(trial.subject()).authenticated();
+      boolean reviewed = isReviewed(user, trial);
+      boolean served = isServed(user, trial);
+      if (reviewed != trial.isAllowed() || reviewed != served) {
+        differences.add(
+            "%s: %s reviewed=%s served=%s"
+                .formatted(trial.subject(), trial.cell(), reviewed, served));
       }
     }
     assertThat(differences).isEmpty();
   }
 
-  private static boolean isReviewed(Attributes asked) throws IOException, InterruptedException {
+  private static boolean isReviewed(User user, Trial trial)
+      throws IOException, InterruptedException {
     JsonObject attributes =
         JsonObject.of(
-            "verb", asked.verb(),
-            "group", asked.group(),
-            "resource", asked.resource(),
-            "namespace", asked.namespace());
+            "verb", trial.verb(),
+            "group", trial.type().group(),
+            "resource", trial.type().plural(),
+            "subresource", trial.part(),
+            "namespace", trial.namespace(),
+            "name", trial.name());
+    if (OF_MANY.contains(trial.verb())) {
+      attributes.put("fieldSelector", JsonObject.of("rawSelector", trial.selector()));
+    }
     JsonObject spec =
         JsonObject.of(
-            "user", asked.user().name(),
-            "groups", JsonArray.copyOf(asked.user().groups()),
+            "user", user.name(),
+            "groups", JsonArray.copyOf(user.groups()),
             "resourceAttributes", attributes);
     JsonObject review = admin.post(REVIEWS, JsonObject.of("spec", spec).toString()).ok();
     return Boolean.TRUE.equals(review.at("status", "allowed"));
   }
 
-  /** Sends what changes nothing: it names what is not there, or cannot be read. */
-  private static boolean isServed(User user, String verb, String path)
-      throws IOException, InterruptedException {
+  /** Whether it passes authorization. It changes nothing: it is a dry run, or cannot be read. */
+  private static boolean isServed(User user, Trial trial) throws IOException, InterruptedException {
     TestClient client = admin.as(user.name(), user.groups());
+    String path = trial.type().path(trial.namespace());
+    String many = path + "?fieldSelector=" + trial.selector().replace("=", "%3D");
+    String one =
+        Stream.of(path, trial.name(), trial.part())
+            .filter(step -> !step.isEmpty())
+            .collect(Collectors.joining("/"));
     String json = "application/json";
     TestClient.Answer answer =
-        switch (verb) {
-          case "get" -> client.get(path + "/none");
-          case "list" -> client.get(path);
-          case "watch" -> client.get(path + "?watch=true&resourceVersion=none");
-          case "create" -> client.send("POST", path, json, "{");
-          case "update" -> client.send("PUT", path + "/none", json, "{");
-          case "patch" -> client.send("PATCH", path + "/none", "application/merge-patch+json", "{");
-          case "delete" -> client.delete(path + "/none");
-          case "deletecollection" -> client.delete(path + "?labelSelector=none%3Dnone");
-          default -> throw new IllegalArgumentException(verb);
+        switch (trial.verb()) {
+          case "get" -> client.get(one);
+          case "list" -> client.get(many);
+          case "watch" -> client.get(many + "&watch=true&resourceVersion=none");
+          case "create" -> client.send("POST", one, json, "{");
+          case "update" -> client.send("PUT", one, json, "{");
+          case "patch" -> client.send("PATCH", one, "application/merge-patch+json", "{");
+          case "delete" -> client.delete(one + "?dryRun=All");
+          case "deletecollection" -> client.delete(many + "&dryRun=All");
+          default -> throw new IllegalArgumentException(trial.verb());
         };
-    return answer.code() != 403;
+    // Admission refuses with the same code.
+    return answer.code() != 403
+        || !answer.refused(403).contains(" cannot " + trial.verb() + " resource ");
   }
 }
