@@ -16,9 +16,11 @@ import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacity;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
@@ -27,6 +29,7 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.model.Budget;
+import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 import kontiki.orchestrator.scheduler.plugin.ClusterChange;
@@ -93,6 +96,12 @@ final class ClusterView {
     return queue;
   }
 
+  /** A pod that was counted on a node is not bound to it: others may have the room. */
+  void forget(PodInfo pod) {
+    cache.forget(pod);
+    queue.changed(ClusterChange.POD_GONE);
+  }
+
   Snapshot snapshot() {
     return new Snapshot(
         cache.nodes(),
@@ -116,20 +125,24 @@ final class ClusterView {
     @Override
     public void added(Node node) {
       cache.putNode(node);
-      queue.changed(ClusterChange.NODE_ADDED);
+      queue.changed(new Hints.NodeChange(Set.of(ClusterChange.NODE_ADDED), null, empty(node)));
     }
 
     @Override
     public void updated(Node old, Node node) {
       cache.putNode(node);
+      Set<ClusterChange> kinds = new TreeSet<>();
       if (!Objects.equals(LabelSelectors.labels(old), LabelSelectors.labels(node))) {
-        queue.changed(ClusterChange.NODE_LABELS);
+        kinds.add(ClusterChange.NODE_LABELS);
       }
       if (!Objects.equals(taints(old), taints(node))) {
-        queue.changed(ClusterChange.NODE_TAINTS);
+        kinds.add(ClusterChange.NODE_TAINTS);
       }
       if (!Objects.equals(allocatable(old), allocatable(node))) {
-        queue.changed(ClusterChange.NODE_RESOURCES);
+        kinds.add(ClusterChange.NODE_RESOURCES);
+      }
+      if (!kinds.isEmpty()) {
+        queue.changed(new Hints.NodeChange(kinds, empty(old), empty(node)));
       }
     }
 
@@ -137,6 +150,10 @@ final class ClusterView {
     public void deleted(Node node) {
       cache.removeNode(node.getMetadata().getName());
       queue.changed(ClusterChange.NODE_GONE);
+    }
+
+    private static NodeInfo empty(Node node) {
+      return NodeInfo.of(node, List.of());
     }
 
     private Object taints(Node node) {
@@ -173,8 +190,14 @@ final class ClusterView {
     public void updated(Pod old, Pod pod) {
       String key = Store.key(pod);
       if (takesRoom(pod)) {
-        cache.putPod(pod);
+        boolean shrunk = cache.putPod(pod);
         queue.delete(key);
+        if (shrunk) {
+          queue.changed(ClusterChange.POD_SHRUNK);
+        }
+        if (Pods.isTerminating(pod) && !Pods.isTerminating(old)) {
+          queue.changed(ClusterChange.POD_ENDING);
+        }
         if (!takesRoom(old) || !LabelSelectors.labels(old).equals(LabelSelectors.labels(pod))) {
           queue.changed(ClusterChange.POD_PLACED);
         }
@@ -183,8 +206,10 @@ final class ClusterView {
       } else if (isMine(pod)) {
         queue.put(pod, !Objects.equals(old.getSpec(), pod.getSpec()) || relabelled(old, pod));
       } else {
-        cache.breakPromise(key);
         queue.delete(key);
+        if (cache.breakPromise(key)) {
+          queue.changed(ClusterChange.POD_GONE);
+        }
       }
     }
 
@@ -192,9 +217,9 @@ final class ClusterView {
     public void deleted(Pod pod) {
       String key = Store.key(pod);
       queue.delete(key);
-      cache.breakPromise(key);
+      boolean hadRoom = cache.breakPromise(key) || cache.isPlaced(key);
       cache.removePod(key);
-      if (!Pods.nodeName(pod).isEmpty()) {
+      if (hadRoom || !Pods.nodeName(pod).isEmpty()) {
         queue.changed(ClusterChange.POD_GONE);
       }
     }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -47,8 +48,15 @@ public final class Placement {
 
   private static final int LEAST_PERCENT = 5;
 
+  private static final Snapshot NO_CLUSTER =
+      new Snapshot(List.of(), Map.of(), _ -> Optional.empty());
+
   private final Profile profile;
   private final List<FilterPlugin> filters;
+
+  /** Those of the filters that look at nothing but the pod and one node. */
+  private final List<FilterPlugin> local;
+
   private final List<ScorePlugin> scorers;
   private final Preemption preemption;
   private int start;
@@ -61,6 +69,7 @@ public final class Placement {
   /** With what an operator has chosen, in the framework's order. */
   public Placement(Profile profile) {
     Profile.Settings settings = profile.settings();
+    NodeUnschedulable cordons = new NodeUnschedulable();
     TaintToleration taints = new TaintToleration();
     NodeAffinityRule affinity = new NodeAffinityRule(settings.affinity());
     NodeResourcesFit resources = new NodeResourcesFit(settings.fit(), settings.ignored());
@@ -71,7 +80,7 @@ public final class Placement {
     this.profile = profile;
     this.filters =
         Stream.of(
-                new NodeUnschedulable(),
+                cordons,
                 new NodeName(),
                 taints,
                 affinity,
@@ -85,6 +94,10 @@ public final class Placement {
                 spread,
                 pods)
             .filter(plugin -> profile.filters().contains(plugin.name()))
+            .toList();
+    this.local =
+        Stream.<FilterPlugin>of(cordons, taints, affinity, resources)
+            .filter(filters::contains)
             .toList();
     this.scorers =
         Stream.of(
@@ -109,6 +122,15 @@ public final class Placement {
       }
     }
     return out;
+  }
+
+  /** What may help a pod that these plugins refused. */
+  Hints hints(PodInfo pod, Set<String> plugins) {
+    Set<ClusterChange> changes = helpedBy(plugins);
+    // Where the loss of a node can help, so can a change of one that the pod will never be on.
+    List<FilterPlugin> asked = changes.contains(ClusterChange.NODE_GONE) ? List.of() : local;
+    return new Hints(
+        changes, asked.stream().map(filter -> filter.prepare(pod, NO_CLUSTER)).toList());
   }
 
   /** Looks for a node. */

@@ -124,7 +124,8 @@ final class Scheduler {
       return;
     }
     Snapshot snapshot = view.snapshot();
-    switch (placement(pod).decide(info, snapshot, random)) {
+    Decision decision = placement(pod).decide(info, snapshot, random);
+    switch (decision) {
       case Decision.Placed placed -> {
         PodVolumes volumes = PodVolumes.of(info, snapshot.storage());
         if (volumes.isComplete()) {
@@ -135,14 +136,26 @@ final class Scheduler {
       }
       case Decision.Unschedulable no -> {
         view.cache().breakPromise(info.key());
-        refuse(pod, no, "");
+        refuse(info, no, "");
       }
       case Decision.Displacing plan -> {
         displacement.begin(info, plan);
-        refuse(pod, plan.until(), plan.node());
+        refuse(info, plan.until(), plan.node());
         binder.execute(() -> displacement.run(info, plan));
       }
     }
+    String promised = snapshot.promisedTo(info);
+    if (!promised.isEmpty() && !promised.equals(chosenNode(decision))) {
+      view.queue().changed(ClusterChange.POD_GONE);
+    }
+  }
+
+  private static String chosenNode(Decision decision) {
+    return switch (decision) {
+      case Decision.Placed placed -> placed.node();
+      case Decision.Displacing plan -> plan.node();
+      case Decision.Unschedulable _ -> "";
+    };
   }
 
   private static Node node(Snapshot snapshot, String name) {
@@ -180,9 +193,10 @@ final class Scheduler {
   /**
    * @param promised the node on which room is made for the pod; empty for none
    */
-  private void refuse(Pod pod, Decision.Unschedulable no, String promised) {
+  private void refuse(PodInfo info, Decision.Unschedulable no, String promised) {
+    Pod pod = info.pod();
     events.warning(pod, "FailedScheduling", no.message());
-    view.queue().unschedulable(Store.key(pod), placement(pod).helpedBy(no.plugins()));
+    view.queue().unschedulable(Store.key(pod), placement(pod).hints(info, no.plugins()));
     notes.waits(pod, no.message(), promised);
   }
 
@@ -196,7 +210,7 @@ final class Scheduler {
       Optional<Pod> live =
           pods.inNamespace(pod.namespace()).find(pod.pod().getMetadata().getName());
       if (live.isEmpty() || Pods.nodeName(live.get()).isEmpty()) {
-        view.cache().forget(pod);
+        view.forget(pod);
       }
       if (live.isEmpty()) {
         view.queue().delete(pod.key());
@@ -247,7 +261,7 @@ final class Scheduler {
         view.queue().failed(pod.key());
         return;
       }
-      view.cache().forget(pod);
+      view.forget(pod);
       if (e.isNotFound()) {
         view.queue().delete(pod.key());
         return;
@@ -257,7 +271,7 @@ final class Scheduler {
       view.queue().failed(pod.key());
     } catch (RuntimeException e) {
       LOG.error("pod={} event=defect", pod.key(), e);
-      view.cache().forget(pod);
+      view.forget(pod);
       view.queue().failed(pod.key());
     }
   }

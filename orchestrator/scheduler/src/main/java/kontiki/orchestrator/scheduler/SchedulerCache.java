@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
@@ -74,10 +73,17 @@ final class SchedulerCache {
     otherNodes = true;
   }
 
-  /** A pod is bound to a node, as the API says: replaces an assumption. */
-  synchronized void putPod(Pod pod) {
-    assumed.remove(Store.key(pod));
-    place(PodInfo.of(pod), Pods.nodeName(pod));
+  /**
+   * A pod is bound to a node, as the API says: replaces an assumption.
+   *
+   * @return whether it asks for less than before
+   */
+  synchronized boolean putPod(Pod pod) {
+    PodInfo info = PodInfo.of(pod);
+    Place before = placed.get(info.key());
+    assumed.remove(info.key());
+    place(info, Pods.nodeName(pod));
+    return before != null && info.requests().lacksSomeOf(before.pod().requests());
   }
 
   synchronized void removePod(String key) {
@@ -112,8 +118,9 @@ final class SchedulerCache {
     promises.put(pod.key(), new Snapshot.Promise(pod, node));
   }
 
-  synchronized void breakPromise(String key) {
-    promises.remove(key);
+  /** Tells whether there was one. */
+  synchronized boolean breakPromise(String key) {
+    return promises.remove(key) != null;
   }
 
   synchronized List<Snapshot.Promise> promises() {

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.plugin.ClusterChange;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ final class SchedulingQueue {
     private Place place = Place.ACTIVE; // changed by move() only
     private int attempts;
     private Instant until = Instant.MIN;
-    private Set<ClusterChange> helpedBy = Set.of();
+    private Hints hints = new Hints(Set.of(), List.of());
     private boolean changedMeanwhile;
 
     Entry(Pod pod, long order) {
@@ -96,6 +97,7 @@ final class SchedulingQueue {
       } else {
         entry.pod = pod;
         if (specChanged) {
+          entry.changedMeanwhile = true;
           wake(entry);
         }
       }
@@ -200,13 +202,17 @@ final class SchedulingQueue {
 
   /** No node could take the pod; these changes may help. */
   void unschedulable(String key, Set<ClusterChange> helpedBy) {
+    unschedulable(key, new Hints(helpedBy, List.of()));
+  }
+
+  void unschedulable(String key, Hints hints) {
     lock.lock();
     try {
       Entry entry = entries.get(key);
       if (entry == null || entry.place != Place.IN_FLIGHT) {
         return;
       }
-      entry.helpedBy = helpedBy;
+      entry.hints = hints;
       if (entry.changedMeanwhile) {
         backOff(entry);
       } else {
@@ -247,13 +253,21 @@ final class SchedulingQueue {
 
   /** The cluster changed: pods that this may help become ready after their back-off. */
   void changed(ClusterChange change) {
+    wakeThose(hints -> hints.changes().contains(change));
+  }
+
+  void changed(Hints.NodeChange change) {
+    wakeThose(hints -> hints.mayHelp(change));
+  }
+
+  private void wakeThose(Predicate<Hints> helped) {
     lock.lock();
     try {
       List<Entry> woken = new ArrayList<>();
       for (Entry entry : concerned) {
         if (entry.place == Place.IN_FLIGHT) {
           entry.changedMeanwhile = true;
-        } else if (entry.place == Place.UNSCHEDULABLE && entry.helpedBy.contains(change)) {
+        } else if (entry.place == Place.UNSCHEDULABLE && helped.test(entry.hints)) {
           woken.add(entry);
         }
       }

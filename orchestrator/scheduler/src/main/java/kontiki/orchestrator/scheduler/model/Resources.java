@@ -41,6 +41,14 @@ public record Resources(long milliCpu, long memory, long storage, Map<String, Lo
     return combine(other, (a, b) -> a - b);
   }
 
+  /** Whether there is less here of at least one resource. */
+  public boolean lacksSomeOf(Resources other) {
+    return milliCpu < other.milliCpu
+        || memory < other.memory
+        || storage < other.storage
+        || other.extended.keySet().stream().anyMatch(name -> amount(name) < other.amount(name));
+  }
+
   Resources atLeast(Resources other) {
     return combine(other, Math::max);
   }

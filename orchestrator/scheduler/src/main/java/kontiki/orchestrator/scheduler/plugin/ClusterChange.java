@@ -8,7 +8,12 @@ public enum ClusterChange {
   NODE_LABELS,
   NODE_TAINTS,
   POD_PLACED,
+  /** Also room that was kept for a pod and is not any more. */
   POD_GONE,
   NAMESPACE,
-  STORAGE
+  STORAGE,
+  /** A pod on a node asks for less. */
+  POD_SHRUNK,
+  /** A pod on a node is being deleted. */
+  POD_ENDING
 }

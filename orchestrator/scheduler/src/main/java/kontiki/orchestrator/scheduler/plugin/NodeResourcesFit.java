@@ -81,6 +81,10 @@ public final class NodeResourcesFit implements FilterPlugin, ScorePlugin {
 
   @Override
   public Set<ClusterChange> helpedBy() {
-    return Set.of(ClusterChange.NODE_ADDED, ClusterChange.NODE_RESOURCES, ClusterChange.POD_GONE);
+    return Set.of(
+        ClusterChange.NODE_ADDED,
+        ClusterChange.NODE_RESOURCES,
+        ClusterChange.POD_GONE,
+        ClusterChange.POD_SHRUNK);
   }
 }

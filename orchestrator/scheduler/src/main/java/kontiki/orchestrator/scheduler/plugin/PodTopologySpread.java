@@ -47,10 +47,9 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   @Override
   public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
     List<Count> counts = new ArrayList<>();
-    for (TopologySpreadConstraint constraint : constraints(pod, snapshot)) {
-      if ("DoNotSchedule".equals(constraint.getWhenUnsatisfiable())) {
-        counts.add(Count.of(constraint, crowds(pod, constraint, snapshot)));
-      }
+    List<TopologySpreadConstraint> rules = constraints(pod, snapshot, "DoNotSchedule");
+    for (TopologySpreadConstraint rule : rules) {
+      counts.add(Count.of(rule, crowds(pod, rule, keys(rules), snapshot)));
     }
     if (counts.isEmpty()) {
       return NodeTest.ALL;
@@ -103,12 +102,13 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   private record Question(
       String namespace,
       TopologySpreadConstraint constraint,
+      List<String> keys,
       List<@Nullable String> ownValues,
       @Nullable Map<String, String> nodeSelector,
       @Nullable NodeAffinity affinity,
       @Nullable List<Toleration> tolerations) {
 
-    static Question of(PodInfo pod, TopologySpreadConstraint constraint) {
+    static Question of(PodInfo pod, TopologySpreadConstraint constraint, List<String> keys) {
       List<@Nullable String> values = new ArrayList<>();
       constraint.getMatchLabelKeys().forEach(key -> values.add(pod.labels().get(key)));
       PodSpec spec = pod.pod().getSpec();
@@ -116,6 +116,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
       return new Question(
           pod.namespace(),
           constraint,
+          keys,
           values,
           spec.getNodeSelector(),
           affinity == null ? null : affinity.getNodeAffinity(),
@@ -123,14 +124,26 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     }
   }
 
-  private Crowds crowds(PodInfo pod, TopologySpreadConstraint constraint, Snapshot snapshot) {
+  private static List<String> keys(List<TopologySpreadConstraint> constraints) {
+    return constraints.stream().map(TopologySpreadConstraint::getTopologyKey).toList();
+  }
+
+  private static boolean hasAll(NodeInfo node, List<String> keys) {
+    return node.labels().keySet().containsAll(keys);
+  }
+
+  /**
+   * @param keys the labels without which a node does not count
+   */
+  private Crowds crowds(
+      PodInfo pod, TopologySpreadConstraint constraint, List<String> keys, Snapshot snapshot) {
     String key = constraint.getTopologyKey();
     return tally.of(
-        Question.of(pod, constraint),
+        Question.of(pod, constraint, keys),
         snapshot,
         Crowds::none,
         (crowds, node, sign) -> {
-          if (counts(pod, constraint, node)) {
+          if (hasAll(node, keys) && counts(pod, constraint, node)) {
             crowds.nodes().add(key, node, sign);
             crowds.pods().add(key, node, sign * like(pod, constraint, node));
           }
@@ -174,6 +187,13 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     return pod.pod().getSpec().getTopologySpreadConstraints();
   }
 
+  private List<TopologySpreadConstraint> constraints(
+      PodInfo pod, Snapshot snapshot, String whenUnsatisfiable) {
+    return constraints(pod, snapshot).stream()
+        .filter(one -> whenUnsatisfiable.equals(one.getWhenUnsatisfiable()))
+        .toList();
+  }
+
   /** Of the pod; where it has none, the defaults, counted with the pods of its kind. */
   private List<TopologySpreadConstraint> constraints(PodInfo pod, Snapshot snapshot) {
     if (!own(pod).isEmpty() || (defaults != null && defaults.isEmpty())) {
@@ -202,14 +222,33 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
 
   @Override
   public long[] score(PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes) {
+    List<TopologySpreadConstraint> wishes = constraints(pod, snapshot, "ScheduleAnyway");
+    // The system's default spreads over nodes also where these have no zones.
+    List<String> keys = own(pod).isEmpty() && defaults == null ? List.of() : keys(wishes);
+    if (keys.isEmpty()) {
+      return compare(pod, snapshot, nodes, wishes, keys);
+    }
+    List<NodeInfo> labelled = nodes.stream().filter(node -> hasAll(node, keys)).toList();
+    long[] compared = compare(pod, snapshot, labelled, wishes, keys);
+    long[] scores = new long[nodes.size()];
+    int next = 0;
+    for (int i = 0; i < scores.length; i++) {
+      scores[i] = hasAll(nodes.get(i), keys) ? compared[next++] : 0;
+    }
+    return scores;
+  }
+
+  private long[] compare(
+      PodInfo pod,
+      Snapshot snapshot,
+      List<NodeInfo> nodes,
+      List<TopologySpreadConstraint> wishes,
+      List<String> keys) {
     long[] scores = new long[nodes.size()];
     double[] crowds = new double[scores.length];
-    for (TopologySpreadConstraint wish : constraints(pod, snapshot)) {
-      if (!"ScheduleAnyway".equals(wish.getWhenUnsatisfiable())) {
-        continue;
-      }
+    for (TopologySpreadConstraint wish : wishes) {
       String key = wish.getTopologyKey();
-      Map<String, Long> pods = crowds(pod, wish, snapshot).pods().of(key);
+      Map<String, Long> pods = crowds(pod, wish, keys, snapshot).pods().of(key);
       long places = nodes.stream().map(node -> node.labels().get(key)).distinct().count();
       double weight = Math.log(places + 2);
       for (int i = 0; i < scores.length; i++) {
@@ -237,6 +276,8 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
         ClusterChange.NODE_ADDED,
         ClusterChange.NODE_GONE,
         ClusterChange.NODE_LABELS,
+        ClusterChange.NODE_TAINTS,
+        ClusterChange.POD_ENDING,
         ClusterChange.POD_PLACED,
         ClusterChange.POD_GONE);
   }
