@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
 import kontiki.orchestrator.client.ApiClient;
@@ -15,13 +17,13 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Resources;
 import kontiki.orchestrator.scheduler.model.Snapshot;
+import kontiki.orchestrator.scheduler.profile.Profile;
 import kontiki.orchestrator.scheduler.profile.SchedulerFile;
 
 /**
  * Tells why a pod is where it is, or waits: looks at the cluster as the scheduler does, and decides
- * again without doing anything. Weights and settings are the default ones.
+ * again without doing anything.
  */
 public final class Explainer {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -29,12 +31,24 @@ public final class Explainer {
   private Explainer() {}
 
   /**
+   * By the default weights and settings.
+   *
    * @throws IOException when the cluster cannot be looked at in time
    */
   public static Explanation explain(ApiClient client, String namespace, String name)
       throws IOException, InterruptedException {
+    return explain(client, namespace, name, SchedulerFile.none(Profile.DEFAULT_NAME));
+  }
+
+  /**
+   * By the profile that the pod names.
+   *
+   * @throws IOException when the cluster cannot be looked at in time
+   */
+  public static Explanation explain(
+      ApiClient client, String namespace, String name, SchedulerFile settings)
+      throws IOException, InterruptedException {
     Pod pod = client.resource(Pod.class).inNamespace(namespace).get(name);
-    SchedulerFile settings = SchedulerFile.none(Scheduler.nameFor(pod));
     InstantSource clock = InstantSource.system();
     try (InformerSet informers = new InformerSet(client, clock, new Random())) {
       ClusterView view = new ClusterView(informers, clock, settings);
@@ -44,17 +58,27 @@ public final class Explainer {
       }
       // As it was decided: without the pod itself.
       view.cache().removePod(Store.key(pod));
-      return explain(pod, view.snapshot());
+      return explain(pod, view.snapshot(), settings.profiles());
     }
   }
 
-  static Explanation explain(Pod pod, Snapshot snapshot) {
+  static Explanation explain(Pod pod, Snapshot snapshot, List<Profile> profiles) {
+    String scheduler = Scheduler.nameFor(pod);
+    Optional<Profile> named =
+        profiles.stream().filter(one -> one.name().equals(scheduler)).findFirst();
+    String doubt =
+        named.isPresent()
+            ? ""
+            : "; the rules of "
+                + scheduler
+                + " are not known here, so the default ones are shown: give its file with"
+                + " --scheduler-config";
     PodInfo info = PodInfo.of(pod);
-    Placement placement = new Placement();
+    Placement placement = named.map(Placement::new).orElseGet(Placement::new);
     List<Explanation.Group> refusing = placement.refusals(info, snapshot);
     return new Explanation(
         info.key(),
-        state(pod),
+        state(pod) + doubt,
         refusing,
         placement.places(info, snapshot),
         help(info, snapshot, refusing));
@@ -85,14 +109,18 @@ public final class Explainer {
     refusing.forEach(group -> group.reasons().forEach(reason -> plugins.add(reason.plugin())));
     List<String> out = new ArrayList<>();
     for (String plugin : plugins) {
-      out.add(plugin + ": " + help(plugin, pod, snapshot));
+      out.add(plugin + ": " + help(plugin, pod, snapshot, refusing));
     }
     return out;
   }
 
-  private static String help(String plugin, PodInfo pod, Snapshot snapshot) {
+  private static String help(
+      String plugin, PodInfo pod, Snapshot snapshot, List<Explanation.Group> refusing) {
     return switch (plugin) {
-      case "NodeResourcesFit" -> room(pod, snapshot);
+      case "NodeResourcesFit" -> room(pod, snapshot, refusing);
+      case "DynamicResources" ->
+          "leave spec.resourceClaims out, and ask for the device under resources.limits where nodes"
+              + " offer it";
       case "TaintToleration" ->
           "give the pod a toleration, or remove the taint: kubectl taint nodes NODE KEY-";
       case "NodeUnschedulable" -> "let the node take pods again: kubectl uncordon NODE";
@@ -113,20 +141,54 @@ public final class Explainer {
       case "InterPodAffinity" ->
           "look at the (anti-)affinity of this pod and of those on the nodes; prefer instead of"
               + " require";
-      default -> "let the pod choose: leave spec.nodeName out";
+      case "NodeName" -> "let the pod choose: leave spec.nodeName out";
+      default -> "see its reasons";
     };
   }
 
-  private static String room(PodInfo pod, Snapshot snapshot) {
-    Resources wanted = pod.requests();
-    long cpu = 0;
-    long memory = 0;
-    for (NodeInfo node : snapshot.nodes()) {
-      Resources free = node.allocatable().minus(node.requested());
-      cpu = Math.max(cpu, free.milliCpu());
-      memory = Math.max(memory, free.memory());
+  /** Figures for each thing that some node has too little of. */
+  private static String room(PodInfo pod, Snapshot snapshot, List<Explanation.Group> refusing) {
+    List<Explanation.Reason> reasons =
+        refusing.stream().flatMap(group -> group.reasons().stream()).toList();
+    List<String> resources = new ArrayList<>(List.of("cpu", "memory", "ephemeral-storage"));
+    resources.addAll(new TreeSet<>(pod.requests().extended().keySet()));
+    List<String> lacks = new ArrayList<>();
+    for (String resource : resources) {
+      if (reasons.contains(
+          new Explanation.Reason("NodeResourcesFit", "Insufficient " + resource))) {
+        lacks.add(lack(resource, pod, snapshot));
+      }
     }
-    return "it asks for %dm of cpu and %d MiB; no node has more free than %dm and %d MiB: ask for less, end other pods, or add a node"
-        .formatted(wanted.milliCpu(), wanted.memory() >> 20, cpu, memory >> 20);
+    List<Long> limits =
+        snapshot.nodes().stream()
+            .filter(node -> node.pods().size() >= node.maxPods())
+            .map(NodeInfo::maxPods)
+            .toList();
+    String less = lacks.isEmpty() ? "" : "ask for less, ";
+    if (!limits.isEmpty()) {
+      lacks.add(
+          "%d node(s) have as many pods as they take, up to %d"
+              .formatted(limits.size(), Collections.max(limits)));
+    }
+    return String.join("; ", lacks) + ": " + less + "end other pods, or add a node";
+  }
+
+  private static String lack(String resource, PodInfo pod, Snapshot snapshot) {
+    long free = 0;
+    for (NodeInfo node : snapshot.nodes()) {
+      free =
+          Math.max(free, node.allocatable().amount(resource) - node.requested().amount(resource));
+    }
+    return "it asks for %s of %s, and no node has more free than %s"
+        .formatted(
+            amount(resource, pod.requests().amount(resource)), resource, amount(resource, free));
+  }
+
+  private static String amount(String resource, long amount) {
+    if (resource.equals("cpu")) {
+      return amount + "m";
+    }
+    // Devices have a domain; all else is bytes.
+    return resource.contains("/") ? Long.toString(amount) : (amount >> 20) + " MiB";
   }
 }

@@ -9,11 +9,18 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
+import kontiki.orchestrator.scheduler.profile.Profile;
 import org.junit.jupiter.api.Test;
 
 class ExplainerTest {
+  private static final List<Profile> PROFILES =
+      List.of(
+          Profile.of(Profile.DEFAULT_NAME),
+          new Profile("careless", Set.of(), Map.of(), false, 0, Profile.Settings.DEFAULT));
+
   private static NodeInfo node(String name, String cpu, boolean cordoned) {
     return NodeInfo.of(
         new NodeBuilder()
@@ -62,7 +69,7 @@ class ExplainerTest {
             node("b", "1", false),
             node("c", "1", true),
             node("d", "4", false));
-    return Explainer.explain(pod, new Snapshot(nodes, Map.of(), one -> Optional.empty()));
+    return Explainer.explain(pod, new Snapshot(nodes, Map.of(), one -> Optional.empty()), PROFILES);
   }
 
   @Test
@@ -103,5 +110,36 @@ class ExplainerTest {
             .endSpec()
             .build();
     assertThat(explain(gated).state()).contains("[example.com/quota]");
+  }
+
+  @Test
+  void whatIsLackingIsCounted() {
+    Pod small = Manifests.pod("small", "");
+    Snapshot full =
+        Manifests.snapshot(
+            Manifests.holding(Manifests.node("a", "", ""), small, small, small, small));
+    Pod pod = Manifests.pod("p", "'cpu':'1','a.io/gpu':'2','ephemeral-storage':'2Gi'");
+    assertThat(Explainer.explain(pod, full, PROFILES).help().getFirst())
+        .contains(
+            "2 of a.io/gpu, and no node has more free than 1",
+            "2048 MiB of ephemeral-storage, and no node has more free than 1024 MiB",
+            "1 node(s) have as many pods as they take, up to 4")
+        .doesNotContain("cpu");
+  }
+
+  @Test
+  void claimedDevicesHaveTheirOwnHelp() {
+    Pod pod = Manifests.pod("p", "", "'resourceClaims':[{'name':'d'}]");
+    assertThat(explain(pod).help().getFirst()).contains("spec.resourceClaims");
+  }
+
+  @Test
+  void theProfileOfThePodCountsWhereItIsKnown() {
+    Explanation known = explain(Manifests.pod("p", "", "'schedulerName':'careless'"));
+    assertThat(known.refusing()).isEmpty();
+    assertThat(known.state()).doesNotContain("--scheduler-config");
+    Explanation unknown = explain(Manifests.pod("p", "", "'schedulerName':'other'"));
+    assertThat(unknown.refusing()).hasSize(1);
+    assertThat(unknown.state()).contains("the rules of other are not known", "--scheduler-config");
   }
 }
