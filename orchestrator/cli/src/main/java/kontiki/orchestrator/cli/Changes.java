@@ -55,6 +55,14 @@ final class Changes {
     return changes.found.stream().map(change -> secret ? hidden(change) : change).toList();
   }
 
+  static JsonArray json(List<Change> changes) {
+    JsonArray list = new JsonArray();
+    for (Change one : changes) {
+      list.add(JsonObject.of("path", one.path(), "before", one.before(), "now", one.now()));
+    }
+    return list;
+  }
+
   /** An annotation can hold all of a Secret: what was applied. */
   private static Change hidden(Change change) {
     boolean tells =

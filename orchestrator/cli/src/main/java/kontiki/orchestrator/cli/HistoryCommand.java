@@ -141,12 +141,22 @@ final class HistoryCommand implements Callable<Integer> {
         changes);
   }
 
-  /** Of those who own fields, the one whose part is new; of several the latest. */
-  private static Optional<JsonObject> writer(JsonObject before, JsonObject now) {
+  /**
+   * Of those who own fields, the one whose part is new; of several the latest. Times are whole
+   * seconds, and who only loses a field keeps his.
+   */
+  static Optional<JsonObject> writer(JsonObject before, JsonObject now) {
     List<JsonObject> old = managers(before);
     return managers(now).stream()
         .filter(one -> !old.contains(one))
-        .max(Comparator.comparing(one -> one.string("time", "")));
+        .max(
+            Comparator.comparing((JsonObject one) -> one.string("time", ""))
+                .thenComparing(
+                    one -> old.stream().map(HistoryCommand::stamp).noneMatch(stamp(one)::equals)));
+  }
+
+  private static List<String> stamp(JsonObject manager) {
+    return List.of(manager.string("manager", ""), manager.string("time", ""));
   }
 
   private static List<JsonObject> managers(JsonObject object) {
@@ -164,10 +174,7 @@ final class HistoryCommand implements Callable<Integer> {
   private static JsonArray json(List<Entry> entries) {
     JsonArray list = new JsonArray();
     for (Entry entry : entries) {
-      JsonArray changes = new JsonArray();
-      for (Changes.Change one : entry.changes()) {
-        changes.add(JsonObject.of("path", one.path(), "before", one.before(), "now", one.now()));
-      }
+      JsonArray changes = Changes.json(entry.changes());
       list.add(
           JsonObject.of(
               "revision",

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,7 +27,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  kontiki ctl undo deployment/web --to=1234",
-      "  kontiki ctl undo deployment/web --to=1234 --dry-run"
+      "  kontiki ctl undo deployment/web --to=1234 --dry-run -o json"
     })
 final class UndoCommand implements Callable<Integer> {
   /** The server gives an object these. */
@@ -55,8 +57,17 @@ final class UndoCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Only show what would change.")
   private boolean dryRun;
 
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "json",
+      description = "Print JSON.")
+  private @Nullable String output;
+
   @Override
   public Integer call() throws IOException {
+    if (output != null && !output.equals("json")) {
+      throw new IllegalArgumentException("--output must be json: " + output);
+    }
     try (Session session = cluster.open()) {
       Target target = Target.parse(session.discovery(), words).getFirst();
       Versions versions = new Versions(session, target);
@@ -102,10 +113,18 @@ final class UndoCommand implements Callable<Integer> {
 
   private void report(Versions versions, JsonObject before, JsonObject now) {
     var out = spec.commandLine().getOut();
-    String how = before.isEmpty() ? " made again" : " is as it was at revision " + revision;
-    out.println(versions.title() + how + (dryRun ? " (dry run)" : ""));
-    if (!before.isEmpty()) {
-      Changes.between(before, now).forEach(change -> out.println("  " + change));
+    List<Changes.Change> changes = before.isEmpty() ? List.of() : Changes.between(before, now);
+    if (output == null) {
+      String how = before.isEmpty() ? " made again" : " is as it was at revision " + revision;
+      out.println(versions.title() + how + (dryRun ? " (dry run)" : ""));
+      changes.forEach(change -> out.println("  " + change));
+    } else {
+      JsonObject done =
+          JsonObject.of("object", versions.title(), "revision", revision)
+              .put("madeAgain", before.isEmpty())
+              .put("dryRun", dryRun)
+              .put("changes", Changes.json(changes));
+      out.println(Json.writeText(done));
     }
     out.flush();
   }
