@@ -1,6 +1,5 @@
 package kontiki.orchestrator.api.schema;
 
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.function.Consumer;
@@ -219,7 +218,8 @@ public final class TypedReader {
       return Base64.getEncoder().encodeToString(bytes);
     } catch (IllegalArgumentException malformed) {
       throw new TypeMismatchException(
-          path.toString(), "illegal base64 data in " + path + ": " + malformed.getMessage());
+          path.toString(),
+          "illegal base64 data at input byte " + Base64Fault.place(text) + " in " + path);
     }
   }
 
@@ -269,10 +269,9 @@ public final class TypedReader {
   }
 
   private TypeMismatchException mismatch(Object value, String key, String goType) {
-    String what =
-        value instanceof Number || value instanceof BigInteger
-            ? "number " + Json.writeText(value)
-            : Json.kindOf(value);
+    // Go shows a number only where another number would have done.
+    boolean isShown = value instanceof Number && goType.matches("int(32|64)");
+    String what = isShown ? "number " + Json.writeText(value) : Json.kindOf(value);
     int length = key.isEmpty() ? path.length() : enter(key);
     String at = path.toString();
     path.setLength(length);

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import kontiki.orchestrator.api.tree.Difference;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,8 @@ final class PodUpdateValidation {
           + "`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing"
           + " tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was"
           + " previously negative)";
+
+  private static final int MOST_DIFFERENCES_SHOWN = 20;
 
   private PodUpdateValidation() {}
 
@@ -40,7 +44,12 @@ final class PodUpdateValidation {
       whereGated(spec, same, before);
     }
     if (!same.equals(before)) {
-      pod.forbidden("spec", CHANGEABLE);
+      String shown =
+          Difference.between("spec", before, same).stream()
+              .limit(MOST_DIFFERENCES_SHOWN)
+              .map(Difference::lines)
+              .collect(Collectors.joining());
+      pod.forbidden("spec", CHANGEABLE + shown);
     }
   }
 

@@ -70,14 +70,14 @@ class TypedReaderTest {
             + " DeploymentSpec.spec.replicas of type int32",
         "{\"replicas\":1.5}|json: cannot unmarshal number 1.5 into Go struct field"
             + " DeploymentSpec.spec.replicas of type int32",
-        "{\"paused\":1}|json: cannot unmarshal number 1 into Go struct field"
+        "{\"paused\":1}|json: cannot unmarshal number into Go struct field"
             + " DeploymentSpec.spec.paused of type bool",
         "{\"template\":{\"spec\":{\"containers\":{}}}}|json: cannot unmarshal object into Go struct"
             + " field PodSpec.spec.template.spec.containers of type []v1.Container",
         "{\"template\":{\"spec\":{\"containers\":[{\"ports\":[1]}]}}}|json: cannot unmarshal number"
-            + " 1 into Go struct field Container.spec.template.spec.containers.ports of type"
+            + " into Go struct field Container.spec.template.spec.containers.ports of type"
             + " v1.ContainerPort",
-        "{\"selector\":{\"matchLabels\":{\"a\":1}}}|json: cannot unmarshal number 1 into Go struct"
+        "{\"selector\":{\"matchLabels\":{\"a\":1}}}|json: cannot unmarshal number into Go struct"
             + " field LabelSelector.spec.selector.matchLabels of type string",
         "{\"template\":{\"spec\":{\"containers\":[{\"resources\":{\"limits\":{\"cpu\":\"x\"}}}]}}}|quantities"
             + " must match",
@@ -88,5 +88,22 @@ class TypedReaderTest {
     assertThatThrownBy(() -> read(json, new ArrayList<>()))
         .isInstanceOf(TypeMismatchException.class)
         .hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "not-base64, 3",
+    "YWJjZA, 4",
+    "YQ=, 3",
+    "Y===, 1",
+    "YQ=a, 2",
+    "YQ==YQ==, 4",
+    "YWI==, 4",
+    "YWJj\\n!, 5"
+  })
+  void saysWhereBase64GoesWrong(String text, int place) {
+    String json = "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"data\":{\"a\":\"" + text + "\"}}";
+    assertThatThrownBy(() -> read(json, new ArrayList<>()))
+        .hasMessage("illegal base64 data at input byte " + place + " in data.a");
   }
 }

@@ -1,0 +1,39 @@
+package kontiki.orchestrator.api.schema;
+
+/** Finds where a text stops being base64, as Go counts it. Pure. */
+final class Base64Fault {
+  private static final String DIGITS =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
+  private Base64Fault() {}
+
+  /** From 0; of a text that is known to be wrong. */
+  static int place(String text) {
+    int digits = 0;
+    int at = afterBreaks(text, 0);
+    while (at < text.length() && DIGITS.indexOf(text.charAt(at)) >= 0) {
+      digits++;
+      at = afterBreaks(text, at + 1);
+    }
+    int begun = digits % 4;
+    if (at == text.length()) {
+      return at - begun;
+    }
+    if (text.charAt(at) != '=' || begun < 2) {
+      return at;
+    }
+    int next = afterBreaks(text, at + 1);
+    if (begun == 3 || next == text.length()) {
+      return next;
+    }
+    return text.charAt(next) == '=' ? afterBreaks(text, next + 1) : next - 1;
+  }
+
+  private static int afterBreaks(String text, int from) {
+    int at = from;
+    while (at < text.length() && (text.charAt(at) == '\n' || text.charAt(at) == '\r')) {
+      at++;
+    }
+    return at;
+  }
+}
