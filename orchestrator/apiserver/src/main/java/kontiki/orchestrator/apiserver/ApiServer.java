@@ -41,6 +41,7 @@ import kontiki.orchestrator.apiserver.health.CertificateMetrics;
 import kontiki.orchestrator.apiserver.health.Health;
 import kontiki.orchestrator.apiserver.http.AccessLog;
 import kontiki.orchestrator.apiserver.http.Answers;
+import kontiki.orchestrator.apiserver.http.ComponentRoutes;
 import kontiki.orchestrator.apiserver.http.DiscoveryRoutes;
 import kontiki.orchestrator.apiserver.http.Dispatcher;
 import kontiki.orchestrator.apiserver.http.Entrance;
@@ -227,6 +228,7 @@ public final class ApiServer implements AutoCloseable {
             new Dispatcher(
                 List.of(
                     new AggregatedRoutes(aggregation, frontProxy),
+                    new ComponentRoutes(registry, feed::problem, answers, clock),
                     new UsageRoutes(
                         registry, new Kubelets(registry, kubeletClient), answers, clock)),
                 paths,
