@@ -68,6 +68,7 @@ class AuditTest {
           .ok();
       client.post(core + "configmaps", "{'metadata':{'name':'c'},'data':{'k':'v'}}").ok();
       client.get(core + "configmaps").ok();
+      client.as("ann").get(core + "pods").refused(403);
       client.get(core + "configmaps/none").refused(404);
       client.post(core + "serviceaccounts", "{'metadata':{'name':'bot'}}").ok();
       Answer made = client.post(core + "serviceaccounts/bot/token", "{'spec':{}}");
@@ -81,6 +82,11 @@ class AuditTest {
     assertThat(events(log, "create", "secrets"))
         .extracting(event -> event.string("stage"))
         .containsExactly("RequestReceived", "ResponseComplete");
+    assertThat(
+            events(log, "list", "pods")
+                .getLast()
+                .stringAt("authenticationMetadata", "impersonationConstraint"))
+        .isEqualTo("impersonate:user-info");
     JsonObject event = events(log, "create", "configmaps").getLast();
     assertThat(event.stringAt("requestObject", "data", "k")).isEqualTo("v");
     assertThat(event.stringAt("responseObject", "metadata", "uid")).isNotEmpty();

@@ -163,6 +163,13 @@ public final class AuditTrail {
     }
   }
 
+  /** The verb that allowed an impersonation for this request alone; empty for none. */
+  public void constrained(String verb) {
+    if (!verb.isEmpty() && isKept(Level.METADATA)) {
+      event.put("authenticationMetadata", JsonObject.of("impersonationConstraint", verb));
+    }
+  }
+
   public void requestBody(String contentType, byte[] body) {
     if (isKept(Level.REQUEST)) {
       requestBody = new AuditBody(contentType, body);

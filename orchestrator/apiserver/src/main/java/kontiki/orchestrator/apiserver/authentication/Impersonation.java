@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import kontiki.orchestrator.apiserver.authorization.Attributes;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
@@ -15,7 +16,8 @@ import kontiki.pki.transport.Headers;
 
 /**
  * Lets a user act as another where the headers Impersonate-User, -Group, -Uid and -Extra-* ask for
- * it and authorization allows each of them. Thread-safe.
+ * it and authorization allows each of them: for this request ({@link ImpersonationMode}), or for
+ * all. Thread-safe.
  */
 public final class Impersonation {
   private static final String EXTRA = "impersonate-extra-";
@@ -26,40 +28,66 @@ public final class Impersonation {
     this.authorizer = authorizer;
   }
 
-  /** The user as whom the request is carried out. */
+  /**
+   * As whom a request is carried out.
+   *
+   * @param constraint the verb that allowed it for this request; empty where it holds for all
+   */
+  public record Acting(User user, String constraint) {}
+
+  /** Empty where the sender of a request does not ask to be another. */
+  public Optional<Acting> decide(Attributes request, Headers headers) {
+    return wanted(headers).map(wanted -> acting(request, wanted));
+  }
+
+  /** The user as whom any request is carried out: only the verb impersonate counts. */
   public User apply(User caller, Headers headers) {
+    return wanted(headers).map(wanted -> unconstrained(caller, wanted)).orElse(caller);
+  }
+
+  private Acting acting(Attributes request, User wanted) {
+    for (ImpersonationMode mode : ImpersonationMode.values()) {
+      if (mode.appliesTo(request.user(), wanted)
+          && mode.rights(request, wanted).stream().allMatch(this::allows)) {
+        return new Acting(completed(mode.completed(wanted)), mode.verb());
+      }
+    }
+    return new Acting(unconstrained(request.user(), wanted), "");
+  }
+
+  private User unconstrained(User caller, User wanted) {
+    for (Attributes right : new ImpersonationRights(caller, "impersonate", "").user(wanted)) {
+      if (!allows(right)) {
+        throw Failures.forbidden(
+            right.group(), right.combinedResource(), right.name(), right.refusal());
+      }
+    }
+    return completed(wanted);
+  }
+
+  /** With the groups that such a user has anyway. */
+  private static User completed(User wanted) {
+    List<String> groups =
+        ImpersonationRights.Account.of(wanted)
+            .filter(_ -> wanted.groups().isEmpty())
+            .map(one ->
+                List.of("system:serviceaccounts", "system:serviceaccounts:" + one.namespace()))
+            .orElse(wanted.groups());
+    return new User(wanted.name(), wanted.uid(), groups, wanted.extra()).authenticated();
+  }
+
+  private static Optional<User> wanted(Headers headers) {
     String name = headers.first("impersonate-user").orElse("");
     List<String> groups = headers.all("impersonate-group");
     String uid = headers.first("impersonate-uid").orElse("");
     Map<String, List<String>> extra = extra(headers);
-    if (name.isEmpty()) {
-      if (!groups.isEmpty() || !uid.isEmpty() || !extra.isEmpty()) {
-        throw Failures.badRequest("requested " + groups + " without impersonating a user name");
-      }
-      return caller;
+    if (!name.isEmpty()) {
+      return Optional.of(new User(name, uid, groups, extra));
     }
-    List<String> all = new ArrayList<>(groups);
-    if (name.startsWith(User.SERVICE_ACCOUNT_PREFIX)) {
-      String[] parts = name.split(":");
-      String namespace = parts.length == 4 ? parts[2] : "";
-      String account = parts.length == 4 ? parts[3] : "";
-      check(caller, "", "serviceaccounts", namespace, account);
-      if (groups.isEmpty()) {
-        all.add("system:serviceaccounts");
-        all.add("system:serviceaccounts:" + namespace);
-      }
-    } else {
-      check(caller, "", "users", "", name);
+    if (!groups.isEmpty() || !uid.isEmpty() || !extra.isEmpty()) {
+      throw Failures.badRequest("requested " + groups + " without impersonating a user name");
     }
-    groups.forEach(group -> check(caller, "", "groups", "", group));
-    if (!uid.isEmpty()) {
-      check(caller, "authentication.k8s.io", "uids", "", uid);
-    }
-    extra.forEach((key, values) ->
-        values.forEach(
-            value -> check(caller, "authentication.k8s.io", "userextras/" + key, "", value)));
-    User impersonated = new User(name, uid, all, extra);
-    return impersonated.isAnonymous() ? impersonated : impersonated.authenticated();
+    return Optional.empty();
   }
 
   private static Map<String, List<String>> extra(Headers headers) {
@@ -74,22 +102,7 @@ public final class Impersonation {
     return extra;
   }
 
-  private void check(User caller, String group, String resource, String namespace, String name) {
-    int slash = resource.indexOf('/');
-    Attributes attributes =
-        new Attributes(
-            caller,
-            "impersonate",
-            true,
-            group,
-            "v1",
-            slash < 0 ? resource : resource.substring(0, slash),
-            slash < 0 ? "" : resource.substring(slash + 1),
-            namespace,
-            name,
-            "");
-    if (!(authorizer.decide(attributes) instanceof Decision.Allow)) {
-      throw Failures.forbidden(group, resource, name, attributes.refusal());
-    }
+  private boolean allows(Attributes right) {
+    return authorizer.decide(right) instanceof Decision.Allow;
   }
 }

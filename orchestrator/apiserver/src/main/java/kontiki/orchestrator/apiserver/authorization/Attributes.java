@@ -63,6 +63,22 @@ public record Attributes(
     return new Attributes(user, verb, true, group, "*", resource, "", namespace, name, "");
   }
 
+  /** The same objects or path, for another user and verb. */
+  public Attributes with(User asking, String doing) {
+    return new Attributes(
+        asking,
+        doing,
+        resourceRequest,
+        group,
+        version,
+        resource,
+        subresource,
+        namespace,
+        name,
+        path,
+        fields);
+  }
+
   /** The resource and, behind a '/', the subresource: as roles name it. */
   public String combinedResource() {
     return subresource.isEmpty() ? resource : resource + "/" + subresource;

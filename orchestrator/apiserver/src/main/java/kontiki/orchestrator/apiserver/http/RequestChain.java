@@ -77,12 +77,13 @@ public final class RequestChain implements HttpHandler {
       // 2. Authentication: certificate, bearer token, or anonymous.
       request.identify(authentication.authenticate(exchange));
       // 3. Audit: the policy says what is written down; a log line comes at the end in any case.
-      if (!request.trail().begin(attributes(request), () -> origin(request))) {
+      Attributes sent = attributes(request);
+      if (!request.trail().begin(sent, () -> origin(request))) {
         throw Failures.internal("the audit log cannot be written");
       }
       accessLog.received(request);
       // Impersonation: from here on it may be somebody else's request.
-      impersonate(request);
+      impersonation.decide(sent, exchange.headers()).ifPresent(as -> impersonate(request, as));
       // 4. Priority and fairness: whose turn it is; a flood waits here, before it costs anything.
       Attributes attributes = attributes(request);
       Stay stay = entrance.enter(request, attributes);
@@ -140,13 +141,10 @@ public final class RequestChain implements HttpHandler {
     answers.error(request, failure);
   }
 
-  private void impersonate(ApiRequest request) {
-    User caller = request.user();
-    User user = impersonation.apply(caller, request.exchange().headers());
-    if (user != caller) {
-      request.trail().impersonated(user);
-      request.identify(user);
-    }
+  private static void impersonate(ApiRequest request, Impersonation.Acting acting) {
+    request.trail().impersonated(acting.user());
+    request.trail().constrained(acting.constraint());
+    request.identify(acting.user());
   }
 
   private static AuditTrail.Origin origin(ApiRequest request) {

@@ -1,0 +1,126 @@
+package kontiki.orchestrator.apiserver.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.TestClient;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.transport.HttpsClient;
+import kontiki.pki.transport.TlsIdentity;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A pod on the node home acts as others, as far as its account's role says. */
+@ExtendWith(ConformanceServer.class)
+class ImpersonationTest {
+  private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";
+
+  /**
+   * It asks who it is, which is to create a review.
+   *
+   * @param whom the resource of the right to be another, and the name if it is for one
+   * @param group that the other is in then; null where it is refused
+   */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          user-info       | users ann       | user-info:create       | user=ann | system:authenticated
+          user-info       | users ann       | user-info:create       | user=bob |
+          user-info       | users ann       | user-info:get          | user=ann |
+          user-info       | users ann       | serviceaccount:create  | user=ann |
+          user-info       | users           | user-info:create       | user=ann group=g |
+          user-info       | users           | user-info:create       | user=ann uid=1 |
+          user-info       | users           | user-info:create       | user=ann extra-a.io%2fb=c |
+          user-info       | *               | user-info:create       | user=ann group=g uid=1 extra-a.io%2fb=c | g
+          user-info       | *               | user-info:create       | user=ann extra-b=c |
+          user-info       | *               | user-info:create       | user=ann group=system:masters |
+          user-info       | *               | user-info:create       | user=system:node:home |
+          user-info       | *               | user-info:create       | user=system:serviceaccount:a:b |
+          serviceaccount  | serviceaccounts | serviceaccount:create  | user=system:serviceaccount:a:b | system:serviceaccounts:a
+          serviceaccount  | *               | serviceaccount:create  | user=system:serviceaccount:a:b group=g |
+          arbitrary-node  | nodes far       | arbitrary-node:create  | user=system:node:far | system:nodes
+          arbitrary-node  | nodes far       | arbitrary-node:create  | user=system:node:home |
+          associated-node | nodes           | associated-node:create | user=system:node:home | system:nodes
+          associated-node | nodes           | associated-node:create | user=system:node:far |
+          associated-node | *               | associated-node:create | user=system:node:home group=g |
+          """)
+  void itTakesARightToTheOtherAndOneToTheRequest(
+      String mode, String whom, String action, String headers, String group, Api api)
+      throws Exception {
+    grant(api, mode, List.of(whom.split(" ")), action);
+    TestClient.Answer answer = whoAmI(api, token(api), headers);
+    api.client().delete(RBAC + "clusterrolebindings/" + api.namespace()).ok();
+    api.client().delete(RBAC + "clusterroles/" + api.namespace()).ok();
+    api.client().delete(api.in("v1/pods") + "/p?gracePeriodSeconds=0").ok();
+    api.client().delete(Api.all("v1/nodes") + "/home").ok();
+    if (group == null) {
+      assertThat(answer.refused(403)).contains("cannot impersonate");
+    } else {
+      JsonObject user = answer.ok().objectAt("status", "userInfo");
+      assertThat(headers).startsWith("user=" + user.string("username"));
+      assertThat(user.strings("groups")).contains(group);
+    }
+  }
+
+  private static void grant(Api api, String mode, List<String> whom, String action)
+      throws Exception {
+    String rule =
+        "{'apiGroups':['authentication.k8s.io'],'verbs':['%s'],'resources':['%s'],'resourceNames':%s}";
+    String other =
+        rule.formatted(
+            "impersonate:" + mode,
+            whom.getFirst(),
+            Json.writeText(JsonArray.copyOf(whom.subList(1, whom.size()))));
+    String request = rule.formatted("impersonate-on:" + action, "selfsubjectreviews", "[]");
+    api.create(
+        RBAC + "clusterroles",
+        "'metadata':{'name':'%s'},'rules':[%s,%s]".formatted(api.namespace(), other, request));
+    api.create(
+        RBAC + "clusterrolebindings",
+        "'metadata':{'name':'%1$s'},'roleRef':{'kind':'ClusterRole','name':'%1$s'},'subjects':[{'kind':'ServiceAccount','namespace':'%1$s','name':'default'}]"
+            .formatted(api.namespace()));
+  }
+
+  /** Returns when the server's caches know the pod, and so all that was made before. */
+  private static String token(Api api) throws Exception {
+    api.create(Api.all("v1/nodes"), "'metadata':{'name':'home'}");
+    api.create(
+        api.in("v1/pods"),
+        "'metadata':{'name':'p'},'spec':{'nodeName':'home','containers':[{'name':'c','image':'i'}]}");
+    api.client().await(api.in("v1/pods"), event -> "ADDED".equals(event.string("type")));
+    return api.create(
+            api.in("v1/serviceaccounts") + "/default/token",
+            "'spec':{'boundObjectRef':{'apiVersion':'v1','kind':'Pod','name':'p'}}")
+        .stringAt("status", "token");
+  }
+
+  private static TestClient.Answer whoAmI(Api api, String token, String headers) throws Exception {
+    URI reviews =
+        URI.create(api.server().url() + "/apis/authentication.k8s.io/v1/selfsubjectreviews");
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(reviews)
+            .header("authorization", "Bearer " + token)
+            .header("content-type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString("{}"));
+    for (String header : headers.split(" ", -1)) {
+      String[] parts = header.split("=", 2);
+      request.header("impersonate-" + parts[0], parts[1]);
+    }
+    try (HttpsClient https =
+        HttpsClient.create(
+            TlsIdentity.trusting(api.server().pki().authority(CertificateSet.API_SERVER)))) {
+      HttpResponse<String> answer =
+          https.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      return new TestClient.Answer(answer.statusCode(), Json.parseObject(answer.body()), "");
+    }
+  }
+}
