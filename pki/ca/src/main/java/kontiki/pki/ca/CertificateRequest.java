@@ -54,6 +54,11 @@ public final class CertificateRequest {
       CertificateRequest read = new CertificateRequest(request, key);
       // What is asked of it later is decoded only then: let it fail here.
       var unused = Holder.of(read);
+      if (read.subject(BCStyle.CN).size() > request.getSubject().getRDNs(BCStyle.CN).length) {
+        throw new PkiException(
+            "one part of the subject has several common names, and servers differ in which they"
+                + " take: ask for one");
+      }
       for (NameKind kind : read.nameKinds()) {
         var ignored = read.names(kind);
       }
@@ -81,8 +86,10 @@ public final class CertificateRequest {
   }
 
   private List<String> subject(ASN1ObjectIdentifier attribute) {
-    return Arrays.stream(request.getSubject().getRDNs(attribute))
-        .map(each -> IETFUtils.valueToString(each.getFirst().getValue()))
+    return Arrays.stream(request.getSubject().getRDNs())
+        .flatMap(part -> Arrays.stream(part.getTypesAndValues()))
+        .filter(each -> each.getType().equals(attribute))
+        .map(each -> IETFUtils.valueToString(each.getValue()))
         .toList();
   }
 

@@ -1,0 +1,32 @@
+package kontiki.orchestrator.apiserver.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A part of a certificate's subject can hold several names, and each of them counts. */
+@ExtendWith(ConformanceServer.class)
+class RequestedSubjectsTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          client         | CN=ann,O=a+O=b                           | 201
+          client         | CN=ann,O=a+O=system:masters              | 403
+          client         | CN=ann+O=system:masters                  | 403
+          client-kubelet | O=system:nodes+CN=system:node:kn1        | 201
+          client-kubelet | OU=system:node:kn1+CN=system:node:second | 403
+          client-kubelet | CN=system:node:kn1+CN=system:node:second | 403
+          client-kubelet | CN=system:node:kn1+CN=system:node:a      | 403
+          """)
+  void noNameHidesBehindAnother(String signer, String subject, int code, Api api) throws Exception {
+    String path = Api.all("certificates.k8s.io/v1/certificatesigningrequests") + "?dryRun=All";
+    String asked =
+        "{'metadata':{'name':'several'},'spec':{'signerName':'kubernetes.io/kube-apiserver-%s','usages':['client auth'],'request':'%s'}}"
+            .formatted(signer, SigningRequests.request(subject));
+    assertThat(api.client().as("system:node:kn1").post(path, asked).code()).isEqualTo(code);
+  }
+}
