@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -176,6 +177,16 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
     return version != null && version.matches("\\d{1,18}") ? Long.parseLong(version) : -1;
   }
 
+  /** Which claims a pod has is said by others, and a node may not change it. */
+  private static PodStatus withClaimsOf(Pod pod, PodStatus own) {
+    PodStatus known = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+    return new PodStatusBuilder(own)
+        .withResourceClaimStatuses(known.getResourceClaimStatuses())
+        .withExtendedResourceClaimStatus(known.getExtendedResourceClaimStatus())
+        .withNodeAllocatableResourceClaimStatuses(known.getNodeAllocatableResourceClaimStatuses())
+        .build();
+  }
+
   /** Writes the status; empty if the pod is gone. */
   private Optional<Pod> put(String uid, Pod pod, PodStatus status) {
     Resource<Pod> pods = client.resource(Pod.class).inNamespace(pod.getMetadata().getNamespace());
@@ -189,7 +200,8 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
         return Optional.of(
             pods.updateStatus(
                 new PodBuilder(base)
-                    .withStatus(StatusPlan.withConditionsOfOthers(status, known))
+                    .withStatus(
+                        withClaimsOf(base, StatusPlan.withConditionsOfOthers(status, known)))
                     .build()));
       } catch (ApiException refused) {
         if (refused.isNotFound()) {
