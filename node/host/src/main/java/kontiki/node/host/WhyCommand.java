@@ -2,6 +2,7 @@ package kontiki.node.host;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,8 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.scheduler.Explainer;
 import kontiki.orchestrator.scheduler.Explanation;
+import kontiki.orchestrator.scheduler.profile.Profile;
+import kontiki.orchestrator.scheduler.profile.SchedulerFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,6 +51,12 @@ public final class WhyCommand implements Callable<Integer> {
       description = "Print JSON.")
   private @Nullable String output;
 
+  @Option(
+      names = "--scheduler-config",
+      paramLabel = "FILE",
+      description = "The scheduler's --config, for its profiles (default: the built-in rules).")
+  private @Nullable Path schedulerConfig;
+
   @Parameters(arity = "1..2", paramLabel = "pod/NAME")
   private List<String> words = List.of();
 
@@ -59,9 +68,13 @@ public final class WhyCommand implements Callable<Integer> {
     if (output != null && !output.equals("json")) {
       throw new IllegalArgumentException("--output must be json: " + output);
     }
+    SchedulerFile settings =
+        schedulerConfig == null
+            ? SchedulerFile.none(Profile.DEFAULT_NAME)
+            : SchedulerFile.load(schedulerConfig);
     KubeConfig config = cluster.load();
     try (ApiClient client = ApiClient.connect(config)) {
-      Explanation why = Explainer.explain(client, cluster.namespace(config), pod());
+      Explanation why = Explainer.explain(client, cluster.namespace(config), pod(), settings);
       PrintWriter out = spec.commandLine().getOut();
       if (output == null) {
         print(out, why);
