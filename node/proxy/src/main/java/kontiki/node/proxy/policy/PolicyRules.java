@@ -1,6 +1,5 @@
 package kontiki.node.proxy.policy;
 
-import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.networking.v1.IPBlock;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
@@ -23,17 +22,15 @@ import kontiki.node.proxy.rules.RuleSet.Chain;
 import kontiki.node.proxy.rules.RuleSet.VerdictMap;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Sha256;
-import kontiki.orchestrator.client.LabelSelectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the rules that NetworkPolicies mean for the pods of one node: pure, and equal for equal
  * policies and pods. One instance computes one rule set; it is not shared between threads.
  *
- * <p>Every packet in the direction of its connection's first one is looked up, so a policy also
- * ends connections that are there already. What the node itself sends to its pods is not forwarded
- * and passes. An address in the node's range that is no known pod's gets and sends nothing: its pod
- * has just started, and its policies are not known yet.
+ * <p>Every packet is looked up, answers as the connection that they belong to, so a policy also
+ * ends connections that are there already, both ways. What the node itself sends to its pods is not
+ * forwarded and passes. An address in the node's range that is no known pod's gets and sends
+ * nothing: its pod has just started, and its policies are not known yet.
  */
 public final class PolicyRules {
 
@@ -80,20 +77,39 @@ public final class PolicyRules {
     }
   }
 
+  /** Which way a packet goes in its connection: that says where it has client and server. */
+  private enum Flow {
+    ORIGINAL("", "saddr", "daddr", "dport"),
+    REPLY("-reply", "daddr", "saddr", "sport");
+
+    private final String suffix;
+    private final String client;
+    private final String server;
+    private final String port;
+
+    Flow(String suffix, String client, String server, String port) {
+      this.suffix = suffix;
+      this.client = client;
+      this.server = server;
+      this.port = port;
+    }
+  }
+
   /** Who may send, or where to. */
   private enum Direction {
-    INGRESS("Ingress", "saddr"),
-    EGRESS("Egress", "daddr");
+    INGRESS("Ingress"),
+    EGRESS("Egress");
 
     /** In {@code policyTypes}. */
     private final String type;
 
-    /** The side of a packet on which the peer is. */
-    private final String peer;
-
-    Direction(String type, String peer) {
+    Direction(String type) {
       this.type = type;
-      this.peer = peer;
+    }
+
+    /** The side of a packet on which the peer is. */
+    private String peer(Flow flow) {
+      return this == INGRESS ? flow.client : flow.server;
     }
 
     private String map() {
@@ -105,7 +121,7 @@ public final class PolicyRules {
   private record Rule(List<NetworkPolicyPeer> peers, List<NetworkPolicyPort> ports) {}
 
   private final List<PolicyPod> pods;
-  private final Map<String, Map<String, String>> namespaces;
+  private final PolicyPeers candidates;
   private final NftFamily family;
   private final String ip;
   private final String byAddress;
@@ -115,7 +131,7 @@ public final class PolicyRules {
   private PolicyRules(
       List<PolicyPod> pods, Map<String, Map<String, String>> namespaces, NftFamily family) {
     this.pods = pods;
-    this.namespaces = namespaces;
+    this.candidates = new PolicyPeers(pods, namespaces);
     this.family = family;
     this.ip = family.word();
     this.byAddress = "type " + family.addressType() + " : verdict;";
@@ -158,37 +174,45 @@ public final class PolicyRules {
   private RuleSet compute(
       Collection<NetworkPolicy> policies, String node, String range, Where where) {
     SortedMap<String, String> itself = new TreeMap<>();
-    for (Direction direction : Direction.values()) {
-      SortedMap<String, String> verdicts = new TreeMap<>();
-      for (PolicyPod pod : pods) {
-        if (pod.node().equals(node)) {
-          verdicts.put(pod.address(), verdict(pod, policies, direction));
-          itself.put(pod.address() + " . " + pod.address(), "accept");
-        }
-      }
-      maps.put(direction.map(), new VerdictMap(byAddress, verdicts));
-    }
+    List<PolicyPod> here = pods.stream().filter(pod -> pod.node().equals(node)).toList();
+    here.forEach(pod -> itself.put(pod.address() + " . " + pod.address(), "accept"));
     String pair = "type %1$s . %1$s : verdict;".formatted(family.addressType());
     maps.put("itself", new VerdictMap(pair, itself));
-    chain("from-here", ip + " saddr vmap @egress;", "drop;");
-    chain("to-here", ip + " daddr vmap @ingress;", "drop;");
     List<String> rules = new ArrayList<>(family == NftFamily.IP6 ? ON_LINKS : List.of());
     rules.add("ct state related accept;");
-    rules.add("ct direction reply accept;");
+
     rules.add("%1$s saddr . %1$s daddr vmap @itself;".formatted(ip));
-    rules.add(ip + " saddr " + range + " jump from-here;");
-    rules.add(ip + " daddr " + range + " jump to-here;");
+    chain("replies", lookups(policies, here, range, Flow.REPLY).toArray(String[]::new));
+    rules.add("ct direction reply goto replies;");
+    rules.addAll(lookups(policies, here, range, Flow.ORIGINAL));
     where.look(chains, rules);
     return new RuleSet(ip, TABLE, new TreeMap<>(), maps, chains);
   }
 
+  /** The rules that ask the policies of client and server, as far as these are on this node. */
+  private List<String> lookups(
+      Collection<NetworkPolicy> policies, List<PolicyPod> here, String range, Flow flow) {
+    List<String> rules = new ArrayList<>();
+    for (Direction direction : Direction.values()) {
+      SortedMap<String, String> verdicts = new TreeMap<>();
+      here.forEach(pod -> verdicts.put(pod.address(), verdict(pod, policies, direction, flow)));
+      String map = direction.map() + flow.suffix;
+      String own = ip + " " + (direction == Direction.INGRESS ? flow.server : flow.client);
+      maps.put(map, new VerdictMap(byAddress, verdicts));
+      chain("by-" + map, own + " vmap @" + map + ";", "drop;");
+      rules.add(own + " " + range + " jump by-" + map + ";");
+    }
+    return rules;
+  }
+
   /** Pods for which the same is allowed share a chain, which is named by what it holds. */
-  private String verdict(PolicyPod pod, Collection<NetworkPolicy> policies, Direction direction) {
+  private String verdict(
+      PolicyPod pod, Collection<NetworkPolicy> policies, Direction direction, Flow flow) {
     List<NetworkPolicy> meant =
         policies.stream()
             .filter(policy -> policy.getMetadata().getNamespace().equals(pod.namespace()))
             .filter(policy -> types(policy).contains(direction.type))
-            .filter(policy -> isChosen(policy.getSpec().getPodSelector(), pod.labels()))
+            .filter(policy -> PolicyPeers.isChosen(policy.getSpec().getPodSelector(), pod.labels()))
             .toList();
     if (meant.isEmpty()) {
       return "return";
@@ -196,7 +220,7 @@ public final class PolicyRules {
     List<String> rules = new ArrayList<>();
     for (NetworkPolicy policy : meant) {
       for (Rule rule : rules(policy, direction)) {
-        rules.addAll(allowed(rule, pod, direction));
+        rules.addAll(allowed(rule, pod, direction, flow));
       }
     }
     List<String> distinct = new ArrayList<>(rules.stream().distinct().sorted().toList());
@@ -204,10 +228,6 @@ public final class PolicyRules {
     String name = name(direction.map(), String.join("\n", distinct));
     chain(name, distinct.toArray(String[]::new));
     return "goto " + name;
-  }
-
-  private static boolean isChosen(@Nullable LabelSelector selector, Map<String, String> labels) {
-    return selector == null || LabelSelectors.matches(selector, labels);
   }
 
   private static List<String> types(NetworkPolicy policy) {
@@ -231,14 +251,15 @@ public final class PolicyRules {
   }
 
   /** What a rule lets through, as rules of the kernel, each of which returns. */
-  private List<String> allowed(Rule rule, PolicyPod pod, Direction direction) {
+  private List<String> allowed(Rule rule, PolicyPod pod, Direction direction, Flow flow) {
     String namespace = pod.namespace();
     List<String> peers = new ArrayList<>();
     for (NetworkPolicyPeer peer : rule.peers()) {
       if (peer.getIpBlock() == null) {
-        peers.add("%s %s vmap @%s;".formatted(ip, direction.peer, peers(peer, namespace)));
+        peers.add("%s %s vmap @%s;".formatted(ip, direction.peer(flow), peers(peer, namespace)));
       } else {
-        block(peer.getIpBlock(), direction).ifPresent(match -> peers.add(match + "return;"));
+        block(peer.getIpBlock(), direction.peer(flow))
+            .ifPresent(match -> peers.add(match + "return;"));
       }
     }
     if (rule.peers().isEmpty()) {
@@ -253,21 +274,21 @@ public final class PolicyRules {
       String name = port.getPort() == null ? null : port.getPort().getStrVal();
       if (name != null && direction == Direction.EGRESS) {
         allowed.add(
-            "%s daddr . meta l4proto . th dport vmap @%s;"
-                .formatted(ip, named(rule, namespace, name, protocol)));
+            "%s %s . meta l4proto . th %s vmap @%s;"
+                .formatted(ip, flow.server, flow.port, named(rule, namespace, name, protocol)));
       } else {
         for (String match : name == null ? List.of(numbers(port)) : own(pod, name, protocol)) {
-          peers.forEach(peer -> allowed.add(protocol(protocol, match) + peer));
+          peers.forEach(peer -> allowed.add(protocol(protocol, match, flow) + peer));
         }
       }
     }
     return allowed;
   }
 
-  private static String protocol(Protocol protocol, String ports) {
+  private static String protocol(Protocol protocol, String ports, Flow flow) {
     return ports.isEmpty()
         ? "meta l4proto " + protocol.word() + " "
-        : protocol.word() + " dport " + ports + " ";
+        : protocol.word() + " " + flow.port + " " + ports + " ";
   }
 
   /** One port, some that follow each other, or none for all. */
@@ -289,7 +310,7 @@ public final class PolicyRules {
   }
 
   /** What a range lets through; nothing in the other family than its own. */
-  private Optional<String> block(IPBlock block, Direction direction) {
+  private Optional<String> block(IPBlock block, String side) {
     List<String> except = Objects.requireNonNullElse(block.getExcept(), List.of());
     boolean isOwn =
         Stream.concat(Stream.of(block.getCidr()), except.stream())
@@ -297,7 +318,7 @@ public final class PolicyRules {
     if (!isOwn) {
       return Optional.empty();
     }
-    String peer = ip + " " + direction.peer + " ";
+    String peer = ip + " " + side + " ";
     StringBuilder match = new StringBuilder();
     if (!block.getCidr().endsWith("/0")) {
       match.append(peer).append(block.getCidr()).append(' ');
@@ -310,10 +331,10 @@ public final class PolicyRules {
 
   /** The map with the addresses of the pods that a peer chooses. */
   private String peers(NetworkPolicyPeer peer, String namespace) {
-    String name = name("peers", identity(peer, namespace));
+    String name = name("peers", PolicyPeers.identity(peer, namespace));
     if (!maps.containsKey(name)) {
       SortedMap<String, String> addresses = new TreeMap<>();
-      chosen(peer, namespace).forEach(pod -> addresses.put(pod.address(), "return"));
+      candidates.chosen(peer, namespace).forEach(pod -> addresses.put(pod.address(), "return"));
       maps.put(name, new VerdictMap(byAddress, addresses));
     }
     return name;
@@ -322,15 +343,14 @@ public final class PolicyRules {
   /** The map with the ports of this name of all pods that a rule chooses. */
   private String named(Rule rule, String namespace, String port, Protocol protocol) {
     List<String> identities =
-        rule.peers().stream().map(peer -> identity(peer, namespace)).sorted().toList();
+        rule.peers().stream().map(peer -> PolicyPeers.identity(peer, namespace)).sorted().toList();
     String name = name("named", port + "/" + protocol + "/" + identities);
     if (!maps.containsKey(name)) {
       Stream<PolicyPod> chosen =
           rule.peers().isEmpty()
               ? pods.stream()
-              : rule.peers().stream()
-                  .filter(peer -> peer.getIpBlock() == null)
-                  .flatMap(peer -> chosen(peer, namespace));
+              : rule.peers().stream().flatMap(peer -> candidates.chosen(peer, namespace));
+
       SortedMap<String, String> elements = new TreeMap<>();
       chosen.forEach(pod ->
           own(pod, port, protocol)
@@ -341,26 +361,6 @@ public final class PolicyRules {
       maps.put(name, new VerdictMap(type, elements));
     }
     return name;
-  }
-
-  private Stream<PolicyPod> chosen(NetworkPolicyPeer peer, String namespace) {
-    return pods.stream()
-        .filter(pod ->
-            peer.getNamespaceSelector() == null
-                ? pod.namespace().equals(namespace)
-                : LabelSelectors.matches(
-                    peer.getNamespaceSelector(),
-                    namespaces.getOrDefault(pod.namespace(), Map.of())))
-        .filter(pod -> isChosen(peer.getPodSelector(), pod.labels()));
-  }
-
-  /** The same text for peers that choose the same, whatever there is. */
-  private static String identity(NetworkPolicyPeer peer, String namespace) {
-    return (peer.getNamespaceSelector() == null ? namespace : "")
-        + "/"
-        + peer.getNamespaceSelector()
-        + "/"
-        + peer.getPodSelector();
   }
 
   private static String name(String kind, String content) {

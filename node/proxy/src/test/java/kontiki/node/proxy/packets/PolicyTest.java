@@ -1,80 +1,60 @@
 package kontiki.node.proxy.packets;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static kontiki.node.proxy.packets.PodMatrix.ALLOWED_MILLIS;
+import static kontiki.node.proxy.packets.PodMatrix.REFUSED_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.channels.DatagramChannel;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import kontiki.node.proxy.packets.PodMatrix.Member;
 import kontiki.node.proxy.policy.PolicyPod;
 import kontiki.node.proxy.policy.PolicyPod.NamedPort;
 import kontiki.node.proxy.policy.PolicyRules;
+import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.rules.Endpoint;
+import kontiki.node.proxy.rules.NftablesProxy;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.Protocol;
+import kontiki.node.proxy.rules.ServiceProxy;
 import kontiki.orchestrator.client.Json;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * Three namespaces with three pods each on one node: who reaches whom under network policies, with
  * the kernel's own nftables.
  */
 class PolicyTest {
-  private static final List<String> SPACES = List.of("x", "y", "z");
-  private static final List<String> NAMES = List.of("a", "b", "c");
-  private static final List<Integer> PORTS = List.of(80, 81);
   private static final String RANGE = "10.244.1.0/24";
 
-  /** Who is let through answers in a moment; a busy machine gets longer. */
-  private static final int ALLOWED_MILLIS = 10_000;
-
-  private static final int REFUSED_MILLIS = 300;
-
-  /** A pod, and the network namespace that it is in. */
-  private record Member(String space, String name, String address, String network) {
-    boolean is(String full) {
-      return full.equals(space + "/" + name);
-    }
-  }
-
-  /** Whether a connection is to be let through. */
-  private interface Expected {
-    boolean allows(Member from, Member to, int port);
-  }
-
-  private static final List<Member> MEMBERS = new ArrayList<>();
   private static Lab lab;
+  private static PodMatrix matrix;
+  private String title;
   private NftablesTable table;
 
   @BeforeAll
   static void build() throws Exception {
     assumeTrue(Lab.isPossible(), "needs root, nft, nsenter and conntrack");
     lab = new Lab();
-    for (String space : SPACES) {
-      for (String name : NAMES) {
-        String address = "10.244.1." + (10 + MEMBERS.size());
-        Member member = new Member(space, name, address, lab.addPod(address));
-        MEMBERS.add(member);
-        for (int port : PORTS) {
-          lab.serveTcp(member.network(), space + name, address, port);
-        }
-        lab.serveUdp(member.network(), space + name, address, 80);
-      }
-    }
+    matrix = new PodMatrix(lab);
   }
 
   @AfterAll
@@ -82,11 +62,11 @@ class PolicyTest {
     if (lab != null) {
       lab.close();
     }
-    MEMBERS.clear();
   }
 
   @BeforeEach
-  void table() {
+  void table(TestInfo test) {
+    title = test.getDisplayName();
     table = new NftablesTable(lab.nodeCommand("nft"), PolicyRules.TABLE);
   }
 
@@ -96,11 +76,11 @@ class PolicyTest {
   }
 
   private static Member member(String full) {
-    return MEMBERS.stream().filter(each -> each.is(full)).findFirst().orElseThrow();
+    return matrix.members.stream().filter(each -> each.is(full)).findFirst().orElseThrow();
   }
 
   private static List<PolicyPod> pods() {
-    return MEMBERS.stream()
+    return matrix.members.stream()
         .map(each ->
             new PolicyPod(
                 each.space(),
@@ -138,45 +118,8 @@ class PolicyTest {
     table.apply(PolicyRules.of(List.of(policies), pods, spaces, "n1", RANGE, where()));
   }
 
-  /** Tries each pod against each, on every port, all at once. */
-  private static void assertReach(Expected expected) throws Exception {
-    List<Callable<String>> tries = new ArrayList<>();
-    for (Member from : MEMBERS) {
-      for (Member to : MEMBERS) {
-        for (int port : PORTS) {
-          boolean allowed = from.equals(to) || expected.allows(from, to, port);
-          tries.add(() -> wrong(from, to, port, allowed));
-        }
-      }
-    }
-    List<String> wrong = new ArrayList<>();
-    try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (Future<String> one : all.invokeAll(tries)) {
-        wrong.add(one.get());
-      }
-    }
-    assertThat(wrong).filteredOn(each -> !each.isEmpty()).isEmpty();
-  }
-
-  private static String wrong(Member from, Member to, int port, boolean allowed) throws Exception {
-    boolean reached;
-    try {
-      String answer =
-          lab.tcp(from.network(), to.address(), port, allowed ? ALLOWED_MILLIS : REFUSED_MILLIS);
-      reached = answer.startsWith(to.space() + to.name());
-    } catch (SocketTimeoutException dropped) {
-      reached = false;
-    }
-    return reached == allowed
-        ? ""
-        : "%s/%s %s %s/%s:%d"
-            .formatted(
-                from.space(),
-                from.name(),
-                reached ? "reaches" : "does not reach",
-                to.space(),
-                to.name(),
-                port);
+  private void assertReach(PodMatrix.Reach expected) throws Exception {
+    matrix.assertReach(title, expected);
   }
 
   @Test
@@ -220,7 +163,7 @@ class PolicyTest {
             "x",
             """
             {'podSelector': {'matchLabels': {'pod': 'a'}}, 'policyTypes': ['Ingress'],
-             'ingress': [{'ports': [{'port': 80}]}]}
+             'ingress': [{'ports': [{'port': 80}, {'protocol': 'SCTP', 'port': 82}]}]}
             """),
         policy(
             "y",
@@ -237,9 +180,12 @@ class PolicyTest {
             """));
     assertReach((from, to, port) ->
         switch (to.space()) {
-          case "x" -> !to.name().equals("a") || port == 80;
-          case "y" -> from.space().equals("x") && port == 81;
-          default -> port == 81;
+          case "x" ->
+              !to.name().equals("a")
+                  || port.isTcp(80)
+                  || port.equals(new PodMatrix.Port(Protocol.SCTP, 82));
+          case "y" -> from.space().equals("x") && port.isTcp(81);
+          default -> port.isTcp(81) || port.isTcp(82) || port.protocol() == Protocol.UDP;
         });
   }
 
@@ -261,7 +207,8 @@ class PolicyTest {
             """),
         policy("y", "{'podSelector': {'matchLabels': {'pod': 'c'}}, 'policyTypes': ['Ingress']}"));
     assertReach((from, to, port) ->
-        !to.is("y/c") && (!from.is("x/a") || to.is("x/b") || to.space().equals("y") && port == 80));
+        !to.is("y/c")
+            && (!from.is("x/a") || to.is("x/b") || to.space().equals("y") && port.isTcp(80)));
   }
 
   @Test
@@ -303,11 +250,95 @@ class PolicyTest {
     List<PolicyPod> known =
         pods().stream().filter(pod -> !pod.address().equals(late.address())).toList();
     apply(known, policy("x", "{'podSelector': {}, 'policyTypes': ['Ingress', 'Egress']}"));
-    assertThat(wrong(member("y/a"), late, 80, false)).isEmpty();
-    assertThat(wrong(late, member("y/a"), 80, false)).isEmpty();
+    Member other = member("y/a");
+    assertDropped(() -> lab.tcp(other.network(), late.address(), 80, REFUSED_MILLIS));
+    assertDropped(() -> lab.tcp(late.network(), other.address(), 80, REFUSED_MILLIS));
     for (Member each : Stream.of(late, member("x/a")).toList()) {
       assertThat(lab.tcp(lab.node, each.address(), 80, ALLOWED_MILLIS))
           .startsWith(each.space() + each.name());
+    }
+  }
+
+  private static void assertDropped(ThrowingCallable waiting) {
+    assertThatThrownBy(waiting).isInstanceOf(SocketTimeoutException.class);
+  }
+
+  @Test
+  void aNamedPortIsThatOfThePodsInARange() throws Exception {
+    String spec =
+        """
+        {'podSelector': {'matchLabels': {'pod': '%s'}}, 'policyTypes': ['Egress'],
+         'egress': [{'to': [{'ipBlock': %s}], 'ports': [{'port': 'admin'}]}]}
+        """;
+    String one = member("z/a").address() + "/32";
+    apply(
+        policy("x", spec.formatted("a", "{'cidr': '" + one + "'}")),
+        policy("x", spec.formatted("b", "{'cidr': '0.0.0.0/0', 'except': ['" + one + "']}")),
+        policy("x", spec.formatted("c", "{'cidr': '::/0'}")));
+    assertReach((from, to, port) ->
+        !from.space().equals("x") || port.isTcp(81) && from.is(to.is("z/a") ? "x/a" : "x/b"));
+  }
+
+  @Test
+  void aServerStreamsNoMoreToWhoMayNotAskIt() throws Exception {
+    Member to = member("x/a");
+    try (DatagramSocket server = Namespace.in(to.network(), DatagramSocket::new);
+        DatagramSocket client = Namespace.in(member("y/a").network(), DatagramSocket::new)) {
+      apply(policy("z", "{'podSelector': {}}"));
+      DatagramPacket packet =
+          new DatagramPacket(
+              new byte[1], 1, new InetSocketAddress(to.address(), server.getLocalPort()));
+      client.send(packet);
+      server.setSoTimeout(ALLOWED_MILLIS);
+      server.receive(packet);
+      apply(policy("y", "{'podSelector': {}, 'policyTypes': ['Egress']}"));
+      server.send(packet);
+      client.setSoTimeout(REFUSED_MILLIS);
+      assertDropped(() -> client.receive(packet));
+    }
+  }
+
+  @Test
+  void anOpenConnectionIsCutBothWays() throws Exception {
+    Member to = member("x/a");
+    apply(policy("z", "{'podSelector': {}}"));
+    try (ServerSocket listener = Namespace.in(to.network(), () -> new ServerSocket(0));
+        Socket client =
+            Namespace.in(
+                member("y/a").network(), () -> new Socket(to.address(), listener.getLocalPort()));
+        Socket server = listener.accept()) {
+      apply(policy("x", "{'podSelector': {}}"));
+      client.getOutputStream().write(1);
+      server.getOutputStream().write(1);
+      for (Socket end : List.of(server, client)) {
+        end.setSoTimeout(REFUSED_MILLIS);
+        assertDropped(() -> end.getInputStream().read());
+      }
+    }
+  }
+
+  @Test
+  void whatIsAllowedIsAnsweredThroughAService() throws Exception {
+    ServiceProxy proxy =
+        new NftablesProxy(new Surroundings(lab.nodeCommand()), List.of(ServiceContract.RANGES));
+    Endpoint pod = new Endpoint(member("x/a").address(), 81, true, true, true, false);
+    proxy.apply(ServiceContract.plans(ServiceContract.service(0, pod)));
+    apply(
+        policy(
+            "x",
+            """
+            {'podSelector': {},
+             'ingress': [{'from': [{'podSelector': {}}, {'ipBlock': {'cidr': '10.200.0.1/32'}}]}],
+             'egress': [{'to': [{'podSelector': {}}], 'ports': [{'port': 81}]}]}
+            """));
+    try {
+      for (String from : List.of("x/a", "x/b")) {
+        assertThat(lab.tcp(member(from).network(), ServiceContract.SERVICE, 80, ALLOWED_MILLIS))
+            .startsWith("xa ");
+      }
+      assertThat(lab.tcp(lab.outside, Lab.NODE_ADDRESS, 30080, ALLOWED_MILLIS)).startsWith("xa ");
+    } finally {
+      proxy.remove();
     }
   }
 }

@@ -71,6 +71,13 @@ class Talk implements AutoCloseable {
         });
   }
 
+  /** Starts a server that takes associations, and says nothing. */
+  void serveSctp(String namespace, String address, int port) throws Exception {
+    Sctp server = Namespace.in(namespace, Sctp::new);
+    sockets.add(server);
+    server.listen(address, port);
+  }
+
   private static StandardProtocolFamily family(String address) {
     return IpFamily.of(address) == IpFamily.IPV4
         ? StandardProtocolFamily.INET

@@ -1,0 +1,166 @@
+package kontiki.node.proxy.packets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import kontiki.node.proxy.rules.Protocol;
+
+/** Three namespaces with three pods each, which try each other at every port and protocol. */
+final class PodMatrix {
+  /** Who is let through answers in a moment; a busy machine gets longer. */
+  static final int ALLOWED_MILLIS = 10_000;
+
+  static final int REFUSED_MILLIS = 300;
+
+  /** A pod, and the network namespace that it is in. */
+  record Member(String space, String name, String address, String network) {
+    boolean is(String full) {
+      return full.equals(toString());
+    }
+
+    @Override
+    public String toString() {
+      return space + "/" + name;
+    }
+  }
+
+  /** Where each pod listens. */
+  record Port(Protocol protocol, int number) {
+    boolean isTcp(int other) {
+      return protocol == Protocol.TCP && number == other;
+    }
+
+    @Override
+    public String toString() {
+      return protocol + " " + number;
+    }
+  }
+
+  /** Whether a connection is let through. */
+  interface Reach {
+    boolean allows(Member from, Member to, Port port);
+  }
+
+  private record Cell(Member from, Member to, Port port) {}
+
+  final List<Member> members = new ArrayList<>();
+  private final List<Port> ports =
+      Stream.of(Protocol.values())
+          .filter(protocol -> protocol != Protocol.SCTP || Sctp.isPossible())
+          .flatMap(protocol -> Stream.of(80, 81, 82).map(number -> new Port(protocol, number)))
+          .toList();
+  private final Lab lab;
+
+  PodMatrix(Lab lab) throws Exception {
+    this.lab = lab;
+    for (String space : List.of("x", "y", "z")) {
+      for (String name : List.of("a", "b", "c")) {
+        String address = "10.244.1." + (10 + members.size());
+        String network = lab.addPod(address);
+        members.add(new Member(space, name, address, network));
+        for (Port port : ports) {
+          switch (port.protocol()) {
+            case TCP -> lab.serveTcp(network, space + name, address, port.number());
+            case UDP -> lab.serveUdp(network, space + name, address, port.number());
+            case SCTP -> lab.serveSctp(network, address, port.number());
+          }
+        }
+      }
+    }
+  }
+
+  /** Tries all at once, and prints what came of it. A pod always reaches itself. */
+  void assertReach(String title, Reach others) throws Exception {
+    Reach expected = (from, to, port) -> from.equals(to) || others.allows(from, to, port);
+    Map<Cell, Future<Boolean>> tries = new HashMap<>();
+    try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Member from : members) {
+        for (Member to : members) {
+          for (Port port : ports) {
+            int millis = expected.allows(from, to, port) ? ALLOWED_MILLIS : REFUSED_MILLIS;
+            tries.put(new Cell(from, to, port), all.submit(() -> reaches(from, to, port, millis)));
+          }
+        }
+      }
+    }
+    Set<Cell> reached = new HashSet<>();
+    for (var one : tries.entrySet()) {
+      if (one.getValue().get()) {
+        reached.add(one.getKey());
+      }
+    }
+    String found = picture((from, to, port) -> reached.contains(new Cell(from, to, port)));
+    System.out.printf(
+        "%s: %d of %d pass (.), from rows to columns%n%s%n",
+        title, reached.size(), tries.size(), found);
+    assertThat(found).isEqualTo(picture(expected));
+  }
+
+  private String picture(Reach reach) {
+    StringBuilder text = new StringBuilder("   ");
+    ports.forEach(port -> text.append("  %-9s".formatted(port)));
+    for (Member from : members) {
+      text.append('\n').append(from);
+      for (Port port : ports) {
+        text.append("  ");
+        members.forEach(to -> text.append(reach.allows(from, to, port) ? '.' : 'X'));
+      }
+    }
+    return text.toString();
+  }
+
+  private boolean reaches(Member from, Member to, Port port, int millis) throws Exception {
+    try {
+      return switch (port.protocol()) {
+        case TCP ->
+            lab.tcp(from.network(), to.address(), port.number(), millis)
+                .startsWith(to.space() + to.name());
+        case UDP -> Namespace.in(from.network(), () -> answers(to, port, millis));
+        case SCTP ->
+            Namespace.in(
+                from.network(),
+                () -> {
+                  try (Sctp client = new Sctp()) {
+                    return client.connects(to.address(), port.number(), millis);
+                  }
+                });
+      };
+    } catch (SocketTimeoutException dropped) {
+      return false;
+    }
+  }
+
+  /** A datagram may be lost among so many: it is sent again. */
+  private static boolean answers(Member to, Port port, int millis) throws IOException {
+    try (DatagramSocket client = new DatagramSocket()) {
+      client.connect(new InetSocketAddress(to.address(), port.number()));
+      client.setSoTimeout(REFUSED_MILLIS);
+      int left = millis;
+      while (left > 0) {
+        DatagramPacket packet = new DatagramPacket(new byte[1], 1);
+        client.send(packet);
+        try {
+          client.receive(packet);
+          return true;
+        } catch (SocketTimeoutException lost) {
+          left -= REFUSED_MILLIS;
+        }
+      }
+      return false;
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package kontiki.node.proxy.packets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.net.InetAddress;
+import java.util.stream.Stream;
+
+/** A socket of SCTP over IPv4, from the C library: the JDK's needs a further one. */
+final class Sctp implements AutoCloseable {
+  private static final int AF_INET = 2;
+  private static final int SOCK_STREAM = 1;
+  private static final int IPPROTO_SCTP = 132;
+  private static final int SOL_SOCKET = 1;
+  private static final int SO_SNDTIMEO = 21;
+  private static final int BACKLOG = 1024;
+
+  /** Of a sockaddr_in, and of a timeval. */
+  private static final int OCTETS = 16;
+
+  private final int socket = call("socket", AF_INET, SOCK_STREAM, IPPROTO_SCTP);
+
+  static boolean isPossible() {
+    try (Sctp one = new Sctp()) {
+      return one.socket >= 0;
+    }
+  }
+
+  /** Lets the kernel take associations. */
+  void listen(String address, int port) {
+    assertThat(call("bind", socket, place(address, port), OCTETS)).isZero();
+    assertThat(call("listen", socket, BACKLOG)).isZero();
+  }
+
+  /** Whether an association comes about in time. */
+  boolean connects(String address, int port, int millis) {
+    MemorySegment time =
+        Arena.ofAuto().allocateFrom(ValueLayout.JAVA_LONG, millis / 1000, millis % 1000 * 1000L);
+    assertThat(call("setsockopt", socket, SOL_SOCKET, SO_SNDTIMEO, time, OCTETS)).isZero();
+    return call("connect", socket, place(address, port), OCTETS) == 0;
+  }
+
+  private static MemorySegment place(String address, int port) {
+    MemorySegment place = Arena.ofAuto().allocate(OCTETS, Short.BYTES);
+    place.set(ValueLayout.JAVA_SHORT, 0, (short) AF_INET);
+    place
+        .asByteBuffer()
+        .position(Short.BYTES)
+        .putShort((short) port)
+        .put(InetAddress.ofLiteral(address).getAddress());
+    return place;
+  }
+
+  private static int call(String name, Object... arguments) {
+    Linker linker = Linker.nativeLinker();
+    ValueLayout[] shape =
+        Stream.of(arguments)
+            .map(one -> one instanceof Integer ? ValueLayout.JAVA_INT : ValueLayout.ADDRESS)
+            .toArray(ValueLayout[]::new);
+    try {
+      return (int)
+          linker
+              .downcallHandle(
+                  linker.defaultLookup().findOrThrow(name),
+                  FunctionDescriptor.of(ValueLayout.JAVA_INT, shape))
+              .invokeWithArguments(arguments);
+    } catch (Throwable failed) {
+      throw new IllegalStateException("cannot call " + name, failed);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (socket >= 0) {
+      assertThat(call("close", socket)).isZero();
+    }
+  }
+}
