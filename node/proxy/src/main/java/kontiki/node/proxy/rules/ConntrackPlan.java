@@ -3,12 +3,17 @@ package kontiki.node.proxy.rules;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +31,19 @@ public final class ConntrackPlan {
   private static final List<String> UNANSWERED =
       List.of("-D", "-p", "tcp", "--state", "SYN_SENT", "--dst-nat");
 
+  /** On which terms, and to whom, flows to one destination are led. */
+  private record Lead(boolean isLocal, List<String> sources, List<Endpoint> endpoints) {
+    boolean hasTermsOf(Lead other) {
+      return isLocal == other.isLocal && sources.equals(other.sources);
+    }
+  }
+
   private ConntrackPlan() {}
 
   /**
    * Arguments for {@code conntrack}, one list a call, in a stable order: UDP flows by their
-   * original destination whose endpoint is gone, or that began before the service had any; TCP
-   * connections to endpoints that are gone and have not answered.
+   * original destination whose endpoint is gone, or which the service leads for the first time, on
+   * other terms or no more; TCP connections to endpoints that are gone and have not answered.
    */
   public static List<List<String>> between(
       Collection<ServicePort> before, Collection<ServicePort> after) {
@@ -55,22 +67,16 @@ public final class ConntrackPlan {
     SortedMap<String, ServicePort> now = changed(after, before);
     List<List<String>> calls = new ArrayList<>();
     SortedSet<String> silent = new TreeSet<>();
-    old.forEach((id, was) -> {
-      List<String> gone = gone(was, now.get(id));
-      if (was.protocol() == Protocol.UDP) {
-        gone.forEach(address ->
-            destinations(was).forEach(destination -> calls.add(call(destination, address))));
-      } else if (was.protocol() == Protocol.TCP) {
-        silent.addAll(gone);
-      }
-    });
-    now.forEach((id, is) -> {
+    SortedSet<String> ids = new TreeSet<>(old.keySet());
+    ids.addAll(now.keySet());
+    for (String id : ids) {
       ServicePort was = old.get(id);
-      boolean wasServed = was != null && !was.clusterEndpoints().isEmpty();
-      if (is.protocol() == Protocol.UDP && !wasServed && !is.clusterEndpoints().isEmpty()) {
-        destinations(is).forEach(destination -> calls.add(call(destination, "")));
+      ServicePort is = now.get(id);
+      calls.addAll(udp(leads(was), leads(is)));
+      if (was != null && was.protocol() == Protocol.TCP) {
+        silent.addAll(gone(used(was), is == null ? List.of() : used(is)));
       }
-    });
+    }
     if (silent.size() > MOST_NAMED) {
       calls.add(UNANSWERED);
     } else {
@@ -93,30 +99,67 @@ public final class ConntrackPlan {
     return changed;
   }
 
-  /** The addresses to which the service leads nobody any more. */
-  private static List<String> gone(ServicePort was, @Nullable ServicePort now) {
-    List<String> kept =
-        now == null ? List.of() : now.clusterEndpoints().stream().map(Endpoint::address).toList();
-    return was.clusterEndpoints().stream()
+  private static List<List<String>> udp(
+      Map<List<String>, Lead> before, Map<List<String>, Lead> after) {
+    Set<List<String>> destinations = new LinkedHashSet<>(before.keySet());
+    destinations.addAll(after.keySet());
+    List<List<String>> calls = new ArrayList<>();
+    for (List<String> destination : destinations) {
+      Lead was = before.get(destination);
+      Lead is = after.get(destination);
+      if (was != null && is != null && was.hasTermsOf(is)) {
+        gone(was.endpoints(), is.endpoints())
+            .forEach(address -> calls.add(call(destination, address)));
+      } else {
+        calls.add(call(destination, ""));
+      }
+    }
+    return calls;
+  }
+
+  /** The addresses that have a port to which nobody is led any more. */
+  private static List<String> gone(List<Endpoint> before, List<Endpoint> after) {
+    Set<String> kept = after.stream().map(ConntrackPlan::place).collect(Collectors.toSet());
+    return before.stream()
+        .filter(one -> !kept.contains(place(one)))
         .map(Endpoint::address)
         .distinct()
-        .filter(address -> !kept.contains(address))
         .toList();
   }
 
-  private static List<List<String>> destinations(ServicePort service) {
-    List<List<String>> destinations = new ArrayList<>();
-    List<String> addresses = new ArrayList<>(service.clusterAddresses());
-    addresses.addAll(service.externalAddresses());
-    addresses.addAll(service.balancer().addresses());
-    for (String address : addresses) {
-      destinations.add(
-          List.of("--orig-dst", address, "--orig-port-dst", Integer.toString(service.port())));
+  private static String place(Endpoint endpoint) {
+    return endpoint.address() + " " + endpoint.port();
+  }
+
+  /** Where anybody may be led. */
+  private static List<Endpoint> used(ServicePort service) {
+    return service.internalLocal() || service.externalLocal()
+        ? Stream.concat(service.clusterEndpoints().stream(), service.localEndpoints().stream())
+            .toList()
+        : service.clusterEndpoints();
+  }
+
+  /** The destinations of a service of UDP that lead somewhere, as conntrack is told them. */
+  private static Map<List<String>, Lead> leads(@Nullable ServicePort service) {
+    Map<List<String>, Lead> leads = new LinkedHashMap<>();
+    if (service == null || service.protocol() != Protocol.UDP) {
+      return leads;
     }
+    Function<String, List<String>> at =
+        address ->
+            List.of("--orig-dst", address, "--orig-port-dst", Integer.toString(service.port()));
+    boolean isLocal = service.externalLocal();
+    Lead inner = new Lead(service.internalLocal(), List.of(), service.internalEndpoints());
+    Lead outer = new Lead(isLocal, List.of(), isLocal ? used(service) : service.clusterEndpoints());
+    Lead guarded = new Lead(isLocal, service.balancer().sourceRanges(), outer.endpoints());
+    service.clusterAddresses().forEach(address -> leads.put(at.apply(address), inner));
+    service.externalAddresses().forEach(address -> leads.put(at.apply(address), outer));
+    service.balancer().addresses().forEach(address -> leads.put(at.apply(address), guarded));
     if (service.nodePort() != 0) {
-      destinations.add(List.of("--orig-port-dst", Integer.toString(service.nodePort())));
+      leads.put(List.of("--orig-port-dst", Integer.toString(service.nodePort())), outer);
     }
-    return destinations;
+    leads.values().removeIf(lead -> lead.endpoints().isEmpty());
+    return leads;
   }
 
   private static List<String> call(List<String> destination, String endpoint) {
