@@ -40,12 +40,16 @@ public final class PodNetwork {
 
   private static final Logger LOG = LoggerFactory.getLogger(PodNetwork.class);
 
+  /** All that the kernel's state follows from. */
+  private record Wanted(PodNetworkPlan plan, boolean startsPods, String credentials) {}
+
   private final Surroundings node;
+  private final TunnelKeys keys;
   private final Path configurationFolder;
   private final Path dataFolder;
   private final SortedMap<PodNetworkMode, Way> ways = new TreeMap<>();
   private Optional<Way> present = Optional.empty();
-  private Optional<PodNetworkPlan> applied = Optional.empty();
+  private Optional<Wanted> applied = Optional.empty();
   private long lookAgainNanos;
 
   /**
@@ -58,6 +62,7 @@ public final class PodNetwork {
    */
   public PodNetwork(Surroundings node, Path configurationFolder, Path dataFolder, TunnelKeys keys) {
     this.node = node;
+    this.keys = keys;
     this.configurationFolder = configurationFolder;
     this.dataFolder = dataFolder;
     ways.put(PodNetworkMode.ROUTES, new PlainWay());
@@ -67,19 +72,27 @@ public final class PodNetwork {
 
   /**
    * Makes links, routes and configuration what the plan says. One that is in place already is
-   * compared with the kernel again after {@link #LOOK_AGAIN}, not at each call.
+   * compared with the kernel again after {@link #LOOK_AGAIN}, or when the node has other
+   * certificates, not at each call.
    */
   public void apply(PodNetworkPlan plan) throws IOException {
-    if (applied.equals(Optional.of(plan)) && System.nanoTime() - lookAgainNanos < 0) {
+    apply(plan, true);
+  }
+
+  /** The same, which without {@code startsPods} writes no configuration for the engine. */
+  public void apply(PodNetworkPlan plan, boolean startsPods) throws IOException {
+    String credentials = plan.mode() == PodNetworkMode.ENCRYPTED ? keys.credentials() : "";
+    Optional<Wanted> wanted = Optional.of(new Wanted(plan, startsPods, credentials));
+    if (applied.equals(wanted) && System.nanoTime() - lookAgainNanos < 0) {
       return;
     }
     applied = Optional.empty();
-    change(plan);
-    applied = Optional.of(plan);
+    change(plan, startsPods);
+    applied = wanted;
     lookAgainNanos = System.nanoTime() + LOOK_AGAIN.toNanos();
   }
 
-  private void change(PodNetworkPlan plan) throws IOException {
+  private void change(PodNetworkPlan plan, boolean startsPods) throws IOException {
     Way way = Objects.requireNonNull(ways.get(plan.mode()));
     SortedMap<String, String> wanted = way.prepare(plan);
     SortedMap<String, String> there = routes();
@@ -100,7 +113,7 @@ public final class PodNetwork {
       removeOthers(way);
       present = Optional.of(way);
     }
-    if (!plan.ownRanges().isEmpty()) {
+    if (startsPods && !plan.ownRanges().isEmpty()) {
       writeConfiguration(CniConfiguration.text(plan.ownRanges(), dataFolder, way.mtu()));
     }
     if (!failed.isEmpty()) {

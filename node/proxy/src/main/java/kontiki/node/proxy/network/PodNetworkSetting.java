@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.io.IOException;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Informer;
@@ -26,7 +27,9 @@ public final class PodNetworkSetting implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodNetworkSetting.class);
 
   private volatile String word;
+  private volatile boolean isTaken;
   private AutoCloseable informer = () -> {};
+  private BooleanSupplier isKnown = () -> true;
 
   private PodNetworkSetting(String word) {
     this.word = word;
@@ -45,6 +48,13 @@ public final class PodNetworkSetting implements AutoCloseable {
   public static PodNetworkSetting of(ApiClient api, Runnable changed) {
     Resource<ConfigMap> maps = api.resource(ConfigMap.class).inNamespace(NAMESPACE);
     PodNetworkSetting setting = fixed(PodNetworkMode.ROUTES);
+    Informer<ConfigMap> informer =
+        Informer.of(maps, ListOptions.fields("metadata.name=" + NAME))
+            .handler(
+                ResourceHandler.each(map -> {
+                  setting.take(map);
+                  changed.run();
+                }));
     try {
       maps.find(NAME).ifPresent(setting::take);
     } catch (ApiException refused) {
@@ -52,19 +62,9 @@ public final class PodNetworkSetting implements AutoCloseable {
         throw refused;
       }
       // One that has just begun does not know yet who may read what.
-      LOG.warn(
-          "this node uses plain routes to pods until the API server shows it the cluster's"
-              + " settings: reason={}",
-          refused.getMessage());
+      setting.isKnown = () -> setting.isTaken || informer.hasSynced();
     }
-    setting.informer =
-        Informer.of(maps, ListOptions.fields("metadata.name=" + NAME))
-            .handler(
-                ResourceHandler.each(map -> {
-                  setting.take(map);
-                  changed.run();
-                }))
-            .start();
+    setting.informer = informer.start();
     return setting;
   }
 
@@ -89,14 +89,22 @@ public final class PodNetworkSetting implements AutoCloseable {
   private void take(ConfigMap map) {
     Map<String, String> data = map.getData() == null ? Map.of() : map.getData();
     word = data.getOrDefault(KEY, PodNetworkMode.ROUTES.word());
+    isTaken = true;
   }
 
   /**
    * The mode now.
    *
-   * @throws IOException if the cluster's settings name none that there is
+   * @throws IOException if the cluster's settings name none that there is, or are not known yet: a
+   *     guess might take encryption away
    */
   public PodNetworkMode mode() throws IOException {
+    if (!isKnown.getAsBoolean()) {
+      throw new IOException(
+          "the pod network stays as it is until the API server shows the cluster's settings: see"
+              + " that the proxy's user is bound to the cluster role kontiki:network-policies, or"
+              + " give it --pod-network");
+    }
     try {
       return PodNetworkMode.of(word);
     } catch (IllegalArgumentException wrong) {

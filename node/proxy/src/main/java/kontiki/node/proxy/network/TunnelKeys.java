@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.node.proxy.network.PodNetworkPlan.Peer;
@@ -72,6 +73,17 @@ public final class TunnelKeys {
       publisher.publish(key + " " + signature);
       LOG.info("the key of this node's tunnel is published: key={}", key);
     }
+  }
+
+  /** What changes when this node gets another certificate, or trusts other authorities. */
+  String credentials() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (Path file : List.of(identity.certificate(), identity.authority())) {
+      if (Files.isRegularFile(file)) {
+        text.append(Files.readString(file));
+      }
+    }
+    return text.toString();
   }
 
   /** The key of another node, if it is to be believed; else the log says why it is not. */

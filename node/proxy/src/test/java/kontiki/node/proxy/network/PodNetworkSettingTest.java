@@ -1,6 +1,7 @@
 package kontiki.node.proxy.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.InstantSource;
@@ -23,7 +24,7 @@ class PodNetworkSettingTest {
     server.faults((method, path) -> MemoryApi.Fault.FORBIDDEN);
     CountDownLatch told = new CountDownLatch(1);
     try (PodNetworkSetting setting = PodNetworkSetting.of(api, told::countDown)) {
-      assertThat(setting.mode()).isEqualTo(PodNetworkMode.ROUTES);
+      assertThatThrownBy(setting::mode).hasMessageContaining("kontiki:network-policies");
       server.faults(MemoryApi.Faults.NONE);
       assertThat(told.await(20, TimeUnit.SECONDS)).isTrue();
       assertThat(setting.mode()).isEqualTo(PodNetworkMode.VXLAN);

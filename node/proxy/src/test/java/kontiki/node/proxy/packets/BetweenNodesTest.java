@@ -302,4 +302,23 @@ class BetweenNodesTest {
           .noneMatch(line -> line.contains("kontiki") || line.contains("proto 75"));
     }
   }
+
+  @Test
+  void theKeyIsSignedAgainAsSoonAsTheCertificateIsAnotherOne() throws Exception {
+    assumeTrue(Files.exists(Path.of("/usr/bin/wg")), "needs wireguard-tools");
+    try (TwoNodes lab = new TwoNodes(false)) {
+      PodNetwork network = network(lab, 1);
+      network.apply(plan(lab, 1, PodNetworkMode.ENCRYPTED));
+      PodNetworkPlan settled = plan(lab, 1, PodNetworkMode.ENCRYPTED);
+      network.apply(settled);
+      PkiDirectory next = certificates("next");
+      Path certificate = pki.certificate(CertificateSet.NODE, "n1");
+      Files.write(certificate, Files.readAllBytes(next.certificate(CertificateSet.NODE, "n1")));
+      Files.write(
+          pki.key(CertificateSet.NODE, "n1"),
+          Files.readAllBytes(next.key(CertificateSet.NODE, "n1")));
+      network.apply(settled);
+      assertThat(annotations.get("n1")).contains(SignedText.beginning(certificate));
+    }
+  }
 }
