@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Endpoints;
 import io.fabric8.kubernetes.api.model.EndpointsBuilder;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.api.model.discovery.v1.ForNode;
+import io.fabric8.kubernetes.api.model.discovery.v1.ForZone;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
@@ -20,9 +26,9 @@ import org.junit.jupiter.api.Test;
 
 /** What services lead to, as pods and people change it. */
 class EndpointSimulationTest {
-  @Test
-  void listsTheAddressesOfAServiceAsPodsComeAndGo() {
-    Simulation sim = new Simulation(51);
+  /** A service with three pods on one node. */
+  private static Simulation web(long seed) {
+    Simulation sim = new Simulation(seed);
     sim.addNode("n1");
     sim.client
         .resource(Service.class)
@@ -43,6 +49,74 @@ class EndpointSimulationTest {
     Resource<ReplicaSet> sets = sim.client.resource(ReplicaSet.class).inNamespace("default");
     sets.create(Workloads.replicaSet(3));
     sim.settle(() -> addresses(sim).size() == 3);
+    return sim;
+  }
+
+  @Test
+  void hintsFollowTheServiceAndTheZoneOfTheNode() {
+    Simulation sim = web(53);
+    distribute(sim, "PreferSameNode");
+    sim.settle(() -> hints(sim).equals(Set.of("n1")));
+    sim.client
+        .resource(Node.class)
+        .mergePatch(
+            "n1",
+            Map.of("metadata", Map.of("labels", Map.of("topology.kubernetes.io/zone", "east"))));
+    sim.settle(() -> hints(sim).equals(Set.of("n1", "east")));
+    for (String word : List.of("PreferSameZone", "PreferClose")) {
+      distribute(sim, word);
+      sim.settle(() -> hints(sim).equals(Set.of("east")));
+      distribute(sim, null);
+      sim.settle(() -> hints(sim).isEmpty());
+    }
+  }
+
+  private static void distribute(Simulation sim, String how) {
+    edit(sim, spec -> spec.setTrafficDistribution(how));
+  }
+
+  private static void edit(Simulation sim, Consumer<ServiceSpec> change) {
+    Resource<Service> services = sim.client.resource(Service.class).inNamespace("default");
+    Service service = services.get("web");
+    change.accept(service.getSpec());
+    services.update(service);
+  }
+
+  private static List<EndpointSlice> slices(Simulation sim) {
+    return sim.client.resource(EndpointSlice.class).listAll(ListOptions.ALL).items();
+  }
+
+  private static Set<String> hints(Simulation sim) {
+    return slices(sim).stream()
+        .flatMap(slice -> slice.getEndpoints().stream())
+        .flatMap(one -> Stream.ofNullable(one.getHints()))
+        .flatMap(one ->
+            Stream.concat(
+                one.getForNodes().stream().map(ForNode::getName),
+                one.getForZones().stream().map(ForZone::getName)))
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void slicesStayWhenTheSelectorIsTakenAway() {
+    Simulation sim = web(54);
+    sim.settle(() -> sliceAddresses(sim).size() == 3);
+    List<EndpointSlice> before = slices(sim);
+    edit(sim, spec -> spec.setSelector(Map.of()));
+    // From then on its Endpoints are mirrored.
+    sim.settle(() -> slices(sim).size() > before.size());
+    sim.client
+        .resource(ReplicaSet.class)
+        .inNamespace("default")
+        .mergePatch("web", Map.of("spec", Map.of("replicas", 0)));
+    sim.settle(() -> sim.pods().listAll(ListOptions.ALL).items().isEmpty());
+    assertThat(slices(sim)).containsAll(before);
+  }
+
+  @Test
+  void listsTheAddressesOfAServiceAsPodsComeAndGo() {
+    Simulation sim = web(51);
+    Resource<ReplicaSet> sets = sim.client.resource(ReplicaSet.class).inNamespace("default");
     assertThat(sliceAddresses(sim)).isEqualTo(addresses(sim));
     sets.mergePatch("web", Map.of("spec", Map.of("replicas", 0)));
     sim.settle(() -> addresses(sim).isEmpty() && sliceAddresses(sim).isEmpty());

@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.Service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
@@ -32,6 +34,33 @@ public final class EndpointSliceController implements Controller {
     this.loop = new WorkLoop<>("endpointslice", queue, this::reconcile);
     new ServiceQueue(context.cluster(), queue);
     this.slices = new SliceKeeper(context, SlicePlan.CONTROLLER, queue);
+    context.cluster().nodes.handler(new NodeHandler());
+  }
+
+  /** Endpoints tell the zone of their node, and hints follow from those of all nodes. */
+  private final class NodeHandler implements ResourceHandler<Node> {
+    @Override
+    public void added(Node node) {
+      enqueue(Hints::areWanted);
+    }
+
+    @Override
+    public void updated(Node old, Node node) {
+      if (!ZoneShares.zone(old).equals(ZoneShares.zone(node))) {
+        enqueue(Backend::isSelecting);
+      } else if (!ZoneShares.weight(old).equals(ZoneShares.weight(node))) {
+        enqueue(Hints::areWanted);
+      }
+    }
+
+    @Override
+    public void deleted(Node node) {
+      enqueue(Hints::areWanted);
+    }
+
+    private void enqueue(Predicate<Service> concerned) {
+      services.list().stream().filter(concerned).map(Store::key).forEach(loop.queue()::add);
+    }
   }
 
   @Override
@@ -57,7 +86,10 @@ public final class EndpointSliceController implements Controller {
       return null;
     }
     List<Pod> candidates = pods.inNamespace(Store.namespaceOf(key));
-    slices.apply(key, SlicePlan.decide(service, candidates, slices.of(key), nodes::get));
+    slices.apply(
+        key,
+        SlicePlan.decide(
+            service, candidates, slices.of(key), nodes::get, () -> ZoneShares.of(nodes.list())));
     return null;
   }
 }

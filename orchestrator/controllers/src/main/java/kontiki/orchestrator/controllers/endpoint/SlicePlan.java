@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPortBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
@@ -36,22 +38,26 @@ record SlicePlan(
   static final String CONTROLLER = "endpointslice-controller.k8s.io";
   static final String HEADLESS = "service.kubernetes.io/headless";
 
-  private static final String ZONE = "topology.kubernetes.io/zone";
+  static final String ZONE = "topology.kubernetes.io/zone";
 
   static SlicePlan decide(
       Service service,
       List<Pod> pods,
       List<EndpointSlice> existing,
-      Function<String, Optional<Node>> nodes) {
+      Function<String, Optional<Node>> nodes,
+      Supplier<ZoneShares> shares) {
     List<EndpointSlice> create = new ArrayList<>();
     List<EndpointSlice> update = new ArrayList<>();
     List<EndpointSlice> delete = new ArrayList<>(existing);
     for (String family : Backend.families(service)) {
       Map<List<EndpointPort>, Map<String, Endpoint>> groups = new LinkedHashMap<>();
-      for (Backend backend : Backend.of(service, pods, family)) {
+      List<Backend> backends = Backend.of(service, pods, family);
+      List<Endpoint> plain = backends.stream().map(one -> endpoint(service, one, nodes)).toList();
+      Iterator<Endpoint> hinted = Hints.given(service, plain, shares).iterator();
+      for (Backend backend : backends) {
         groups
             .computeIfAbsent(ports(backend), p -> new LinkedHashMap<>())
-            .put(uid(backend), endpoint(service, backend, nodes));
+            .put(uid(backend), hinted.next());
       }
       if (groups.isEmpty()) {
         groups.put(List.of(), new LinkedHashMap<>());

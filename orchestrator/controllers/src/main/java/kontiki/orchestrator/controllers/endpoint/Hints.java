@@ -1,0 +1,84 @@
+package kontiki.orchestrator.controllers.endpoint;
+
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointHintsBuilder;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * For which zone and node ready endpoints are meant: by the service's annotation {@code
+ * topology-mode}, or else by its {@code trafficDistribution}. Pure.
+ */
+final class Hints {
+  private Hints() {}
+
+  static boolean areWanted(Service service) {
+    return isAuto(service) || service.getSpec().getTrafficDistribution() != null;
+  }
+
+  private static boolean isAuto(Service service) {
+    Map<String, String> said =
+        Objects.requireNonNullElse(service.getMetadata().getAnnotations(), Map.of());
+    String mode = said.getOrDefault("service.kubernetes.io/topology-mode", "");
+    return "Auto"
+        .equalsIgnoreCase(said.getOrDefault("service.kubernetes.io/topology-aware-hints", mode));
+  }
+
+  /** The endpoints of one family in their order, with the hints that the service wants. */
+  static List<Endpoint> given(
+      Service service, List<Endpoint> endpoints, Supplier<ZoneShares> shares) {
+    if (!areWanted(service)) {
+      return endpoints;
+    }
+    List<String> homes =
+        endpoints.stream()
+            .filter(Hints::isReady)
+            .map(one -> Objects.requireNonNullElse(one.getZone(), ""))
+            .toList();
+    if (isAuto(service)) {
+      return shares
+          .get()
+          .assign(homes)
+          .map(zones -> hinted(endpoints, zones, false))
+          .orElse(endpoints);
+    }
+    return switch (service.getSpec().getTrafficDistribution()) {
+      case "PreferClose", "PreferSameZone" -> hinted(endpoints, homes, false);
+      case "PreferSameNode" -> hinted(endpoints, homes, true);
+      default -> endpoints;
+    };
+  }
+
+  private static List<Endpoint> hinted(
+      List<Endpoint> endpoints, List<String> zonesOfReady, boolean forNode) {
+    Iterator<String> zones = zonesOfReady.iterator();
+    List<Endpoint> hinted = new ArrayList<>();
+    for (Endpoint one : endpoints) {
+      hinted.add(isReady(one) ? meantFor(one, zones.next(), forNode) : one);
+    }
+    return hinted;
+  }
+
+  private static Endpoint meantFor(Endpoint endpoint, String zone, boolean forNode) {
+    EndpointHintsBuilder hints = new EndpointHintsBuilder();
+    if (!zone.isEmpty()) {
+      hints.addNewForZone(zone);
+    }
+    if (forNode && endpoint.getNodeName() != null) {
+      hints.addNewForNode(endpoint.getNodeName());
+    }
+    return hints.hasForZones() || hints.hasForNodes()
+        ? new EndpointBuilder(endpoint).withHints(hints.build()).build()
+        : endpoint;
+  }
+
+  private static boolean isReady(Endpoint endpoint) {
+    return endpoint.getConditions().getReady();
+  }
+}
