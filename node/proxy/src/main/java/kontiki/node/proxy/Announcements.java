@@ -62,7 +62,7 @@ final class Announcements {
     return addresses;
   }
 
-  private static boolean isAble(Node node) {
+  static boolean isAble(Node node) {
     boolean isExcluded =
         node.getMetadata().getLabels() != null
             && node.getMetadata().getLabels().containsKey(EXCLUDED);

@@ -5,16 +5,16 @@ import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointConditions;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointHints;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.network.TunnelKeys;
@@ -47,13 +47,15 @@ final class ClusterView {
     List<ServicePort> ports = new ArrayList<>();
     for (Service service : services) {
       String key = service.getMetadata().getNamespace() + "/" + service.getMetadata().getName();
-      ports.addAll(servicePorts(service, byService.getOrDefault(key, List.of()), node));
+      ports.addAll(
+          servicePorts(service, byService.getOrDefault(key, List.of()), new Viewpoint(node, "")));
     }
     return List.copyOf(ports);
   }
 
   /** The same for one service and its own slices; none if this proxy does not serve it. */
-  static List<ServicePort> servicePorts(Service service, List<EndpointSlice> slices, String node) {
+  static List<ServicePort> servicePorts(
+      Service service, List<EndpointSlice> slices, Viewpoint node) {
     List<ServicePort> ports = new ArrayList<>();
     if (isServed(service)) {
       addPorts(ports, service, slices, node);
@@ -65,13 +67,18 @@ final class ClusterView {
   static Map<String, List<EndpointSlice>> byService(Collection<EndpointSlice> slices) {
     Map<String, List<EndpointSlice>> byService = new HashMap<>();
     for (EndpointSlice slice : slices) {
-      String service = labels(slice.getMetadata().getLabels()).get(SERVICE_NAME);
-      if (service != null && !"FQDN".equals(slice.getAddressType())) {
-        String key = slice.getMetadata().getNamespace() + "/" + service;
-        byService.computeIfAbsent(key, absent -> new ArrayList<>(1)).add(slice);
-      }
+      serviceOf(slice)
+          .forEach(key -> byService.computeIfAbsent(key, absent -> new ArrayList<>(1)).add(slice));
     }
     return byService;
+  }
+
+  /** The key of the service that a slice has addresses for, if there is one. */
+  static List<String> serviceOf(EndpointSlice slice) {
+    String service = labels(slice.getMetadata().getLabels()).get(SERVICE_NAME);
+    return service == null || "FQDN".equals(slice.getAddressType())
+        ? List.of()
+        : List.of(slice.getMetadata().getNamespace() + "/" + service);
   }
 
   private static Map<String, String> labels(@Nullable Map<String, String> labels) {
@@ -89,7 +96,7 @@ final class ClusterView {
   }
 
   private static void addPorts(
-      List<ServicePort> ports, Service service, List<EndpointSlice> slices, String node) {
+      List<ServicePort> ports, Service service, List<EndpointSlice> slices, Viewpoint node) {
     ServiceSpec spec = service.getSpec();
     List<String> clusterAddresses =
         list(spec.getClusterIPs()).isEmpty()
@@ -110,7 +117,7 @@ final class ClusterView {
       Service service,
       List<String> clusterAddresses,
       List<EndpointSlice> slices,
-      String node) {
+      Viewpoint node) {
     ServiceSpec spec = service.getSpec();
     IpFamily family = IpFamily.of(clusterAddresses.getFirst());
     List<String> sources = list(spec.getLoadBalancerSourceRanges());
@@ -175,8 +182,8 @@ final class ClusterView {
   }
 
   private static List<Endpoint> endpoints(
-      List<EndpointSlice> slices, String portName, Protocol protocol, String node) {
-    Set<Endpoint> endpoints = new LinkedHashSet<>();
+      List<EndpointSlice> slices, String portName, Protocol protocol, Viewpoint node) {
+    Map<Endpoint, EndpointHints> endpoints = new LinkedHashMap<>();
     for (EndpointSlice slice : slices) {
       for (EndpointPort port : list(slice.getPorts())) {
         boolean same =
@@ -188,17 +195,18 @@ final class ClusterView {
             list(endpoint.getAddresses()).stream()
                 .limit(1)
                 .forEach(address ->
-                    endpoints.add(
+                    endpoints.put(
                         endpoint(
                             address,
                             port.getPort(),
-                            node.equals(endpoint.getNodeName()),
-                            endpoint.getConditions())));
+                            node.node().equals(endpoint.getNodeName()),
+                            endpoint.getConditions()),
+                        Objects.requireNonNullElseGet(endpoint.getHints(), EndpointHints::new)));
           }
         }
       }
     }
-    return List.copyOf(endpoints);
+    return node.following(endpoints);
   }
 
   /** Absent conditions mean what discovery.k8s.io/v1 says: ready, serving as ready, not ending. */
@@ -227,7 +235,12 @@ final class ClusterView {
         .toList();
   }
 
-  private static NodeNetwork network(Node node) {
+  /** The zone of a node; empty if it is in none. */
+  static String zone(Node node) {
+    return labels(node.getMetadata().getLabels()).getOrDefault("topology.kubernetes.io/zone", "");
+  }
+
+  static NodeNetwork network(Node node) {
     List<String> ranges =
         node.getSpec() == null
             ? List.of()

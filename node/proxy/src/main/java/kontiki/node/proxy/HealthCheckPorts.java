@@ -4,14 +4,16 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import kontiki.node.proxy.rules.ServicePort;
+import kontiki.node.proxy.rules.Endpoint;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.pki.transport.Headers;
@@ -34,6 +36,12 @@ final class HealthCheckPorts {
 
   private final Map<Integer, TlsServer> servers = new HashMap<>();
   private volatile Map<Integer, Local> locals = Map.of();
+  private final BooleanSupplier isHealthy;
+
+  /** Ports that answer 503 whatever pods there are while the proxy is not healthy. */
+  HealthCheckPorts(BooleanSupplier isHealthy) {
+    this.isHealthy = isHealthy;
+  }
 
   /** What is answered at which port of {@code node}. */
   static SortedMap<Integer, Local> of(
@@ -49,8 +57,7 @@ final class HealthCheckPorts {
     for (Service service : checked) {
       long here =
           ClusterView.servicePorts(List.of(service), slices, node).stream()
-              .map(ServicePort::localEndpoints)
-              .mapToLong(List::size)
+              .mapToLong(port -> port.localEndpoints().stream().filter(Endpoint::ready).count())
               .max()
               .orElse(0);
       locals.put(
@@ -60,7 +67,7 @@ final class HealthCheckPorts {
     return locals;
   }
 
-  /** Answers this from now on, and at no other port. */
+  /** Answers this from now on, and at no other port. One that is taken holds back no other. */
   void apply(SortedMap<Integer, Local> wanted) throws IOException {
     locals = Map.copyOf(wanted);
     for (int gone :
@@ -72,23 +79,38 @@ final class HealthCheckPorts {
         server.close();
       }
     }
-    for (int port : wanted.keySet()) {
-      if (!servers.containsKey(port)) {
-        servers.put(
-            port,
-            TlsServer.builder()
-                .listenPlain(new InetSocketAddress(port))
-                .http(exchange -> answer(exchange, port))
-                .start());
-        LOG.info("health of a service is shown: port={}", port);
+    List<String> failed = new ArrayList<>();
+    wanted.forEach((port, local) -> {
+      try {
+        if (!servers.containsKey(port)) {
+          listen(port);
+        }
+      } catch (IOException taken) {
+        failed.add(
+            "%s/%s at %d (%s)".formatted(local.namespace, local.name, port, taken.getMessage()));
       }
+    });
+    if (!failed.isEmpty()) {
+      throw new IOException(
+          "cannot show the health of " + String.join(", ", failed) + ": end what has the port");
     }
+  }
+
+  private void listen(int port) throws IOException {
+    servers.put(
+        port,
+        TlsServer.builder()
+            .listenPlain(new InetSocketAddress(port))
+            .http(exchange -> answer(exchange, port))
+            .start());
+    LOG.info("health of a service is shown: port={}", port);
   }
 
   private void answer(HttpExchange exchange, int port) {
     Local local = locals.getOrDefault(port, new Local("", "", 0));
+    boolean healthy = isHealthy.getAsBoolean();
     exchange.respond(
-        local.endpoints > 0 ? 200 : 503,
+        healthy && local.endpoints > 0 ? 200 : 503,
         Headers.of("content-type", "application/json", "x-content-type-options", "nosniff"),
         Json.write(
             JsonObject.of(
@@ -97,6 +119,6 @@ final class HealthCheckPorts {
                 "localEndpoints",
                 local.endpoints,
                 "serviceProxyHealthy",
-                true)));
+                healthy)));
   }
 }

@@ -1,47 +1,30 @@
 package kontiki.node.proxy;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.channels.spi.SelectorProvider;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
-import kontiki.node.proxy.ProxyLoop.Executors;
-import kontiki.node.proxy.ProxyLoop.Wake;
+import kontiki.node.proxy.NodeProxy.Executors;
 import kontiki.node.proxy.dns.ClusterDns;
 import kontiki.node.proxy.dns.DnsFlags;
-import kontiki.node.proxy.dns.NamesView;
 import kontiki.node.proxy.network.BalancerAddresses;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkMode;
-import kontiki.node.proxy.network.PodNetworkPlan;
-import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.network.PodNetworkPlan.Own;
-import kontiki.node.proxy.network.PodNetworkSetting;
 import kontiki.node.proxy.peers.PeerWatch;
 import kontiki.node.proxy.policy.Policies;
-import kontiki.node.proxy.policy.PolicyRules;
 import kontiki.node.proxy.program.Program;
 import kontiki.node.proxy.program.Surroundings;
 import kontiki.node.proxy.rules.Ranges;
-import kontiki.node.proxy.rules.ServiceProxy;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.HealthFlags;
-import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.MetricsPage;
-import kontiki.orchestrator.client.ResourceHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +58,6 @@ public final class ProxyCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyCommand.class);
   private static final List<String> NFT = List.of("nft");
   private static final List<String> IP = List.of("ip");
-  private static final Duration SYNC_REPORT = Duration.ofSeconds(10);
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -173,15 +155,27 @@ public final class ProxyCommand implements Callable<Integer> {
       return 0;
     }
     checkAddress();
+    if (proxyMode == ProxyMode.USERSPACE) {
+      LOG.warn(
+          "network policies do not hold for connections to services, which this mode makes as the"
+              + " node: use --proxy-mode=nftables where policies matter");
+    }
     try (ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kube-proxy")) {
       api.awaitServer();
       List<Ranges> ranges = Ranges.all(clusterCidr, serviceRange, dnsFlags.address());
-      follow(
-          api,
-          dns,
-          network,
-          proxyMode.policies(),
-          proxyMode.proxy(Surroundings.HERE, ranges, SelectorProvider.provider()));
+      Executors executors =
+          new Executors(
+              Surroundings.HERE,
+              proxyMode,
+              proxyMode.proxy(Surroundings.HERE, ranges, SelectorProvider.provider()),
+              new PodNetwork(
+                  Surroundings.HERE, cniConfiguration, cniData, tunnelFlags.keys(nodeName)),
+              dns);
+      Own node = new Own(nodeName, nodeIp, List.of(clusterCidr.split(",")));
+      try (NodeProxy proxy = new NodeProxy(api, node, network, executors)) {
+        dns.ifPresent(server -> server.follow(api));
+        run(proxy);
+      }
     }
     return 0;
   }
@@ -206,106 +200,29 @@ public final class ProxyCommand implements Callable<Integer> {
     }
   }
 
-  private void follow(
-      ApiClient api,
-      Optional<ClusterDns> dns,
-      Optional<PodNetworkMode> fixedNetwork,
-      PolicyRules.Where policed,
-      ServiceProxy proxy)
-      throws IOException, InterruptedException {
-    Wake wake = new Wake();
-    BalancerAddresses balancers = new BalancerAddresses(IP, nodeIp);
-    HealthCheckPorts checks = new HealthCheckPorts();
-    try (Informer<Service> services = informer(api, Service.class, wake);
-        Informer<EndpointSlice> slices = informer(api, EndpointSlice.class, wake);
-        Informer<Node> nodes = informer(api, Node.class, wake);
-        PodNetworkSetting setting =
-            fixedNetwork
-                .map(PodNetworkSetting::fixed)
-                .orElseGet(() -> PodNetworkSetting.of(api, wake::changed));
-        Policies policies = new Policies(api, NFT, nodeName, policed, wake::changed)) {
-      Supplier<Collection<NodeNetwork>> network = () -> ClusterView.nodes(nodes.store().list());
-      PodNetwork podNetwork =
-          new PodNetwork(Surroundings.HERE, cniConfiguration, cniData, tunnelFlags.keys(nodeName));
-      Own own = new Own(nodeName, nodeIp, List.of(clusterCidr.split(",")));
-      ServiceView view = new ServiceView(nodeName);
-      dns.ifPresent(server -> server.follow(api));
-      ProxyLoop loop =
-          new ProxyLoop(
-              () -> view.plans(services.store().list(), slices.store().list()),
-              new Executors(
-                  proxy,
-                  () -> podNetwork.apply(PodNetworkPlan.of(setting.mode(), network.get(), own)),
-                  () -> policies.apply(PodNetworkPlan.ownRanges(network.get(), nodeName)),
-                  () -> {
-                    if (dns.isPresent()) {
-                      dns.get().apply(NamesView.of(services.store().list(), slices.store().list()));
-                    }
-                  },
-                  () -> {
-                    balancers.apply(
-                        Announcements.of(
-                            services.store().list(),
-                            slices.store().list(),
-                            nodes.store().list(),
-                            nodeName));
-                    checks.apply(
-                        HealthCheckPorts.of(
-                            services.store().list(), slices.store().list(), nodeName));
-                  }),
-              wake);
-      List<Informer<?>> informers = List.of(services, slices, nodes);
-      PrometheusRegistry metrics = new PrometheusRegistry();
-      PeerWatch peers =
-          new PeerWatch(
-              nodeName,
-              () -> ClusterView.peers(nodes.store().list()),
-              healthFlags.port(),
-              tunnelFlags::identity,
-              InstantSource.system(),
-              metrics);
-      // It runs as long as the process.
-      healthFlags.serve(
-          health(informers, loop),
-          Map.of(
-              PeerWatch.PATH,
-              peers::answer,
-              MetricsPage.PATH,
-              exchange -> MetricsPage.answer(exchange, metrics)));
-      for (Informer<?> informer : informers) {
-        awaitSync(informer);
-      }
-      if (healthFlags.port() > 0) {
-        peers.start();
-      }
-      LOG.info("proxy runs: node={} mode={}", nodeName, mode);
-      loop.run();
+  private void run(NodeProxy proxy) throws IOException, InterruptedException {
+    PrometheusRegistry metrics = new PrometheusRegistry();
+    PeerWatch peers =
+        new PeerWatch(
+            nodeName,
+            proxy::peers,
+            healthFlags.port(),
+            tunnelFlags::identity,
+            InstantSource.system(),
+            metrics);
+    // It runs as long as the process.
+    healthFlags.serve(
+        proxy.health(),
+        Map.of(
+            PeerWatch.PATH,
+            peers::answer,
+            MetricsPage.PATH,
+            exchange -> MetricsPage.answer(exchange, metrics)));
+    proxy.awaitSync();
+    if (healthFlags.port() > 0) {
+      peers.start();
     }
-  }
-
-  private static Health health(List<Informer<?>> informers, ProxyLoop loop) {
-    return new Health()
-        .live("loop", loop::stuck)
-        .ready(
-            "informer-sync",
-            () ->
-                informers.stream()
-                    .filter(informer -> !informer.hasSynced())
-                    .findFirst()
-                    .map(informer -> "waiting for " + informer.name()))
-        .ready("rules", loop::behind);
-  }
-
-  private static <T extends HasMetadata> Informer<T> informer(
-      ApiClient api, Class<T> type, Wake wake) {
-    return Informer.of(api.resource(type))
-        .handler(ResourceHandler.each(object -> wake.changed()))
-        .start();
-  }
-
-  private static void awaitSync(Informer<?> informer) throws InterruptedException {
-    while (!informer.awaitSync(SYNC_REPORT)) {
-      LOG.warn("still waiting for the API server");
-    }
+    LOG.info("proxy runs: node={} mode={}", nodeName, mode);
+    proxy.run();
   }
 }

@@ -2,189 +2,154 @@ package kontiki.node.proxy;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import kontiki.node.proxy.program.Program;
-import kontiki.node.proxy.rules.ConntrackPlan;
-import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServicePort;
-import kontiki.node.proxy.rules.ServiceProxy;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the kernel equal to the cluster: reads the whole state, computes, carries out. Runs on the
- * thread that calls {@link #run}. Many changes in a short time are one round.
+ * Runs the parts of the proxy, each when what it follows from has changed, when it has failed, and
+ * from time to time. One that fails never holds back the others. They run on the thread that calls
+ * {@link #run}; any thread may tell of changes, and ask how it goes.
  */
 final class ProxyLoop {
-
-  /** A round starts at most this often. */
+  /** After a burst, changes start a round at most this often: many are one round then. */
   private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
 
-  /** So often the table is compared with what was written, even if nothing has changed. */
+  private static final Duration BURST = SHORTEST_INTERVAL.multipliedBy(10);
+
+  /** So often it is looked whether a part's time has come. */
+  private static final Duration TICK = Duration.ofMillis(500);
+
+  /** So often the kernel is compared with what was written, even if nothing has changed. */
   private static final Duration VERIFY_INTERVAL = Duration.ofSeconds(60);
 
   /** A round takes seconds at most, because every program has a deadline: after this it hangs. */
   static final Duration HANGS_AFTER = VERIFY_INTERVAL.multipliedBy(5);
 
-  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
   private static final Duration LONGEST_RETRY = Duration.ofSeconds(30);
-
   private static final Logger LOG = LoggerFactory.getLogger(ProxyLoop.class);
 
-  /**
-   * What carries decisions out.
-   *
-   * @param proxy leads connections to services
-   * @param network keeps the way to other nodes' pods, and what the engine needs to start some
-   * @param policies keeps what pods may send and get up to date
-   * @param names keeps the node's name server up to date
-   * @param balancers answers for the addresses of services of type LoadBalancer, and to those who
-   *     balance from outside
-   */
-  record Executors(ServiceProxy proxy, Step network, Step policies, Step names, Step balancers) {}
+  /** In the order in which they run: pods start with the network, and packets come last. */
+  enum Part {
+    RULES,
+    DNS,
+    POLICIES,
+    NETWORK,
+    BALANCERS
+  }
 
-  /** Says that something may have changed; any thread, never blocks, and many calls are one. */
-  static final class Wake {
-    private final Semaphore permits = new Semaphore(1);
+  /** What carries a part out. */
+  interface Step {
+    /** Makes the kernel what the cluster wants; with {@code verifies}, trusts nothing in it. */
+    void run(Part part, boolean verifies) throws IOException;
+  }
 
-    void changed() {
-      if (permits.availablePermits() == 0) {
-        permits.release();
-      }
-    }
+  private record Failure(String reason, long sinceNanos) {}
 
-    private boolean await(long millis) throws InterruptedException {
-      boolean woken = permits.tryAcquire(millis, TimeUnit.MILLISECONDS);
-      permits.drainPermits();
-      return woken;
+  private final Step step;
+  private final LongSupplier nanos;
+  private final Semaphore wake = new Semaphore(0);
+  private final Set<Part> changed = ConcurrentHashMap.newKeySet();
+  private final Map<Part, Failure> failures = new ConcurrentSkipListMap<>();
+  private final Map<Part, Long> dueNanos = new EnumMap<>(Part.class);
+  private volatile @Nullable Long turnedNanos;
+
+  ProxyLoop(Step step, LongSupplier nanos) {
+    this.step = step;
+    this.nanos = nanos;
+    for (Part part : Part.values()) {
+      changed.add(part);
+      failures.put(part, new Failure("nothing was applied yet", nanos.getAsLong()));
     }
   }
 
-  private final Supplier<List<ServicePlan>> services;
-  private final ServiceProxy proxy;
-  private final Step network;
-  private final Step policies;
-  private final Step names;
-  private final Step balancers;
-  private final Wake wake;
-  private List<ServicePort> applied = List.of();
-  private volatile @Nullable Long turnedNanos;
-  private volatile String failure = "nothing was applied yet";
-
-  ProxyLoop(Supplier<List<ServicePlan>> services, Executors executors, Wake wake) {
-    this.services = services;
-    this.proxy = executors.proxy();
-    this.network = executors.network();
-    this.policies = executors.policies();
-    this.names = executors.names();
-    this.balancers = executors.balancers();
-    this.wake = wake;
+  /** Says that these have something to do; never blocks, and many calls are one. */
+  void changed(Part... parts) {
+    if (changed.addAll(List.of(parts))) {
+      wake.release();
+    }
   }
 
   /** Runs until its thread is interrupted. */
   void run() throws InterruptedException {
-    turnedNanos = System.nanoTime();
-    Duration retry = FIRST_RETRY;
-    boolean failed = false;
+    long paidNanos = nanos.getAsLong();
     while (true) {
-      long patience = failed ? retry.toMillis() : VERIFY_INTERVAL.toMillis();
-      boolean woken = wake.await(patience);
-      turnedNanos = System.nanoTime();
-      boolean done = woken || failed ? round() : verify();
-      retry = done ? FIRST_RETRY : shorter(retry.multipliedBy(2), LONGEST_RETRY);
-      failed = !done;
-      TimeUnit.MILLISECONDS.sleep(SHORTEST_INTERVAL.toMillis());
+      wake.drainPermits();
+      round();
+      if (wake.tryAcquire(TICK.toNanos(), TimeUnit.NANOSECONDS)) {
+        long now = nanos.getAsLong();
+        long owed = Math.max(paidNanos - now, 0);
+        paidNanos = now + owed + SHORTEST_INTERVAL.toNanos();
+        TimeUnit.NANOSECONDS.sleep(owed - BURST.toNanos());
+      }
     }
   }
 
-  /** Why the loop will not go on by itself; empty if it will. Any thread. */
+  /** Runs the parts that have something to do. */
+  void round() {
+    turnedNanos = nanos.getAsLong();
+    for (Part part : Part.values()) {
+      Long due = dueNanos.get(part);
+      boolean isDue = due != null && nanos.getAsLong() - due >= 0;
+      if (changed.remove(part) || isDue) {
+        attempt(part, isDue);
+      }
+    }
+  }
+
+  private void attempt(Part part, boolean isDue) {
+    try {
+      step.run(part, isDue);
+      if (failures.remove(part) != null || isDue) {
+        // Nobody tells when the certificate of the tunnel is renewed.
+        Duration rest = part == Part.NETWORK ? TICK : VERIFY_INTERVAL;
+        dueNanos.put(part, nanos.getAsLong() + rest.toNanos());
+      }
+    } catch (IOException | RuntimeException failure) {
+      String what = part.name().toLowerCase(Locale.ROOT);
+      LOG.error("{} failed, will be tried again: {}", what, failure.getMessage());
+      long now = nanos.getAsLong();
+      Failure before = failures.get(part);
+      long since = before == null || !dueNanos.containsKey(part) ? now : before.sinceNanos();
+      failures.put(part, new Failure(what + ": " + failure.getMessage(), since));
+      dueNanos.put(
+          part, now + Math.clamp((now - since) / 2, TICK.toNanos(), LONGEST_RETRY.toNanos()));
+    }
+  }
+
+  /** Why the loop will not go on by itself; empty if it will. */
   Optional<String> stuck() {
     Long turned = turnedNanos;
     if (turned == null) {
       return Optional.empty();
     }
-    Duration since = Duration.ofNanos(System.nanoTime() - turned);
+    Duration since = Duration.ofNanos(nanos.getAsLong() - turned);
     return since.compareTo(HANGS_AFTER) > 0
         ? Optional.of("no round for " + since.toSeconds() + " s")
         : Optional.empty();
   }
 
-  /** Why the kernel is not as the cluster wants it; empty if it is. Any thread. */
+  /** Why the kernel is not as the cluster wants it; empty if it is. */
   Optional<String> behind() {
-    return failure.isEmpty() ? Optional.empty() : Optional.of(failure);
+    return failures.values().stream().findFirst().map(Failure::reason);
   }
 
-  private static Duration shorter(Duration a, Duration b) {
-    return a.compareTo(b) < 0 ? a : b;
-  }
-
-  private boolean verify() {
-    Optional<String> names = attempt("dns", this.names);
-    Optional<String> policies = attempt("policies", this.policies);
-    Optional<String> network = attempt("network", this.network);
-    Optional<String> rules = attempt("verify", proxy::verify);
-    return told(network.or(() -> rules).or(() -> policies).or(() -> names));
-  }
-
-  /** The first failure of a round is the one that is shown; none if it has done everything. */
-  private boolean told(Optional<String> failed) {
-    failure = failed.orElse("");
-    return failed.isEmpty();
-  }
-
-  /**
-   * Each part is tried: one that fails never holds back the others. Policies come before the
-   * network, without which no pod starts.
-   */
-  private boolean round() {
-    Optional<String> names = attempt("dns", this.names);
-    Optional<String> policies = attempt("policies", this.policies);
-    Optional<String> network = attempt("network", this.network);
-    Optional<String> rules = attempt("rules", this::applyRules);
-    // Packets come only after the rules that lead them on.
-    Optional<String> balancers = attempt("balancers", this.balancers);
-    return told(network.or(() -> rules).or(() -> policies).or(() -> names).or(() -> balancers));
-  }
-
-  private void applyRules() throws IOException {
-    long start = System.nanoTime();
-    List<ServicePlan> plans = services.get();
-    proxy.apply(plans);
-    List<ServicePort> next = plans.stream().map(ServicePlan::service).toList();
-    for (List<String> call : ConntrackPlan.between(applied, next)) {
-      List<String> command = new ArrayList<>(List.of("conntrack"));
-      command.addAll(call);
-      // It fails when there was nothing to forget, which is as good.
-      Program.attempt("", command);
-    }
-    if (!next.equals(applied)) {
-      LOG.info(
-          "rules applied: services={} endpoints={} millis={}",
-          next.size(),
-          next.stream().mapToInt(service -> service.endpoints().size()).sum(),
-          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
-    }
-    applied = next;
-  }
-
-  /** One part of a round. */
-  interface Step {
-    void run() throws IOException;
-  }
-
-  private static Optional<String> attempt(String what, Step step) {
-    try {
-      step.run();
-      return Optional.empty();
-    } catch (IOException | RuntimeException failure) {
-      LOG.error("{} failed, will be tried again: {}", what, failure.getMessage());
-      return Optional.of(what + ": " + failure.getMessage());
-    }
+  /** Whether the rules of services follow the cluster, but for a failure that may yet pass. */
+  boolean leadsServices() {
+    Failure failure = failures.get(Part.RULES);
+    return stuck().isEmpty()
+        && (failure == null
+            || nanos.getAsLong() - failure.sinceNanos() < VERIFY_INTERVAL.toNanos());
   }
 }

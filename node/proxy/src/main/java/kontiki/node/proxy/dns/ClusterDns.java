@@ -33,6 +33,7 @@ public final class ClusterDns implements AutoCloseable {
   private final Supplier<List<InetSocketAddress>> upstream;
   private volatile Zone zone;
   private volatile Elsewhere elsewhere;
+  private List<ServiceNames> served = List.of();
   private @Nullable UdpServer udp;
   private @Nullable TcpServer tcp;
   private @Nullable SettingsFollower settings;
@@ -79,7 +80,10 @@ public final class ClusterDns implements AutoCloseable {
 
   /** Answers for these services from now on, and sees to it that questions arrive. */
   public void apply(List<ServiceNames> services) throws IOException {
-    zone = new Zone(place, services);
+    if (!services.equals(served)) {
+      zone = new Zone(place, services);
+      served = List.copyOf(services);
+    }
     if (NetworkInterface.getByInetAddress(address) == null) {
       ip("add");
     }

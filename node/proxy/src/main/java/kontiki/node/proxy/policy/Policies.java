@@ -33,7 +33,9 @@ public final class Policies implements AutoCloseable {
   /** The table's name; nobody else writes to it. */
   public static final String TABLE = PolicyRules.TABLE;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  /** Short, because the services of the node wait meanwhile. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
   private static final Logger LOG = LoggerFactory.getLogger(Policies.class);
 
   /** Whom policies are about. */
@@ -48,7 +50,7 @@ public final class Policies implements AutoCloseable {
   private @Nullable Members members;
   private final Map<IpFamily, RuleSet> applied = new EnumMap<>(IpFamily.class);
   private boolean clean;
-  private boolean warned;
+  private boolean waited;
 
   /**
    * Follows the policies.
@@ -76,11 +78,13 @@ public final class Policies implements AutoCloseable {
    * Makes the kernel let through what the policies say.
    *
    * @param ranges CIDR of this node's pods in each family, once it has some
+   * @throws IOException also while the policies are not known; the rules stay as they are
    */
   public void apply(List<String> ranges) throws IOException {
-    if (ranges.isEmpty() || !areKnown()) {
+    if (ranges.isEmpty()) {
       return;
     }
+    requireKnown();
     List<NetworkPolicy> all = policies.store().list();
     if (all.isEmpty() && members == null) {
       if (!clean) {
@@ -132,15 +136,16 @@ public final class Policies implements AutoCloseable {
     }
   }
 
-  /** A server that shows no policies does not keep the node's services and names from working. */
-  private boolean areKnown() throws IOException {
-    if (!policies.hasSynced() && !warned && !synced(policies)) {
-      warned = true;
-      LOG.warn(
-          "network policies have no effect on this node until the API server shows them: is the"
-              + " proxy's user bound to the cluster role kontiki:network-policies?");
+  /** Only once is it waited for: a server that shows no policies holds up no services or names. */
+  private void requireKnown() throws IOException {
+    boolean areKnown = waited ? policies.hasSynced() : synced(policies);
+    waited = true;
+    if (!areKnown) {
+      throw new IOException(
+          "the API server has not shown the network policies, which new pods wait for: upgrade"
+              + " the control planes first, and see that the proxy's user is bound to the cluster"
+              + " role kontiki:network-policies");
     }
-    return policies.hasSynced();
   }
 
   private static boolean synced(Informer<?> informer) throws IOException {

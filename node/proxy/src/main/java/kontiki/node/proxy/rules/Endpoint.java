@@ -5,9 +5,32 @@ package kontiki.node.proxy.rules;
  *
  * @param local whether it is on this node
  * @param serving whether it answers, be it terminating or not
+ * @param distant whether hints lead this node to others, which are ready
  */
 public record Endpoint(
-    String address, int port, boolean local, boolean ready, boolean serving, boolean terminating) {
+    String address,
+    int port,
+    boolean local,
+    boolean ready,
+    boolean serving,
+    boolean terminating,
+    boolean distant) {
+
+  /** One without hints. */
+  public Endpoint(
+      String address,
+      int port,
+      boolean local,
+      boolean ready,
+      boolean serving,
+      boolean terminating) {
+    this(address, port, local, ready, serving, terminating, false);
+  }
+
+  /** The same where hints lead this node to others. */
+  public Endpoint passedOver() {
+    return new Endpoint(address, port, local, ready, serving, terminating, true);
+  }
 
   /** Whether new connections may go here while no endpoint is ready. */
   boolean isLastResort() {

@@ -62,7 +62,7 @@ public record ServicePort(
 
   /** The endpoints of any node that new connections go to. */
   public List<Endpoint> clusterEndpoints() {
-    return usable(endpoint -> true);
+    return usable(endpoint -> !endpoint.distant());
   }
 
   /** The endpoints of this node that new connections go to. */

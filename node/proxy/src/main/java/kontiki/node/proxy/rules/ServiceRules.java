@@ -32,7 +32,7 @@ public final class ServiceRules {
   private final ServiceEntries entries;
   private final ServiceFrame frame;
   private final String family;
-  private final Map<String, ServicePlan> plans = new HashMap<>();
+  private List<ServicePlan> plans = List.of();
   private final Map<String, Integer> hairpins = new HashMap<>();
   private SortedMap<String, VerdictMap> maps = new TreeMap<>();
   private SortedMap<String, Chain> chains = new TreeMap<>();
@@ -75,22 +75,22 @@ public final class ServiceRules {
     chains = new TreeMap<>(chains);
     sets = new TreeMap<>(sets);
     fresh.clear();
-    Map<String, ServicePlan> next = new HashMap<>();
-    services.forEach(plan -> next.put(plan.service().id(), plan));
+    List<ServicePlan> next = List.copyOf(services);
+    Difference<ServicePlan> difference = Difference.between(plans, next);
+    // A step that fails is followed by one from the beginning.
+    plans = List.of();
+    Set<ServicePlan> gone = new HashSet<>(difference.gone());
     List<ServicePlan> added = new ArrayList<>();
-    next.forEach((id, plan) -> {
-      if (!plan.equals(plans.get(id))) {
+    for (ServicePlan plan : difference.come()) {
+      if (gone.isEmpty() || !gone.remove(plan)) {
         added.add(plan);
       }
-    });
-    for (ServicePlan old : List.copyOf(plans.values())) {
-      if (!old.equals(next.get(old.service().id()))) {
-        remove(old);
-      }
     }
+    gone.forEach(this::remove);
     // Of two that want the same, always the same one gets it.
     added.sort(Comparator.comparing(plan -> plan.service().id()));
     added.forEach(this::add);
+    plans = next;
     chains.keySet().removeIf(name -> name.startsWith(ServiceFrame.LEAD));
     chains.putAll(frame.dispatch(maps.keySet()));
     return new RuleSet(family, TABLE, sets, maps, chains);
@@ -98,7 +98,7 @@ public final class ServiceRules {
 
   private void clear() {
     isDisputed = false;
-    plans.clear();
+    plans = List.of();
     hairpins.clear();
     maps = frame.maps();
     chains = frame.chains();
@@ -106,7 +106,7 @@ public final class ServiceRules {
   }
 
   private void add(ServicePlan plan) {
-    plans.put(plan.service().id(), plan);
+
     ServiceEntries.Entries made = entries.of(plan);
     for (ServiceEntries.Element element : made.elements()) {
       isDisputed |= elements(element).put(element.key(), element.value()) != null;
@@ -123,7 +123,7 @@ public final class ServiceRules {
   }
 
   private void remove(ServicePlan plan) {
-    plans.remove(plan.service().id());
+
     ServiceEntries.Entries made = entries.of(plan);
     for (ServiceEntries.Element element : made.elements()) {
       SortedMap<String, String> elements = elements(element);

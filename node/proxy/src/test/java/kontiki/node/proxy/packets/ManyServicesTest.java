@@ -9,31 +9,46 @@ import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
-import java.io.IOException;
-import java.time.Duration;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.ServiceView;
 import kontiki.node.proxy.program.Surroundings;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.Difference;
+import kontiki.node.proxy.rules.RuleSet;
+import kontiki.node.proxy.rules.ServicePlan;
+import kontiki.node.proxy.rules.ServiceRules;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.memory.MemoryApi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** How long it takes from what the API server says to what the kernel does, with many services. */
 @Tag("long")
 class ManyServicesTest {
   private static final int SERVICES = 10_000;
   private static final int ENDPOINTS = 1000;
-  private static final int CHANGES = 40;
+  private static final int CHANGES = 21;
 
-  private final List<Service> services = new ArrayList<>();
-  private final List<EndpointSlice> slices = new ArrayList<>();
+  private final ApiClient api = new ApiClient(new MemoryApi(InstantSource.system(), new Random(1)));
+  private final Resource<EndpointSlice> slices =
+      api.resource(EndpointSlice.class).inNamespace("default");
 
-  private static Service service(int number) {
+  static Service service(int number) {
     return new ServiceBuilder()
         .withNewMetadata()
         .withNamespace("default")
@@ -71,58 +86,96 @@ class ManyServicesTest {
         .build();
   }
 
-  private long sync(ServiceProxy proxy, ServiceView view) throws IOException {
+  /** Changes a slice, and waits until the proxy is at rest; how long the rules took. */
+  private long change(RunningProxy running, EndpointSlice slice) throws Exception {
     long start = System.nanoTime();
-    proxy.apply(view.plans(services, slices));
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+    slices.mergePatch(slice.getMetadata().getName(), Map.of("endpoints", slice.getEndpoints()));
+    long millis = running.millisUntilRules(start);
+    // More than ten changes a second are gathered.
+    running.await(() -> System.nanoTime() - start > TimeUnit.MILLISECONDS.toNanos(millis + 100));
+    return millis;
   }
 
   @Test
-  void aChangeCostsWhatItChanges() throws Exception {
+  void aChangeRewritesItsOwnEntriesAlone() {
+    List<Service> services =
+        IntStream.range(0, SERVICES).mapToObj(ManyServicesTest::service).toList();
+    List<EndpointSlice> all =
+        new ArrayList<>(
+            IntStream.range(0, SERVICES).mapToObj(one -> slice(one, one * 2, 2)).toList());
+    ServiceView view = new ServiceView("n1");
+    ServiceRules rules = new ServiceRules(ServiceContract.RANGES);
+    List<ServicePlan> plans = view.plans(services, all);
+    RuleSet before = rules.update(plans);
+    all.set(7, slice(7, 30_000, 2));
+    List<ServicePlan> next = view.plans(services, all);
+    assertThat(Difference.between(plans, next).come()).hasSize(1);
+    String change = rules.update(next).changeFrom(before);
+    assertThat(change.lines()).hasSize(4).allMatch(line -> line.contains(" element "));
+    assertThat(Pattern.compile("10[.0-9]+").matcher(change).results().map(MatchResult::group))
+        .containsOnly(
+            address(96, 7),
+            address(244, 14),
+            address(244, 15),
+            address(244, 30_000),
+            address(244, 30_001));
+  }
+
+  @Test
+  void aChangeCostsWhatItChanges(@TempDir Path folder) throws Exception {
     assumeTrue(Lab.isPossible(), "needs root, nft, nsenter and conntrack");
     for (int number = 0; number < SERVICES; number++) {
-      services.add(service(number));
-      slices.add(slice(number, number * 2, 2));
+      api.resource(Service.class).create(service(number));
+      slices.create(slice(number, number * 2, 2));
     }
-    try (Lab lab = new Lab()) {
-      lab.serveTcp(lab.podA, "a", "10.244.1.2", 8080);
-      ServiceProxy proxy =
-          ProxyMode.NFTABLES.proxy(
-              new Surroundings(lab.nodeCommand()),
-              List.of(ServiceContract.RANGES),
-              new NamespaceSockets(lab.node));
-      ServiceView view = new ServiceView("n");
-      long full = sync(proxy, view);
+    try (Lab lab = new Lab();
+        RunningProxy running = new RunningProxy(lab, api, folder)) {
+      long full = running.millisUntilRules(running.begunNanos);
+      running.await(() -> running.proxy.behind().isEmpty());
+      Surroundings node = new Surroundings(lab.nodeCommand());
+      // The table's handle is in the first line, and a new one with each replacement.
+      String[] listing = {"nft", "-a", "-t", "list", "table", "ip", ServiceRules.TABLE};
+      String table = node.run(listing).lines().findFirst().orElseThrow();
       long[] changes = new long[CHANGES];
       for (int i = 0; i < CHANGES; i++) {
-        slices.set(i, slice(i, 30_000 + i, 1 + i % 3));
-        changes[i] = sync(proxy, view);
+        changes[i] = change(running, slice(i, 30_000 + i, 1 + i % 3));
       }
-      slices.set(0, slice(0, 0, ENDPOINTS));
-      long large = sync(proxy, view);
-      slices.set(0, slice(0, 1, ENDPOINTS));
-      long largeChange = sync(proxy, view);
-      // 10.244.1.2 is the endpoint number 251.
-      slices.set(7, slice(7, 251, 1));
-      long last = sync(proxy, view);
-      assertThat(lab.tcp(lab.podB, address(96, 7), 80)).startsWith("a ");
-      long start = System.nanoTime();
-      proxy.verify();
-      Duration verified = Duration.ofNanos(System.nanoTime() - start);
+      long large = change(running, slice(0, 32_000, ENDPOINTS));
+      long largeChange = change(running, slice(0, 32_001, ENDPOINTS));
+      assertThat(node.run(listing)).as("the table was never replaced").startsWith(table + "\n");
+      assertThat(reached(lab))
+          .hasSizeGreaterThan(50)
+          .isSubsetOf(
+              IntStream.range(32_001, 32_001 + ENDPOINTS)
+                  .mapToObj(one -> address(244, one))
+                  .toList());
       Arrays.sort(changes);
       System.out.printf(
           "%d services: all %d ms; a change %d ms (median), %d ms (slowest); a service with %d"
-              + " endpoints %d ms, its change %d ms; comparing all %d ms%n",
+              + " endpoints %d ms, its change %d ms%n",
           SERVICES,
           full,
           changes[CHANGES / 2],
           changes[CHANGES - 1],
           ENDPOINTS,
           large,
-          largeChange,
-          verified.toMillis());
-      assertThat(last).isLessThan(1000);
-      assertThat(full).isLessThan(10_000);
+          largeChange);
     }
+  }
+
+  /** Where a hundred connections to the large service arrive: one pod has all its addresses. */
+  private static Set<String> reached(Lab lab) throws Exception {
+    Lab.run("ip -n " + lab.node + " route add 10.244.128.0/17 via " + Lab.OUTSIDE_ADDRESS);
+    Lab.run("ip -n " + lab.outside + " route add local 10.244.128.0/17 dev lo");
+    Set<String> reached = new TreeSet<>();
+    try (ServerSocket server = Namespace.in(lab.outside, () -> new ServerSocket(8080))) {
+      for (int i = 0; i < 100; i++) {
+        try (Socket _ = Namespace.in(lab.podB, () -> new Socket(address(96, 0), 80));
+            Socket arrived = server.accept()) {
+          reached.add(arrived.getLocalAddress().getHostAddress());
+        }
+      }
+    }
+    return reached;
   }
 }

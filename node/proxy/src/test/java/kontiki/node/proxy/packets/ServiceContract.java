@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Where packets to services go, in network namespaces and with the rules of the kernel: the same in
@@ -336,5 +338,28 @@ abstract class ServiceContract {
     assertThat(lab.tcp(lab.podB, "10.96.7.8", 80)).as("externalIPs").startsWith("b ");
     assertThatThrownBy(() -> lab.tcp(lab.podB, "10.96.7.7", 80))
         .isInstanceOf(SocketTimeoutException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "west, '', east, '', remote",
+    "east, n1, east, n2, a",
+    "west, n3, east, n2, remote",
+    "west, '', north, '', a remote",
+    "'', '', east, '', a remote"
+  })
+  void hintsCountIfAllHaveSomeAndOneIsForHere(
+      String zone, String node, String remoteZone, String remoteNode, String reached)
+      throws Exception {
+    proxy.apply(
+        Hinted.plans(
+            Hinted.endpoint(A.address(), zone, node),
+            Hinted.endpoint(REMOTE.address(), remoteZone, remoteNode)));
+    assertThat(answers(lab.podB, SERVICE, 80))
+        .map(answer -> answer.split(" ")[0])
+        .containsExactly(reached.split(" "));
+    assertThat(lab.tcp(lab.outside, Lab.NODE_ADDRESS, 30080))
+        .as("Local comes first")
+        .startsWith("a ");
   }
 }

@@ -1,0 +1,220 @@
+package kontiki.node.proxy;
+
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import kontiki.node.proxy.ProxyLoop.Part;
+import kontiki.node.proxy.dns.ClusterDns;
+import kontiki.node.proxy.dns.NamesView;
+import kontiki.node.proxy.dns.ServiceNames;
+import kontiki.node.proxy.network.BalancerAddresses;
+import kontiki.node.proxy.network.PodNetwork;
+import kontiki.node.proxy.network.PodNetworkMode;
+import kontiki.node.proxy.network.PodNetworkPlan;
+import kontiki.node.proxy.network.PodNetworkPlan.Own;
+import kontiki.node.proxy.network.PodNetworkSetting;
+import kontiki.node.proxy.peers.Peer;
+import kontiki.node.proxy.policy.Policies;
+import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.rules.ConntrackPlan;
+import kontiki.node.proxy.rules.Difference;
+import kontiki.node.proxy.rules.ServicePlan;
+import kontiki.node.proxy.rules.ServicePort;
+import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Health;
+import kontiki.orchestrator.client.Informer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the kernel of one node equal to the cluster, on the thread that calls {@link #run}. */
+public final class NodeProxy implements AutoCloseable {
+  private static final Duration SYNC_REPORT = Duration.ofSeconds(10);
+  private static final Logger LOG = LoggerFactory.getLogger(NodeProxy.class);
+
+  /**
+   * What carries decisions out.
+   *
+   * @param node where programs run
+   * @param mode that of the proxy
+   */
+  public record Executors(
+      Surroundings node,
+      ProxyMode mode,
+      ServiceProxy proxy,
+      PodNetwork network,
+      Optional<ClusterDns> dns) {}
+
+  private final Own own;
+  private final Executors executors;
+  private final ProxyLoop loop = new ProxyLoop(this::apply, System::nanoTime);
+  private final HealthCheckPorts checks = new HealthCheckPorts(loop::leadsServices);
+  private final PerService<ServiceNames> names =
+      new PerService<>((service, slices) -> NamesView.of(List.of(service), slices));
+  private final ServiceView view;
+  private final BalancerAddresses balancers;
+  private final PodNetworkSetting setting;
+  private final ClusterWatch cluster;
+  private final Policies policies;
+  private List<ServicePlan> led = List.of();
+  private @Nullable PodNetworkPlan network;
+  private @Nullable SortedSet<String> announced;
+
+  /** The ranges of pods for which policies count. */
+  private List<String> policed = List.of();
+
+  /**
+   * Begins to follow the cluster.
+   *
+   * @param fixed the mode of the pod network, if it is not to be the cluster's
+   */
+  public NodeProxy(ApiClient api, Own own, Optional<PodNetworkMode> fixed, Executors executors) {
+    this.own = own;
+    this.executors = executors;
+    view = new ServiceView(own.node());
+    balancers = new BalancerAddresses(executors.node().command("ip"), own.address());
+    setting =
+        fixed
+            .map(PodNetworkSetting::fixed)
+            .orElseGet(() -> PodNetworkSetting.of(api, () -> loop.changed(Part.NETWORK)));
+    cluster = new ClusterWatch(api, own.node(), loop);
+    policies =
+        new Policies(
+            api,
+            executors.node().command("nft"),
+            own.node(),
+            executors.mode().policies(),
+            () -> loop.changed(Part.POLICIES));
+  }
+
+  /** Waits until services, slices and nodes are known. */
+  public void awaitSync() throws InterruptedException {
+    for (Informer<?> informer : cluster.informers()) {
+      while (!informer.awaitSync(SYNC_REPORT)) {
+        LOG.warn("still waiting for the API server");
+      }
+    }
+  }
+
+  /** Runs until its thread is interrupted. */
+  public void run() throws InterruptedException {
+    awaitSync();
+    loop.run();
+  }
+
+  /** Why the kernel is not as the cluster wants it; empty if it is. Any thread. */
+  public Optional<String> behind() {
+    return loop.behind();
+  }
+
+  List<Peer> peers() {
+    return ClusterView.peers(cluster.nodes());
+  }
+
+  Health health() {
+    return new Health()
+        .live("loop", loop::stuck)
+        .ready(
+            "informer-sync",
+            () ->
+                cluster.informers().stream()
+                    .filter(informer -> !informer.hasSynced())
+                    .findFirst()
+                    .map(informer -> "waiting for " + informer.name()))
+        .ready("rules", this::behind);
+  }
+
+  private void apply(Part part, boolean verifies) throws IOException {
+    switch (part) {
+      case RULES -> applyRules(verifies);
+      case DNS -> applyNames();
+      case POLICIES -> applyPolicies();
+      case NETWORK -> applyNetwork();
+      case BALANCERS -> applyBalancers(verifies);
+    }
+  }
+
+  private void applyRules(boolean verifies) throws IOException {
+    long start = System.nanoTime();
+    view.inZone(cluster.own().map(ClusterView::zone).orElse(""));
+    List<ServicePlan> plans = view.plans(cluster.services(), cluster.slices());
+    executors.proxy().apply(plans);
+    Difference<ServicePlan> change = Difference.between(led, plans);
+    for (List<String> call : ConntrackPlan.between(ports(change.gone()), ports(change.come()))) {
+      List<String> command = executors.node().command("conntrack");
+      command.addAll(call);
+      // It fails when there was nothing to forget, which is as good.
+      Program.attempt("", command);
+    }
+    led = plans;
+    if (!change.gone().equals(change.come())) {
+      LOG.info(
+          "rules applied: services={} endpoints={} millis={}",
+          plans.size(),
+          plans.stream().mapToInt(plan -> plan.service().endpoints().size()).sum(),
+          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+    }
+    if (verifies) {
+      executors.proxy().verify();
+    }
+  }
+
+  private static List<ServicePort> ports(List<ServicePlan> plans) {
+    return plans.stream().map(ServicePlan::service).toList();
+  }
+
+  private void applyNames() throws IOException {
+    if (executors.dns().isPresent()) {
+      executors.dns().get().apply(names.of(cluster.services(), cluster.slices()));
+    }
+  }
+
+  private void applyPolicies() throws IOException {
+    List<String> ranges =
+        cluster.own().map(node -> ClusterView.network(node).podRanges()).orElse(List.of());
+    policies.apply(ranges);
+    if (!ranges.equals(policed)) {
+      policed = ranges;
+      loop.changed(Part.NETWORK);
+    }
+  }
+
+  /** Pods that run keep their routes whatever becomes of policies; the first ones wait for them. */
+  private void applyNetwork() throws IOException {
+    PodNetworkMode mode = setting.mode();
+    if (cluster.takeNetworkChange() || network == null || network.mode() != mode) {
+      network = PodNetworkPlan.of(mode, ClusterView.nodes(cluster.nodes()), own);
+    }
+    executors.network().apply(network, network.ownRanges().equals(policed));
+  }
+
+  private void applyBalancers(boolean verifies) throws IOException {
+    List<Service> services = cluster.services().stream().filter(ClusterWatch::isBalanced).toList();
+    List<EndpointSlice> slices = cluster.slicesOf(services);
+    SortedSet<String> addresses =
+        services.isEmpty()
+            ? new TreeSet<>()
+            : Announcements.of(services, slices, cluster.nodes(), own.node());
+    if (verifies || !addresses.equals(announced)) {
+      announced = null;
+      balancers.apply(addresses);
+      announced = addresses;
+    }
+    checks.apply(HealthCheckPorts.of(services, slices, own.node()));
+  }
+
+  @Override
+  public void close() {
+    policies.close();
+    cluster.close();
+    setting.close();
+  }
+}

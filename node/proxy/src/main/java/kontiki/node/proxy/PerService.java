@@ -1,0 +1,75 @@
+package kontiki.node.proxy;
+
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiFunction;
+import kontiki.node.proxy.rules.Difference;
+import kontiki.orchestrator.client.Store;
+
+/**
+ * What is computed from each service and its slices. Objects of the API are never changed, so it is
+ * computed again only for a service that has other ones. For one thread.
+ */
+final class PerService<T> {
+  private record Seen<T>(String key, List<T> results) {}
+
+  private final BiFunction<Service, List<EndpointSlice>, List<T>> compute;
+  private final Map<String, List<EndpointSlice>> byService = new HashMap<>();
+  private IdentityHashMap<Service, Seen<T>> seen = new IdentityHashMap<>();
+  private List<EndpointSlice> known = List.of();
+
+  PerService(BiFunction<Service, List<EndpointSlice>, List<T>> compute) {
+    this.compute = compute;
+  }
+
+  /** The results, in the order of the services. */
+  List<T> of(Collection<Service> services, Collection<EndpointSlice> slices) {
+    Set<String> touched = sort(List.copyOf(slices));
+    IdentityHashMap<Service, Seen<T>> before = seen;
+    seen = new IdentityHashMap<>(services.size());
+    List<T> all = new ArrayList<>(services.size());
+    for (Service service : services) {
+      Seen<T> one = before.get(service);
+      if (one == null || touched.contains(one.key())) {
+        String key = Store.key(service);
+        one = new Seen<>(key, compute.apply(service, byService.getOrDefault(key, List.of())));
+      }
+      seen.put(service, one);
+      all.addAll(one.results());
+    }
+    return all;
+  }
+
+  /** Puts slices with their services; the keys of those that have other ones now. */
+  private Set<String> sort(List<EndpointSlice> slices) {
+    Difference<EndpointSlice> difference = Difference.between(known, slices);
+    known = slices;
+    Set<String> touched = new HashSet<>();
+    for (EndpointSlice slice : difference.gone()) {
+      for (String key : ClusterView.serviceOf(slice)) {
+        touched.add(key);
+        List<EndpointSlice> own = Objects.requireNonNull(byService.get(key));
+        own.removeIf(one -> one == slice);
+        if (own.isEmpty()) {
+          byService.remove(key);
+        }
+      }
+    }
+    for (EndpointSlice slice : difference.come()) {
+      for (String key : ClusterView.serviceOf(slice)) {
+        touched.add(key);
+        byService.computeIfAbsent(key, absent -> new ArrayList<>(1)).add(slice);
+      }
+    }
+    return touched;
+  }
+}

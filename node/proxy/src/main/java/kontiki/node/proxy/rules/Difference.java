@@ -1,0 +1,32 @@
+package kontiki.node.proxy.rules;
+
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+
+/** The objects that only one of two lists has: the same ones count, not equal ones. Pure. */
+public record Difference<T>(List<T> gone, List<T> come) {
+  /** Quick for lists that begin and end alike. Neither may have an object twice. */
+  public static <T> Difference<T> between(List<T> before, List<T> after) {
+    int first = 0;
+    int oldEnd = before.size();
+    int newEnd = after.size();
+    while (first < Math.min(oldEnd, newEnd) && before.get(first) == after.get(first)) {
+      first++;
+    }
+    while (first < Math.min(oldEnd, newEnd) && before.get(oldEnd - 1) == after.get(newEnd - 1)) {
+      oldEnd--;
+      newEnd--;
+    }
+    List<T> old = before.subList(first, oldEnd);
+    List<T> now = after.subList(first, newEnd);
+    return new Difference<>(without(old, now), without(now, old));
+  }
+
+  private static <T> List<T> without(List<T> these, List<T> others) {
+    Set<T> same = Collections.newSetFromMap(new IdentityHashMap<>(others.size()));
+    same.addAll(others);
+    return these.stream().filter(one -> !same.contains(one)).toList();
+  }
+}

@@ -1,0 +1,66 @@
+package kontiki.node.proxy.packets;
+
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
+import java.util.List;
+import kontiki.node.proxy.ServiceView;
+import kontiki.node.proxy.rules.ServicePlan;
+
+/** The service of {@link ServiceContract} with hints, as the node n1 in the zone east sees it. */
+final class Hinted {
+  private Hinted() {}
+
+  /** An endpoint that is meant for a zone and a node; empty for none. */
+  static Endpoint endpoint(String address, String zone, String node) {
+    var hints =
+        new EndpointBuilder()
+            .withAddresses(address)
+            .withNodeName(address.equals(Lab.REMOTE_POD) ? "n2" : "n1")
+            .withNewHints();
+    if (!zone.isEmpty()) {
+      hints.addNewForZone(zone);
+    }
+    if (!node.isEmpty()) {
+      hints.addNewForNode(node);
+    }
+    return hints.endHints().build();
+  }
+
+  /** The plans; what comes from outside stays on the node. */
+  static List<ServicePlan> plans(Endpoint... endpoints) {
+    Service service =
+        new ServiceBuilder()
+            .withNewMetadata()
+            .withNamespace("default")
+            .withName("web")
+            .endMetadata()
+            .withNewSpec()
+            .withClusterIP(ServiceContract.SERVICE)
+            .withExternalTrafficPolicy("Local")
+            .addNewPort()
+            .withPort(80)
+            .withNodePort(30080)
+            .endPort()
+            .endSpec()
+            .build();
+    EndpointSlice slice =
+        new EndpointSliceBuilder()
+            .withNewMetadata()
+            .withNamespace("default")
+            .addToLabels("kubernetes.io/service-name", "web")
+            .endMetadata()
+            .withAddressType("IPv4")
+            .withEndpoints(endpoints)
+            .addNewPort()
+            .withPort(8080)
+            .endPort()
+            .build();
+    ServiceView view = new ServiceView("n1");
+    view.inZone("east");
+    return view.plans(List.of(service), List.of(slice));
+  }
+}

@@ -1,0 +1,105 @@
+package kontiki.node.proxy.packets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import kontiki.node.proxy.policy.Policies;
+import kontiki.node.proxy.program.Surroundings;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.memory.MemoryApi;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** From what an API server says to the kernel of a node, through the proxy's loop. */
+class NodeProxyTest {
+  private final MemoryApi server = new MemoryApi(InstantSource.system(), new Random(1));
+  private final ApiClient api = new ApiClient(server);
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void cluster() {
+    assumeTrue(Lab.isPossible(), "needs root, nft, nsenter and conntrack");
+    addNode(1);
+    addNode(3);
+  }
+
+  private void addNode(int number) {
+    Resource<Node> nodes = api.resource(Node.class);
+    nodes.create(
+        new NodeBuilder()
+            .withNewMetadata()
+            .withName("n" + number)
+            .endMetadata()
+            .withNewSpec()
+            .withPodCIDR("10.244." + number + ".0/24")
+            .endSpec()
+            .build());
+    Map<String, String> address = Map.of("type", "InternalIP", "address", "10.200.0.1" + number);
+    nodes.mergePatchStatus("n" + number, Map.of("status", Map.of("addresses", List.of(address))));
+  }
+
+  private void addPolicy() {
+    api.resource(NetworkPolicy.class)
+        .create(
+            new NetworkPolicyBuilder()
+                .withNewMetadata()
+                .withNamespace("default")
+                .withName("closed")
+                .endMetadata()
+                .withNewSpec()
+                .endSpec()
+                .build());
+  }
+
+  @Test
+  void podsWaitForPoliciesAndRoutesDoNot() throws Exception {
+    addPolicy();
+    server.faults((method, path) ->
+        path.contains("networkpolicies") ? MemoryApi.Fault.FORBIDDEN : MemoryApi.Fault.NONE);
+    Path configuration = folder.resolve("cni/10-kontiki.conflist");
+    try (Lab lab = new Lab();
+        RunningProxy running = new RunningProxy(lab, api, folder)) {
+      running.await(() -> running.proxy.behind().orElse("").contains("kontiki:network-policies"));
+      // The last part of a round.
+      running.await(() -> running.programs().contains("ip -4 -o addr show"));
+      Surroundings node = new Surroundings(lab.nodeCommand());
+      assertThat(node.run("ip", "route")).contains("10.244.3.0/24 via 10.200.0.13");
+      assertThat(configuration).doesNotExist();
+      server.faults(MemoryApi.Faults.NONE);
+      running.await(() -> Files.exists(configuration));
+      assertThat(node.run("nft", "list", "tables")).contains(Policies.TABLE);
+    }
+  }
+
+  @Test
+  void aChangeRunsOnlyWhatItConcerns() throws Exception {
+    try (Lab lab = new Lab();
+        RunningProxy running = new RunningProxy(lab, api, folder)) {
+      running.await(() -> running.proxy.behind().isEmpty());
+      int before = running.programs().size();
+      api.resource(Node.class)
+          .mergePatch("n3", Map.of("metadata", Map.of("labels", Map.of("a", "b"))));
+      for (int number = 1; number <= 2; number++) {
+        long start = System.nanoTime();
+        api.resource(Service.class).create(ManyServicesTest.service(number));
+        running.millisUntilRules(start);
+      }
+      assertThat(running.programs().stream().skip(before)).containsExactly("nft -f -", "nft -f -");
+      addNode(4);
+      running.await(() -> Lab.run("ip -n " + lab.node + " route").contains("10.244.4.0/24"));
+    }
+  }
+}

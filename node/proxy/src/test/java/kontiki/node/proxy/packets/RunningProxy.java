@@ -1,0 +1,112 @@
+package kontiki.node.proxy.packets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import kontiki.node.proxy.NodeProxy;
+import kontiki.node.proxy.ProxyMode;
+import kontiki.node.proxy.network.PodNetwork;
+import kontiki.node.proxy.network.PodNetworkPlan.Own;
+import kontiki.node.proxy.network.TunnelKeys;
+import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.rules.NftablesProxy;
+import kontiki.node.proxy.rules.ServicePlan;
+import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.orchestrator.client.ApiClient;
+
+/** The proxy of a lab's node as its command runs it, but without DNS; it notes its programs. */
+final class RunningProxy implements AutoCloseable {
+  private static final CountDownLatch NEVER = new CountDownLatch(1);
+  private static final String NOTING = "echo \"$*\" >>\"$0\"; exec \"$@\"";
+
+  final NodeProxy proxy;
+  final long begunNanos;
+  private final Path notes;
+  private final FutureTask<Void> running;
+  private final Thread thread;
+  private final BlockingQueue<Long> appliedNanos = new LinkedBlockingQueue<>();
+
+  RunningProxy(Lab lab, ApiClient api, Path folder) throws InterruptedException {
+    notes = folder.resolve("programs");
+    Surroundings node = new Surroundings(lab.nodeCommand("sh", "-c", NOTING, notes.toString()));
+    ServiceProxy rules =
+        new Timed(new NftablesProxy(node, List.of(ServiceContract.RANGES)), appliedNanos);
+    PodNetwork network =
+        new PodNetwork(node, folder.resolve("cni"), folder.resolve("ipam"), TunnelKeys.NONE);
+    proxy =
+        new NodeProxy(
+            api,
+            new Own("n1", Lab.NODE_ADDRESS, List.of("10.244.0.0/16")),
+            Optional.empty(),
+            new NodeProxy.Executors(node, ProxyMode.NFTABLES, rules, network, Optional.empty()));
+    proxy.awaitSync();
+    begunNanos = System.nanoTime();
+    running =
+        new FutureTask<>(() -> {
+          proxy.run();
+          return null;
+        });
+    thread = Thread.ofPlatform().daemon().start(running);
+  }
+
+  private record Timed(ServiceProxy real, BlockingQueue<Long> appliedNanos)
+      implements ServiceProxy {
+    @Override
+    public void apply(List<ServicePlan> services) throws IOException {
+      real.apply(services);
+      appliedNanos.add(System.nanoTime());
+    }
+
+    @Override
+    public void verify() throws IOException {
+      real.verify();
+    }
+
+    @Override
+    public void remove() throws IOException {
+      real.remove();
+    }
+  }
+
+  /** Waits until the kernel has got rules after this moment; how long after it that was. */
+  long millisUntilRules(long sinceNanos) throws InterruptedException {
+    long took;
+    do {
+      took = appliedNanos.take() - sinceNanos;
+    } while (took < 0);
+    return TimeUnit.NANOSECONDS.toMillis(took);
+  }
+
+  List<String> programs() throws IOException {
+    return Files.readAllLines(notes);
+  }
+
+  void await(Callable<Boolean> condition) throws Exception {
+    long start = System.nanoTime();
+    while (!condition.call()) {
+      assertThat(Duration.ofNanos(System.nanoTime() - start))
+          .as("waiting, while the proxy says %s", proxy.behind())
+          .isLessThan(Duration.ofMinutes(1));
+      boolean unused = NEVER.await(20, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  @Override
+  public void close() {
+    running.cancel(true);
+    assertThatCode(thread::join).doesNotThrowAnyException();
+    proxy.close();
+  }
+}
