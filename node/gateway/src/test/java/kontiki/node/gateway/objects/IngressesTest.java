@@ -155,4 +155,24 @@ class IngressesTest {
                 HostPattern.EVERY,
                 "default/rest"));
   }
+
+  @Test
+  void theDefaultBackendGetsWhatNoRuleHas() {
+    Ingress rest =
+        ingress("rest", "{'defaultBackend': {'service': {'name': 'web', 'port': {'number': 90}}}}");
+    Ingress ruled =
+        ingress(
+            "web",
+            "{'rules': [{'host': 'a.example', 'http': {'paths': [%s]}}]}"
+                .formatted(path("/shop", "{'number': 80}")));
+    Backends backends = new Backends(List.of(WEB), List.of(slice("{}")), TlsRules.NONE);
+    RouteTable table = RouteTable.of(Ingresses.routes(List.of(rest, ruled), backends));
+    RequestHead other =
+        RequestHead.of(false, "GET", "b.example", "/shop", name -> Optional.empty());
+    assertThat(
+            List.of(
+                decide(table, "/shop"), decide(table, "/else"), table.decide(other, "/shop", 0)))
+        .map(one -> ((Decision.Forward) one).backend().endpoints().getFirst().getPort())
+        .containsExactly(8080, 9090, 9090);
+  }
 }
