@@ -134,7 +134,8 @@ public final class GatewayFollower implements AutoCloseable {
   /** Policies count together with the authorities that they name, never without. */
   private @Nullable Duration readPolicies() {
     Informer<BackendTLSPolicy> known = policies;
-    if (known != null && !known.hasSynced()) {
+    // A kind without objects tells nobody when it has been read: the first change is told here.
+    if (!informers.stream().allMatch(Informer::hasSynced)) {
       return SYNC;
     }
     List<BackendTLSPolicy> all = known == null ? List.of() : known.store().list();
