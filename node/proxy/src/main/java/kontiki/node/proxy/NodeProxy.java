@@ -14,6 +14,8 @@ import kontiki.node.proxy.dns.ClusterDns;
 import kontiki.node.proxy.dns.NamesView;
 import kontiki.node.proxy.dns.ServiceNames;
 import kontiki.node.proxy.network.BalancerAddresses;
+import kontiki.node.proxy.network.OtherPlugin;
+import kontiki.node.proxy.network.OtherPlugins;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkPlan;
@@ -21,6 +23,7 @@ import kontiki.node.proxy.network.PodNetworkPlan.Own;
 import kontiki.node.proxy.network.PodNetworkSetting;
 import kontiki.node.proxy.peers.Peer;
 import kontiki.node.proxy.policy.Policies;
+import kontiki.node.proxy.policy.PolicyScope;
 import kontiki.node.proxy.program.Program;
 import kontiki.node.proxy.program.Surroundings;
 import kontiki.node.proxy.rules.ConntrackPlan;
@@ -45,12 +48,14 @@ public final class NodeProxy implements AutoCloseable {
    *
    * @param node where programs run
    * @param mode that of the proxy
+   * @param plugins finds who makes the network instead, where anybody may
    */
   public record Executors(
       Surroundings node,
       ProxyMode mode,
       ServiceProxy proxy,
       PodNetwork network,
+      Optional<OtherPlugins> plugins,
       Optional<ClusterDns> dns) {}
 
   private final Own own;
@@ -66,10 +71,13 @@ public final class NodeProxy implements AutoCloseable {
   private final Policies policies;
   private List<ServicePlan> led = List.of();
   private @Nullable PodNetworkPlan network;
+  private Optional<OtherPlugin> plugin = Optional.empty();
   private @Nullable SortedSet<String> announced;
 
-  /** The ranges of pods for which policies count. */
-  private List<String> policed = List.of();
+  private Policed policed = new Policed(List.of(), Optional.empty());
+
+  /** For which pods policies count. */
+  private record Policed(List<String> ranges, Optional<OtherPlugin> plugin) {}
 
   /**
    * Begins to follow the cluster.
@@ -180,11 +188,27 @@ public final class NodeProxy implements AutoCloseable {
   private void applyPolicies() throws IOException {
     List<String> ranges =
         cluster.own().map(node -> ClusterView.network(node).podRanges()).orElse(List.of());
-    policies.apply(ranges);
-    if (!ranges.equals(policed)) {
-      policed = ranges;
+    plugin = plugin();
+    Policed next = new Policed(ranges, plugin);
+    PolicyScope scope = PolicyScope.of(next.plugin());
+    policies.apply(ranges, scope);
+    if (!next.equals(policed)) {
+      next.plugin()
+          .ifPresent(one ->
+              LOG.warn(
+                  "another CNI plugin makes the network of new pods, and network policies {}:"
+                      + " plugin={}",
+                  scope.words(),
+                  one.type()));
+      policed = next;
       loop.changed(Part.NETWORK);
     }
+  }
+
+  private Optional<OtherPlugin> plugin() throws IOException {
+    return executors.plugins().isEmpty()
+        ? Optional.empty()
+        : executors.plugins().get().find(setting);
   }
 
   /** Pods that run keep their routes whatever becomes of policies; the first ones wait for them. */
@@ -193,7 +217,14 @@ public final class NodeProxy implements AutoCloseable {
     if (cluster.takeNetworkChange() || network == null || network.mode() != mode) {
       network = PodNetworkPlan.of(mode, ClusterView.nodes(cluster.nodes()), own);
     }
-    executors.network().apply(network, network.ownRanges().equals(policed));
+    Optional<OtherPlugin> found = plugin();
+    if (!found.equals(plugin)) {
+      plugin = found;
+      loop.changed(Part.POLICIES);
+    }
+    executors
+        .network()
+        .apply(network, found, policed.equals(new Policed(network.ownRanges(), found)));
   }
 
   private void applyBalancers(boolean verifies) throws IOException {

@@ -13,6 +13,7 @@ import kontiki.node.proxy.NodeProxy.Executors;
 import kontiki.node.proxy.dns.ClusterDns;
 import kontiki.node.proxy.dns.DnsFlags;
 import kontiki.node.proxy.network.BalancerAddresses;
+import kontiki.node.proxy.network.OtherPlugins;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkPlan.Own;
@@ -127,6 +128,15 @@ public final class ProxyCommand implements Callable<Integer> {
       description = "Where host-local keeps its addresses.")
   private Path cniData = Path.of("");
 
+  @Option(
+      names = "--cni-bin-dir",
+      paramLabel = "DIR",
+      description = {
+        "The engine's folder of CNI programs, as 'init' and 'join' make it. With it, a plugin that",
+        "is installed in /etc/cni/net.d and /opt/cni/bin takes over the pod network."
+      })
+  private @Nullable Path cniPrograms;
+
   @Mixin private DnsFlags dnsFlags = new DnsFlags();
   @Mixin private TunnelFlags tunnelFlags = new TunnelFlags();
   @Mixin private HealthFlags healthFlags = new HealthFlags();
@@ -170,6 +180,7 @@ public final class ProxyCommand implements Callable<Integer> {
               proxyMode.proxy(Surroundings.HERE, ranges, SelectorProvider.provider()),
               new PodNetwork(
                   Surroundings.HERE, cniConfiguration, cniData, tunnelFlags.keys(nodeName)),
+              plugins(),
               dns);
       Own node = new Own(nodeName, nodeIp, List.of(clusterCidr.split(",")));
       try (NodeProxy proxy = new NodeProxy(api, node, network, executors)) {
@@ -178,6 +189,11 @@ public final class ProxyCommand implements Callable<Integer> {
       }
     }
     return 0;
+  }
+
+  private Optional<OtherPlugins> plugins() {
+    return Optional.ofNullable(cniPrograms)
+        .map(own -> new OtherPlugins(Path.of("/etc/cni/net.d"), Path.of("/opt/cni/bin"), own));
   }
 
   private ProxyMode proxyMode() {

@@ -112,7 +112,7 @@ final class ProxyLoop {
     try {
       step.run(part, isDue);
       if (failures.remove(part) != null || isDue) {
-        // Nobody tells when the certificate of the tunnel is renewed.
+        // Nobody tells when the certificate of the tunnel is renewed, or a plugin installed.
         Duration rest = part == Part.NETWORK ? TICK : VERIFY_INTERVAL;
         dueNanos.put(part, nanos.getAsLong() + rest.toNanos());
       }

@@ -9,6 +9,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
+import kontiki.node.proxy.network.OtherPlugins;
 import kontiki.node.proxy.program.Program;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfMade;
@@ -33,6 +34,11 @@ public final class Engine {
         InstantSource.system().instant());
   }
 
+  /** The engine knows one folder of CNI programs: this one has links to those of several. */
+  public static Path cniPrograms(Layout layout, String node) {
+    return layout.node(node).resolve("cni-bin");
+  }
+
   /** Writes the configuration of a node's containerd. */
   public static void configure(Layout layout, String node) throws IOException {
     Path engine = layout.engine(node);
@@ -40,6 +46,7 @@ public final class Engine {
       Files.createDirectories(engine.resolve(folder));
     }
     Files.createDirectories(layout.cniConfiguration(node));
+    OtherPlugins.prepare(cniPrograms(layout, node), Packages.cniPlugins());
     Files.createDirectories(layout.node(node).resolve("certs.d"));
     ClusterSpec.writeWhole(
         layout.node(node).resolve("containerd.toml"), configuration(layout, node));
@@ -99,7 +106,7 @@ public final class Engine {
             ImageArchive.PAUSE,
             layout.engineCertificate(node),
             layout.engineKey(node),
-            Packages.cniPlugins(),
+            cniPrograms(layout, node),
             layout.cniConfiguration(node),
             layout.node(node));
   }

@@ -41,7 +41,8 @@ public final class PodNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(PodNetwork.class);
 
   /** All that the kernel's state follows from. */
-  private record Wanted(PodNetworkPlan plan, boolean startsPods, String credentials) {}
+  private record Wanted(
+      PodNetworkPlan plan, Optional<OtherPlugin> other, boolean startsPods, String credentials) {}
 
   private final Surroundings node;
   private final TunnelKeys keys;
@@ -76,23 +77,28 @@ public final class PodNetwork {
    * certificates, not at each call.
    */
   public void apply(PodNetworkPlan plan) throws IOException {
-    apply(plan, true);
+    apply(plan, Optional.empty(), true);
   }
 
-  /** The same, which without {@code startsPods} writes no configuration for the engine. */
-  public void apply(PodNetworkPlan plan, boolean startsPods) throws IOException {
+  /**
+   * The same, which without {@code startsPods} writes no configuration for the engine. With another
+   * plugin the configuration is that one's, and routes and links are left to it.
+   */
+  public void apply(PodNetworkPlan plan, Optional<OtherPlugin> other, boolean startsPods)
+      throws IOException {
     String credentials = plan.mode() == PodNetworkMode.ENCRYPTED ? keys.credentials() : "";
-    Optional<Wanted> wanted = Optional.of(new Wanted(plan, startsPods, credentials));
+    Optional<Wanted> wanted = Optional.of(new Wanted(plan, other, startsPods, credentials));
     if (applied.equals(wanted) && System.nanoTime() - lookAgainNanos < 0) {
       return;
     }
     applied = Optional.empty();
-    change(plan, startsPods);
+    change(other.isPresent() ? plan.alone() : plan, other, startsPods);
     applied = wanted;
     lookAgainNanos = System.nanoTime() + LOOK_AGAIN.toNanos();
   }
 
-  private void change(PodNetworkPlan plan, boolean startsPods) throws IOException {
+  private void change(PodNetworkPlan plan, Optional<OtherPlugin> other, boolean startsPods)
+      throws IOException {
     Way way = Objects.requireNonNull(ways.get(plan.mode()));
     SortedMap<String, String> wanted = way.prepare(plan);
     SortedMap<String, String> there = routes();
@@ -114,7 +120,10 @@ public final class PodNetwork {
       present = Optional.of(way);
     }
     if (startsPods && !plan.ownRanges().isEmpty()) {
-      writeConfiguration(CniConfiguration.text(plan.ownRanges(), dataFolder, way.mtu()));
+      writeConfiguration(
+          other
+              .map(OtherPlugin::configuration)
+              .orElseGet(() -> CniConfiguration.text(plan.ownRanges(), dataFolder, way.mtu())));
     }
     if (!failed.isEmpty()) {
       throw new IOException(

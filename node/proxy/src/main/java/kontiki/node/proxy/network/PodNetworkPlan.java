@@ -84,6 +84,12 @@ public record PodNetworkPlan(
         peers);
   }
 
+  /** The same without any way to other nodes. */
+  PodNetworkPlan alone() {
+    return new PodNetworkPlan(
+        PodNetworkMode.ROUTES, clusterRanges, node, ownAddress, ownKey, ownRanges, new TreeMap<>());
+  }
+
   /** CIDR of the pods of the node {@code own} in each family, once it has some. */
   public static List<String> ownRanges(Collection<NodeNetwork> nodes, String own) {
     return nodes.stream()

@@ -81,6 +81,11 @@ public final class Policies implements AutoCloseable {
    * @throws IOException also while the policies are not known; the rules stay as they are
    */
   public void apply(List<String> ranges) throws IOException {
+    apply(ranges, PolicyScope.RANGE);
+  }
+
+  /** The same for some pods of the node. */
+  public void apply(List<String> ranges, PolicyScope scope) throws IOException {
     if (ranges.isEmpty()) {
       return;
     }
@@ -105,7 +110,9 @@ public final class Policies implements AutoCloseable {
           known.pods().store().list().stream()
               .flatMap(pod -> PolicyPod.of(pod, family).stream())
               .toList();
-      apply(family, PolicyRules.of(all, pods, namespaces, node, range, where));
+      apply(
+          family,
+          PolicyRules.of(all, new PolicyPeers(pods, namespaces), node, range, where, scope));
     }
     if (tables.containsKey(IpFamily.IPV6) && IpFamily.IPV6.among(ranges).isEmpty()) {
       apply(IpFamily.IPV6, PolicyRules.ofLinks(all));

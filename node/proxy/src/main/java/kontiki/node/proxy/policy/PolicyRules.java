@@ -122,16 +122,17 @@ public final class PolicyRules {
 
   private final List<PolicyPod> pods;
   private final PolicyPeers candidates;
+  private final PolicyScope scope;
   private final NftFamily family;
   private final String ip;
   private final String byAddress;
   private final SortedMap<String, VerdictMap> maps = new TreeMap<>();
   private final SortedMap<String, Chain> chains = new TreeMap<>();
 
-  private PolicyRules(
-      List<PolicyPod> pods, Map<String, Map<String, String>> namespaces, NftFamily family) {
-    this.pods = pods;
-    this.candidates = new PolicyPeers(pods, namespaces);
+  private PolicyRules(PolicyPeers candidates, NftFamily family, PolicyScope scope) {
+    this.pods = candidates.pods();
+    this.candidates = candidates;
+    this.scope = scope;
     this.family = family;
     this.ip = family.word();
     this.byAddress = "type " + family.addressType() + " : verdict;";
@@ -156,10 +157,20 @@ public final class PolicyRules {
       String node,
       String range,
       Where where) {
+    return of(policies, new PolicyPeers(pods, namespaces), node, range, where, PolicyScope.RANGE);
+  }
+
+  static RuleSet of(
+      Collection<NetworkPolicy> policies,
+      PolicyPeers candidates,
+      String node,
+      String range,
+      Where where,
+      PolicyScope scope) {
     NftFamily family = NftFamily.of(range);
     return policies.isEmpty()
         ? none(family)
-        : new PolicyRules(pods, namespaces, family).compute(policies, node, range, where);
+        : new PolicyRules(candidates, family, scope).compute(policies, node, range, where);
   }
 
   /** Those of IPv6 where pods have none but what each link has by itself. */
@@ -197,10 +208,11 @@ public final class PolicyRules {
       SortedMap<String, String> verdicts = new TreeMap<>();
       here.forEach(pod -> verdicts.put(pod.address(), verdict(pod, policies, direction, flow)));
       String map = direction.map() + flow.suffix;
-      String own = ip + " " + (direction == Direction.INGRESS ? flow.server : flow.client);
+      String side = direction == Direction.INGRESS ? flow.server : flow.client;
+      String unknown = scope == PolicyScope.KNOWN ? "return;" : "drop;";
       maps.put(map, new VerdictMap(byAddress, verdicts));
-      chain("by-" + map, own + " vmap @" + map + ";", "drop;");
-      rules.add(own + " " + range + " jump by-" + map + ";");
+      chain("by-" + map, ip + " " + side + " vmap @" + map + ";", unknown);
+      rules.add(scope.match(ip, side, range) + "jump by-" + map + ";");
     }
     return rules;
   }

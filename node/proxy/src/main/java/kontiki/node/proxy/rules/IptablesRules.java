@@ -95,10 +95,10 @@ final class IptablesRules {
     // route_localnet lets neighbours send to 127.0.0.1: only what was rewritten may arrive.
     input.add("! -i lo -d 127.0.0.0/8 " + NEW + " -m conntrack ! --ctstate DNAT -j DROP");
     if (!ranges.names().isEmpty()) {
-      for (String from : List.of("lo", PodNetwork.BRIDGE)) {
+      // Pods of another CNI plugin come by other links.
+      for (String from : List.of("-i lo", "-i " + PodNetwork.BRIDGE, "-s " + ranges.cluster())) {
         for (String protocol : List.of("udp", "tcp")) {
-          input.add(
-              "-i " + from + " -d " + ranges.names() + " -p " + protocol + " --dport 53 -j RETURN");
+          input.add(from + " -d " + ranges.names() + " -p " + protocol + " --dport 53 -j RETURN");
         }
       }
     }

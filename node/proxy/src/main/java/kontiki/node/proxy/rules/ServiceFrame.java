@@ -147,6 +147,8 @@ final class ServiceFrame {
             ? "iifname != \"lo\" ip daddr 127.0.0.0/8 ct state new ct status & dnat == 0 drop;"
             : "",
         named("iifname { \"lo\", \"" + PodNetwork.BRIDGE + "\" } %s " + DNS + " accept;"),
+        // Pods of another CNI plugin come by other links.
+        named(ip + " saddr " + cluster + " %s " + DNS + " accept;"),
         "ct state new jump refuse;");
     filter(chains, "forward", "ct state new jump refuse;", toServices + " drop;");
     filter(

@@ -1,19 +1,24 @@
 package kontiki.node.proxy.packets;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import kontiki.node.proxy.network.OtherPlugins;
 import kontiki.node.proxy.policy.Policies;
 import kontiki.node.proxy.program.Surroundings;
 import kontiki.orchestrator.client.ApiClient;
@@ -100,6 +105,50 @@ class NodeProxyTest {
       assertThat(running.programs().stream().skip(before)).containsExactly("nft -f -", "nft -f -");
       addNode(4);
       running.await(() -> Lab.run("ip -n " + lab.node + " route").contains("10.244.4.0/24"));
+    }
+  }
+
+  private void addPod(String namespace, String address) {
+    Resource<Pod> pods = api.resource(Pod.class).inNamespace(namespace);
+    pods.create(
+        new PodBuilder()
+            .withNewMetadata()
+            .withNamespace(namespace)
+            .withName("p")
+            .endMetadata()
+            .withNewSpec()
+            .withNodeName("n1")
+            .endSpec()
+            .build());
+    pods.mergePatchStatus("p", Map.of("status", Map.of("podIP", address)));
+  }
+
+  @Test
+  void anotherPluginTakesOverAndPoliciesGoOn() throws Exception {
+    addPolicy();
+    addPod("default", "10.244.1.2");
+    addPod("kube-system", "10.244.1.3");
+    Path programs = Files.createDirectory(folder.resolve("bin"));
+    OtherPlugins.prepare(folder.resolve("cni-bin"), programs);
+    Path theirs = Files.createDirectory(folder.resolve("net.d")).resolve("10-other.conflist");
+    Path engines = folder.resolve("cni/10-kontiki.conflist");
+    try (Lab lab = new Lab();
+        RunningProxy running = new RunningProxy(lab, api, folder)) {
+      lab.serveTcp(lab.podA, "a", "10.244.1.2", 80);
+      lab.serveTcp(lab.podB, "b", "10.244.1.3", 80);
+      running.await(() -> Files.exists(engines));
+      for (String type : List.of("calico", "ptp")) {
+        Files.createFile(programs.resolve(type));
+        Files.writeString(theirs, "{\"plugins\": [{\"type\": \"" + type + "\"}]}");
+        running.await(() -> Files.readString(engines).contains(type));
+        assertThat(Lab.run("ip -n " + lab.node + " route")).doesNotContain("10.244.3.0/24");
+        assertThat(lab.tcp(lab.podA, "10.244.1.3", 80, PodMatrix.ALLOWED_MILLIS)).startsWith("b ");
+        assertThatThrownBy(() -> lab.tcp(lab.podB, "10.244.1.2", 80, PodMatrix.REFUSED_MILLIS))
+            .isInstanceOf(SocketTimeoutException.class);
+      }
+      Files.delete(theirs);
+      running.await(() -> Files.readString(engines).contains("host-local"));
+      assertThat(Lab.run("ip -n " + lab.node + " route")).contains("10.244.3.0/24");
     }
   }
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import kontiki.node.proxy.NodeProxy;
 import kontiki.node.proxy.ProxyMode;
+import kontiki.node.proxy.network.OtherPlugins;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkPlan.Own;
 import kontiki.node.proxy.network.TunnelKeys;
@@ -50,7 +51,15 @@ final class RunningProxy implements AutoCloseable {
             api,
             new Own("n1", Lab.NODE_ADDRESS, List.of("10.244.0.0/16")),
             Optional.empty(),
-            new NodeProxy.Executors(node, ProxyMode.NFTABLES, rules, network, Optional.empty()));
+            new NodeProxy.Executors(
+                node,
+                ProxyMode.NFTABLES,
+                rules,
+                network,
+                Optional.of(
+                    new OtherPlugins(
+                        folder.resolve("net.d"), folder.resolve("bin"), folder.resolve("cni-bin"))),
+                Optional.empty()));
     proxy.awaitSync();
     begunNanos = System.nanoTime();
     running =
