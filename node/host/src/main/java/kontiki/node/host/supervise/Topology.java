@@ -15,6 +15,7 @@ import kontiki.node.host.cluster.Processes;
 import kontiki.node.host.cluster.SecretKeys;
 import kontiki.node.host.cluster.Site;
 import kontiki.node.host.machine.Cgroups;
+import kontiki.node.host.machine.Engine;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -320,6 +321,9 @@ public final class Topology {
             .add("--cluster-dns", site.dnsAddress())
             .add("--cluster-domain", site.domain())
             .add("--upstream-dns", site.isMachine() ? RESOLVER : layout.resolver());
+    if (site.isMachine()) {
+      arguments.add("--cni-bin-dir", Engine.cniPrograms(layout, node));
+    }
     // What joined before nodes had certificates for each other shows the one that it has.
     boolean hasOwn = Files.exists(pki.certificate(CertificateSet.NODE, node));
     CertificateSet set = hasOwn ? CertificateSet.NODE : CertificateSet.API_SERVER_NODE;
