@@ -91,6 +91,8 @@ public final class Bringup {
         Trees.delete(engine);
       }
       Trees.delete(layout.cniData(place.name()));
+      // No pod starts without it, and the proxy writes it once network policies count again.
+      Trees.delete(layout.cniConfiguration(place.name()));
     }
   }
 
