@@ -35,6 +35,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
 
 /**
  * Makes a machine a further control plane. What can fail by itself comes first: the store is told
@@ -75,8 +76,7 @@ final class PlaneJoin {
     Trees.delete(fresh);
     SealedAuthorities.write(files, PkiDirectory.empty(fresh));
     ApiServers.write(layout, List.of(reached));
-    PkiDirectory pki =
-        PkiDirectory.create(fresh, CertificateNames.plan(planned), InstantSource.system());
+    PkiDirectory pki = certify(planned, fresh);
     KubeConfig admin =
         new Kubeconfigs(pki, planned.site()).admin().withServers(List.of("https://" + reached));
     try (ApiClient api = ApiClient.connect(admin)) {
@@ -90,6 +90,22 @@ final class PlaneJoin {
       try (StoreMembers members = StoreMembers.connect(stores, pki)) {
         return enter(entering, members, fresh, api);
       }
+    }
+  }
+
+  /** Where certificates are still to be brought, the machine is left with those that it had. */
+  private static PkiDirectory certify(ClusterSpec planned, Path fresh) throws IOException {
+    Layout layout = planned.layout();
+    if (Files.isDirectory(layout.pki())) {
+      SealedAuthorities.addBrought(PkiDirectory.open(layout.pki()), PkiDirectory.open(fresh));
+    }
+    try {
+      return PkiDirectory.create(fresh, CertificateNames.plan(planned), InstantSource.system());
+    } catch (PkiException lacking) {
+      for (Path made : List.of(fresh, layout.servers(), layout.spec())) {
+        Trees.delete(made);
+      }
+      throw lacking;
     }
   }
 

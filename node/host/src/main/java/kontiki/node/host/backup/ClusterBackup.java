@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +34,8 @@ import kontiki.pki.ca.PkiDirectory;
 
 /**
  * One file that holds a whole cluster: what it is, the authorities of its certificates with their
- * keys, the key of its service accounts, and its store as it was at one revision. All of it is
- * sealed. Volumes and images are not in it.
+ * keys and all that they have issued and revoked here, the key of its service accounts, and its
+ * store as it was at one revision. All of it is sealed. Volumes and images are not in it.
  */
 public final class ClusterBackup {
   private static final String SPEC = "cluster.json";
@@ -42,8 +43,8 @@ public final class ClusterBackup {
   private static final String RESOLVER = "resolv.conf";
   private static final String AUTHORITIES = "authorities/";
 
-  /** A file with a key or a description is never larger; a store may be. */
-  private static final int SMALL_BYTES = 1 << 20;
+  /** A file with keys, revocations or a description is never larger; a store may be. */
+  private static final int SMALL_BYTES = 16 << 20;
 
   /** A store takes no more changes where its disk has less than half of this free. */
   private static final long RESERVE_BYTES = 128L << 20;
@@ -84,8 +85,10 @@ public final class ClusterBackup {
             "the keys of the cluster were changed meanwhile, and the store may need others than"
                 + " were saved: run this again");
       }
+      authorities.putAll(SealedAuthorities.readLeaves(pki));
       try {
         pack(layout, authorities, snapshot, part, phrase);
+        sync(part);
       } catch (IOException failed) {
         throw new IOException(
             "the backup cannot be written to "
@@ -99,9 +102,16 @@ public final class ClusterBackup {
         throw new IOException(file + " is there already: choose another name");
       }
       Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+      sync(file.resolveSibling("."));
     } finally {
       Files.deleteIfExists(part);
       Trees.delete(folder);
+    }
+  }
+
+  private static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
     }
   }
 

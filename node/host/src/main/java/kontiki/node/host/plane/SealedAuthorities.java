@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -19,12 +21,13 @@ import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.SecretKeys;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.SetCopy;
 
 /**
  * What a further control plane must have of the first one: the authorities of all certificate sets
- * with their keys, the key that signs tokens of service accounts, and those that secrets lie
- * encrypted with. Sealed with a key that only people carry, as kubeadm does it: each file by
- * AES-256-GCM, bound to its name. Pure, but for {@link #read} and {@link #write}.
+ * with their keys and what they have revoked, the key that signs tokens of service accounts, and
+ * those that secrets lie encrypted with. Sealed with a key that only people carry, as kubeadm does
+ * it: each file by AES-256-GCM, bound to its name. Pure, but for what reads or writes a directory.
  */
 public final class SealedAuthorities {
   /** What the command is to be given that makes a new one. */
@@ -35,8 +38,7 @@ public final class SealedAuthorities {
   private static final int KEY_BYTES = 32;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
-  private static final String AUTHORITY = "_ca.crt";
-  private static final String AUTHORITY_KEY = "_ca.key";
+
   private static final String ACCOUNTS = "sa.pub";
   private static final String ACCOUNTS_KEY = "sa.key";
 
@@ -58,8 +60,13 @@ public final class SealedAuthorities {
   public static Map<String, byte[]> read(PkiDirectory pki) throws IOException {
     Map<String, byte[]> files = new TreeMap<>();
     for (CertificateSet set : CertificateSet.values()) {
-      files.put(set.directory() + AUTHORITY, Files.readAllBytes(pki.authority(set)));
-      files.put(set.directory() + AUTHORITY_KEY, Files.readAllBytes(pki.authorityKey(set)));
+      SetCopy authority = SetCopy.ofAuthority(pki, set);
+      Optional<String> missing = authority.missing();
+      if (missing.isPresent()) {
+        throw new IOException(
+            pki.authority(set).resolveSibling(missing.get()) + " is missing: put it back");
+      }
+      add(authority, files);
     }
     files.put(ACCOUNTS, Files.readAllBytes(pki.serviceAccountPublicKey()));
     files.put(ACCOUNTS_KEY, Files.readAllBytes(pki.serviceAccountKey()));
@@ -70,12 +77,51 @@ public final class SealedAuthorities {
     return files;
   }
 
+  /** What a backup has besides: certificates that were brought, and those issued for others. */
+  public static Map<String, byte[]> readLeaves(PkiDirectory pki) {
+    Map<String, byte[]> files = new TreeMap<>();
+    for (CertificateSet set : CertificateSet.values()) {
+      add(SetCopy.ofLeaves(pki, set), files);
+    }
+    return files;
+  }
+
+  private static void add(SetCopy copy, Map<String, byte[]> files) {
+    copy.texts()
+        .forEach((name, text) ->
+            files.put(
+                copy.set().directory() + "_" + name, text.getBytes(StandardCharsets.US_ASCII)));
+  }
+
+  private static SetCopy copyOf(CertificateSet set, Map<String, byte[]> files) {
+    String prefix = set.directory() + "_";
+    Map<String, String> texts = new TreeMap<>();
+    files.forEach((name, content) -> {
+      if (name.startsWith(prefix)) {
+        texts.put(name.substring(prefix.length()), new String(content, StandardCharsets.US_ASCII));
+      }
+    });
+    return new SetCopy(set, texts);
+  }
+
+  /** Adds the certificates that were brought for the sets that nobody in the cluster can sign. */
+  public static void addBrought(PkiDirectory brought, PkiDirectory pki) {
+    for (CertificateSet set : CertificateSet.values()) {
+      if (SetCopy.ofAuthority(pki, set).isSignedElsewhere()) {
+        SetCopy.ofLeaves(brought, set).writeTo(pki);
+      }
+    }
+  }
+
   /** Puts all into a directory that has nothing of it. */
   public static void write(Map<String, byte[]> files, PkiDirectory pki) throws IOException {
     for (CertificateSet set : CertificateSet.values()) {
-      String authority = text(files, set.directory() + AUTHORITY);
-      pki.trust(set, authority);
-      writePrivate(pki.authorityKey(set), text(files, set.directory() + AUTHORITY_KEY));
+      SetCopy copy = copyOf(set, files);
+      Optional<String> missing = copy.missing();
+      if (missing.isPresent()) {
+        throw notHandedOn(set.directory() + "_" + missing.get());
+      }
+      copy.writeTo(pki);
     }
     writePrivate(pki.serviceAccountKey(), text(files, ACCOUNTS_KEY));
     Files.writeString(pki.serviceAccountPublicKey(), text(files, ACCOUNTS));
@@ -88,16 +134,20 @@ public final class SealedAuthorities {
   private static String text(Map<String, byte[]> files, String name) throws IOException {
     byte[] bytes = files.get(name);
     if (bytes == null) {
-      throw new IOException("the control plane has not handed on " + name + ": " + NEW_KEY);
+      throw notHandedOn(name);
     }
     return new String(bytes, StandardCharsets.US_ASCII);
+  }
+
+  private static IOException notHandedOn(String name) {
+    return new IOException("the control plane has not handed on " + name + ": " + NEW_KEY);
   }
 
   private static void writePrivate(Path file, String text) throws IOException {
     Files.deleteIfExists(file);
     Files.createFile(
         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(file, text);
+    Files.writeString(file, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
   }
 
   /** The data of a Secret: each file sealed. */

@@ -1,5 +1,6 @@
 package kontiki.node.host.supervise;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +34,11 @@ record Arguments(List<String> words) {
         .add("--leader-elect-retry-period", "1s");
   }
 
-  /** Signs approved requests for certificates with the authority of a set. */
+  /** Signs approved requests for certificates with the authority of a set, if its key is here. */
   Arguments signing(String signer, CertificateSet set, PkiDirectory pki) {
+    if (!Files.exists(pki.authorityKey(set))) {
+      return this;
+    }
     return add("--cluster-signing-" + signer + "-cert-file", pki.authority(set))
         .add("--cluster-signing-" + signer + "-key-file", pki.authorityKey(set));
   }

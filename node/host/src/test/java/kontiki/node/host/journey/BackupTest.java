@@ -3,7 +3,8 @@ package kontiki.node.host.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -12,19 +13,24 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.node.host.Main;
 import kontiki.node.host.backup.ClusterBackup;
 import kontiki.node.host.cluster.CertificateNames;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Processes;
+import kontiki.node.host.cluster.SecretKeys;
 import kontiki.node.host.cluster.Site;
 import kontiki.node.host.plane.StoreMembers;
+import kontiki.node.host.secrets.StoredSecrets;
+import kontiki.node.host.supervise.Kubeconfigs;
+import kontiki.orchestrator.client.ApiClient;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.Revocations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a cluster was is there again, on a machine that has nothing but the file. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class BackupTest {
-  private static final ByteString KEY = ByteString.copyFromUtf8("/registry/precious");
+  private static final Map<String, String> DATA = Map.of("a", "aHVudGVyMg==");
   private static final char[] PHRASE = "correct horse".toCharArray();
 
   @TempDir private Path folder;
@@ -69,6 +75,29 @@ class BackupTest {
   private static int restore(List<String> arguments) {
     List<String> words = new ArrayList<>(List.of("kv", "snapshot", "restore"));
     words.addAll(arguments);
+    return run(words);
+  }
+
+  private static void pki(PkiDirectory pki, String... arguments) {
+    List<String> words = new ArrayList<>(List.of("pki"));
+    words.addAll(List.of(arguments));
+    words.add("--dir=" + pki.root());
+    run(words);
+  }
+
+  private static RoleProcess apiServer(ClusterSpec spec, PkiDirectory pki) throws IOException {
+    SecretKeys.ensure(spec);
+    return RoleProcess.start(
+        spec.dataDirectory(), "info", SmallHouse.apiServerFlags(pki, client(spec).getFirst()));
+  }
+
+  private static ApiClient admin(RoleProcess server, ClusterSpec spec) throws Exception {
+    String url = "https://127.0.0.1:" + server.port("ready addresses=");
+    PkiDirectory pki = PkiDirectory.open(spec.layout().pki());
+    return ApiClient.connect(new Kubeconfigs(pki, spec.site()).admin().withServers(List.of(url)));
+  }
+
+  private static int run(List<String> words) {
     StringWriter said = new StringWriter();
     int code =
         Main.run(
@@ -82,11 +111,26 @@ class BackupTest {
     ClusterSpec before = machine(1);
     before.write(before.layout().spec());
     PkiDirectory pki = certificates(before);
+    SecretKeys.ensure(before);
+    pki(pki, "issue", "apiserver", "alice", "--out=" + folder);
+    pki(pki, "issue", "apiserver", "eve", "--out=" + folder);
+    pki(pki, "revoke", "apiserver/eve");
+    Files.move(pki.authorityKey(CertificateSet.STORE_PEER), folder.resolve("kept"));
+    pki(pki, "import", "store-peer", "--authority=" + pki.authority(CertificateSet.STORE_PEER));
     Path file = folder.resolve("saved");
     try (RoleProcess member = PlanesTest.start(before, pki)) {
       PlanesTest.awaitServing(member, "127.0.8.1");
-      try (KvClient store = StoreMembers.client(client(before), pki)) {
-        var unused = store.put(KEY, ByteString.copyFromUtf8("kept"));
+      try (RoleProcess server = apiServer(before, pki);
+          ApiClient api = admin(server, before)) {
+        Secret secret =
+            new SecretBuilder()
+                .withNewMetadata()
+                .withName("hidden")
+                .withNamespace("default")
+                .endMetadata()
+                .withData(DATA)
+                .build();
+        Secret unused = api.resource(Secret.class).inNamespace("default").create(secret);
       }
       ClusterBackup.write(before, client(before), file, PHRASE);
     }
@@ -104,12 +148,21 @@ class BackupTest {
     for (CertificateSet set : CertificateSet.values()) {
       assertThat(again.authority(set)).hasSameTextualContentAs(pki.authority(set));
     }
+    assertThat(Revocations.beside(again.authority(CertificateSet.API_SERVER)))
+        .hasSameTextualContentAs(Revocations.beside(pki.authority(CertificateSet.API_SERVER)));
+    assertThat(again.authorityKey(CertificateSet.STORE_PEER)).doesNotExist();
+    pki(again, "revoke", "apiserver/alice");
+    pki(again, "verify");
     try (RoleProcess member = PlanesTest.start(after, again)) {
       PlanesTest.awaitServing(member, "127.0.8.2");
       // Who was let in before is let in now.
       try (KvClient store = StoreMembers.client(client(after), pki)) {
-        assertThat(store.range(KeyRange.single(KEY)).getKvs(0).getValue().toStringUtf8())
-            .isEqualTo("kept");
+        assertThat(new StoredSecrets(store).count()).containsOnlyKeys("key1");
+      }
+      try (RoleProcess server = apiServer(after, again);
+          ApiClient api = admin(server, before)) {
+        assertThat(api.resource(Secret.class).inNamespace("default").get("hidden").getData())
+            .isEqualTo(DATA);
       }
     }
   }

@@ -39,7 +39,9 @@ final class SmallHouse implements AutoCloseable {
           role(
               "info,kontiki.kvstore.access=debug", StoreMember.flags(folder.resolve("store"), pki));
       this.apiServer =
-          role("info,kontiki.access=debug", apiServerFlags(store.port("listening address=")));
+          role(
+              "info,kontiki.access=debug",
+              apiServerFlags(pki, "https://127.0.0.1:" + store.port("listening address=")));
       int port = apiServer.port("ready addresses=");
       Path kubeconfig = kubeconfig("controllers", port);
       var unused =
@@ -102,10 +104,10 @@ final class SmallHouse implements AutoCloseable {
     return role;
   }
 
-  private List<String> apiServerFlags(int storePort) {
+  static List<String> apiServerFlags(PkiDirectory pki, String store) {
     return List.of(
         "apiserver",
-        "--etcd-servers=https://127.0.0.1:" + storePort,
+        "--etcd-servers=" + store,
         "--etcd-cafile=" + pki.authority(CertificateSet.STORE_CLIENT),
         "--etcd-certfile=" + pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"),
         "--etcd-keyfile=" + pki.key(CertificateSet.STORE_CLIENT, "apiserver"),

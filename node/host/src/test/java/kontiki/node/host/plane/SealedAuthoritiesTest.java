@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +15,14 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import kontiki.node.host.Main;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.Processes;
+import kontiki.node.host.supervise.Topology;
+import kontiki.pki.ca.AuthorityFiles;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
@@ -44,6 +52,72 @@ class SealedAuthoritiesTest {
     assertThat(second.serviceAccountKey()).hasSameTextualContentAs(first.serviceAccountKey());
     assertThat(second.serviceAccountPublicKey())
         .hasSameTextualContentAs(first.serviceAccountPublicKey());
+  }
+
+  private PkiDirectory first() {
+    ClusterPlan plan = ClusterPlan.of(List.of(), List.of(), List.of());
+    return PkiDirectory.create(folder.resolve("a"), plan, InstantSource.system());
+  }
+
+  private static void run(String... words) {
+    StringWriter said = new StringWriter();
+    PrintWriter out = new PrintWriter(said, true);
+    assertThat(Main.run(out, out, words)).as("%s", said).isZero();
+  }
+
+  @Test
+  void whatIsRevokedAndASuccessorGoAlong() throws IOException {
+    PkiDirectory first = first();
+    run("pki", "revoke", "node", "--serial=a1", "--dir=" + first.root());
+    run("pki", "rotate", "node", "--step", "--dir=" + first.root());
+    PkiDirectory second = PkiDirectory.empty(folder.resolve("b"));
+    SealedAuthorities.write(SealedAuthorities.read(first), second);
+    assertThat(AuthorityFiles.read(second, CertificateSet.NODE))
+        .isEqualTo(AuthorityFiles.read(first, CertificateSet.NODE));
+  }
+
+  @Test
+  void whatAnEarlierReleaseWroteIsEnoughAndLessIsNot() throws IOException {
+    PkiDirectory first = first();
+    Map<String, byte[]> files = new TreeMap<>();
+    for (CertificateSet set : CertificateSet.values()) {
+      files.put(set.directory() + "_ca.crt", Files.readAllBytes(first.authority(set)));
+      files.put(set.directory() + "_ca.key", Files.readAllBytes(first.authorityKey(set)));
+    }
+    files.put("sa.key", Files.readAllBytes(first.serviceAccountKey()));
+    files.put("sa.pub", Files.readAllBytes(first.serviceAccountPublicKey()));
+    PkiDirectory second = PkiDirectory.empty(folder.resolve("b"));
+    SealedAuthorities.write(files, second);
+    assertThat(SealedAuthorities.read(second)).containsExactlyEntriesOf(files);
+
+    files.remove("node_ca.key");
+    assertThatThrownBy(() -> SealedAuthorities.write(files, second))
+        .hasMessageContaining("has not handed on node_ca.key");
+  }
+
+  @Test
+  void withoutTheAuthoritysKeyAControlPlaneBringsItsCertificates() throws IOException {
+    PkiDirectory first = first();
+    Files.delete(first.authorityKey(CertificateSet.NODE));
+    assertThatThrownBy(() -> SealedAuthorities.read(first)).hasMessageContaining("is missing");
+    run(
+        "pki",
+        "import",
+        "node",
+        "--authority=" + first.authority(CertificateSet.NODE),
+        "--dir=" + first.root());
+    PkiDirectory second = PkiDirectory.empty(folder.resolve("b"));
+    SealedAuthorities.write(SealedAuthorities.read(first), second);
+    ClusterPlan plan = ClusterPlan.of(List.of(), List.of(), List.of());
+    assertThatThrownBy(() -> PkiDirectory.create(second.root(), plan, InstantSource.system()))
+        .hasMessageContaining("must come from there: health (missing)");
+
+    SealedAuthorities.addBrought(first, second);
+    PkiDirectory.create(second.root(), plan, InstantSource.system());
+    ClusterSpec spec = new ClusterSpec("i", "m", folder, 1, 1, Processes.SHARED, Optional.empty());
+    assertThat(String.join(" ", new Topology(spec, second).processes().getFirst().command()))
+        .contains("--cluster-signing-kubelet-client")
+        .doesNotContain("--cluster-signing-node-to-node");
   }
 
   private static byte[] bytes(String text) {
