@@ -17,6 +17,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Site;
 import kontiki.node.host.join.Introduction;
 import kontiki.node.host.join.JoinTarget;
+import kontiki.node.host.join.KubeletConfigMap;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkSetting;
 import kontiki.orchestrator.client.ApiClient;
@@ -36,13 +37,15 @@ final class ClusterOpening {
    * @param uploadCerts whether further control planes are let in
    * @param certificateKey null for a random one
    * @param network how pods reach those of other machines; empty to leave it as it is
+   * @param kubelet a KubeletConfiguration for all nodes; empty for none
    */
   record Choices(
       @Nullable String token,
       Duration tokenLife,
       boolean uploadCerts,
       @Nullable String certificateKey,
-      Optional<PodNetworkMode> network) {
+      Optional<PodNetworkMode> network,
+      String kubelet) {
     @Override
     public String toString() {
       return "Choices[tokenLife=" + tokenLife + ", uploadCerts=" + uploadCerts + "]";
@@ -114,6 +117,9 @@ final class ClusterOpening {
       new Introduction(api)
           .write(site, cluster.waysIn(), PkiDirectory.open(cluster.layout().pki()));
       choices.network().ifPresent(mode -> PodNetworkSetting.write(api, mode));
+      if (!choices.kubelet().isEmpty()) {
+        KubeletConfigMap.share(api, choices.kubelet());
+      }
     }
     if (phases.contains(InitPhase.MARK_CONTROL_PLANE)) {
       Node unused =

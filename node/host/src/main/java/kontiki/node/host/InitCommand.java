@@ -18,9 +18,11 @@ import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ApiServers;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.KubeletFolder;
 import kontiki.node.host.cluster.Processes;
 import kontiki.node.host.cluster.Site;
 import kontiki.node.host.cluster.WaysIn;
+import kontiki.node.host.configuration.KubeadmFile;
 import kontiki.node.host.machine.MachineAddress;
 import kontiki.node.host.machine.Preflight;
 import kontiki.node.proxy.network.PodNetworkMode;
@@ -186,6 +188,9 @@ public final class InitCommand implements Callable<Integer> {
       description = "A configuration file of kubeadm; flags count before it.")
   private @Nullable Path config;
 
+  @Option(names = KubeadmFile.KUBELET_FLAG, hidden = true, description = "What --config has of it.")
+  private String kubelet = "";
+
   @Mixin private InitPhases phases = new InitPhases();
 
   @Option(names = "--yes", description = "Install missing packages without asking.")
@@ -243,8 +248,11 @@ public final class InitCommand implements Callable<Integer> {
         new ClusterOpening(
             out(),
             new ClusterOpening.Choices(
-                token, tokenLife, uploadCerts, certificateKey, podNetwork.mode()),
+                token, tokenLife, uploadCerts, certificateKey, podNetwork.mode(), kubelet),
             wanted);
+    if (wanted.contains(InitPhase.CONTROL_PLANE) && !Start.runs(cluster)) {
+      new KubeletFolder(cluster, site.node()).takeOver(kubelet);
+    }
     if (phases.single().isPresent()) {
       InitStep step = new InitStep(cluster, known.isPresent(), start, timeline);
       return step.run(phases.single().get(), certificateLife, opening) ? 0 : Main.FAILED;

@@ -19,12 +19,15 @@ import kontiki.node.host.bringup.Timeline;
 import kontiki.node.host.cluster.ApiServers;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.KubeletFolder;
 import kontiki.node.host.cluster.Processes;
 import kontiki.node.host.cluster.Site;
+import kontiki.node.host.configuration.KubeadmFile;
 import kontiki.node.host.join.CertificateOrder;
 import kontiki.node.host.join.ClusterSettings;
 import kontiki.node.host.join.Discovery;
 import kontiki.node.host.join.JoinTarget;
+import kontiki.node.host.join.KubeletConfigMap;
 import kontiki.node.host.machine.MachineAddress;
 import kontiki.node.host.machine.Preflight;
 import kontiki.node.host.plane.SealedAuthorities;
@@ -122,6 +125,9 @@ public final class JoinCommand implements Callable<Integer> {
       description = "A JoinConfiguration of kubeadm; flags count before it.")
   private @Nullable Path config;
 
+  @Option(names = KubeadmFile.KUBELET_FLAG, hidden = true, description = "What --config has of it.")
+  private String kubelet = "";
+
   @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
   @Mixin private JoinPhases phases = new JoinPhases();
@@ -204,37 +210,20 @@ public final class JoinCommand implements Callable<Integer> {
     timeline.step("found the cluster at " + server + "; token and authority are right");
     try (ApiClient api = ApiClient.connect(target.asNewcomer(secret, server))) {
       ClusterSettings settings = ClusterSettings.read(api);
-      String reached = URI.create(api.server()).getAuthority();
-      List<String> own = MachineAddress.ofFamilies(IpFamily.ofAll(settings.serviceRange()), named);
-      Site site =
-          new Site(
-              name,
-              own.getFirst(),
-              reached,
-              List.of(),
-              settings.podRange(),
-              settings.serviceRange(),
-              settings.domain(),
-              "",
-              Site.second(own));
-      ClusterSpec cluster =
-          proxyMode.choose(
-              new ClusterSpec(
-                  UUID.randomUUID().toString(),
-                  ClusterSpec.thisMachine(),
-                  folder,
-                  0,
-                  1,
-                  Processes.SHARED,
-                  Optional.empty(),
-                  site));
+      Site site = site(name, named, URI.create(api.server()).getAuthority(), settings);
+      if (start.report(site.problems())) {
+        return Main.FAILED;
+      }
+      ClusterSpec cluster = proxyMode.choose(worker(folder, site));
+      new KubeletFolder(cluster, name)
+          .takeOver(kubelet.isEmpty() ? KubeletConfigMap.shared(api) : kubelet);
       if (controlPlane) {
         String key = Objects.requireNonNull(certificateKey);
         ClusterSpec joined = new PlaneJoin(start, timeline).run(cluster, settings, api, key);
         farewell(joined);
         return 0;
       }
-      if (start.report(site.problems()) || !start.isPossible(cluster, false)) {
+      if (!start.isPossible(cluster, false)) {
         return Main.FAILED;
       }
       Files.createDirectories(folder);
@@ -244,6 +233,27 @@ public final class JoinCommand implements Callable<Integer> {
       farewell(cluster);
       return 0;
     }
+  }
+
+  private static Site site(String name, List<String> named, String server, ClusterSettings settings)
+      throws IOException {
+    List<String> own = MachineAddress.ofFamilies(IpFamily.ofAll(settings.serviceRange()), named);
+    return new Site(
+        name,
+        own.getFirst(),
+        server,
+        List.of(),
+        settings.podRange(),
+        settings.serviceRange(),
+        settings.domain(),
+        "",
+        Site.second(own));
+  }
+
+  private static ClusterSpec worker(Path folder, Site site) throws IOException {
+    String id = UUID.randomUUID().toString();
+    return new ClusterSpec(
+        id, ClusterSpec.thisMachine(), folder, 0, 1, Processes.SHARED, Optional.empty(), site);
   }
 
   private BootstrapToken checkArguments() {

@@ -69,7 +69,18 @@ final class Start {
    */
   boolean isPossible(ClusterSpec cluster, boolean isKnown)
       throws IOException, InterruptedException {
-    return !checks || (installPackages() && !report(problems(cluster, isKnown)));
+    if (!checks) {
+      return true;
+    }
+    if (!installPackages() || report(problems(cluster, isKnown))) {
+      return false;
+    }
+    Preflight.warnings().forEach(this::warn);
+    return true;
+  }
+
+  private void warn(String warning) {
+    command.commandLine().getErr().println("warning: " + warning);
   }
 
   /** Of the machine, if there is something to start; parts that run on need nothing more. */

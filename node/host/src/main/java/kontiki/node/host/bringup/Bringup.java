@@ -18,6 +18,7 @@ import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.CertificateNames;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.KubeletFolder;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.NodePlace;
 import kontiki.node.host.cluster.SecretKeys;
@@ -129,8 +130,8 @@ public final class Bringup {
   }
 
   /**
-   * Makes the certificates that are missing or outdated, and all kubeconfigs. A machine that has
-   * joined a cluster has got its certificates from there.
+   * Makes the certificates that are missing or outdated, all kubeconfigs and the kubelets'
+   * defaults. A machine that has joined a cluster has got its certificates from there.
    */
   public PkiDirectory issue() throws IOException {
     if (!spec.hasControlPlane() && !Clusters.hasJoined(spec)) {
@@ -149,6 +150,7 @@ public final class Bringup {
     new Kubeconfigs(pki, spec.site()).write(spec);
     for (NodePlace place : spec.places()) {
       Engine.certify(layout, place.name());
+      new KubeletFolder(spec, place.name()).prepare();
     }
     return pki;
   }

@@ -98,7 +98,7 @@ public final class Clusters {
     }
   }
 
-  /** Certificates may be there before their cluster is: with an authority that people bring. */
+  /** Authorities that people bring, and settings of nodes, may be there before their cluster. */
   private static boolean holdsOthers(Path folder) throws IOException {
     Path pki = new Layout(folder).pki();
     boolean isOurs =
@@ -106,7 +106,9 @@ public final class Clusters {
             .anyMatch(set -> Files.isDirectory(pki.resolve(set.directory())));
     try (DirectoryStream<Path> content = Files.newDirectoryStream(folder)) {
       for (Path each : content) {
-        if (!(isOurs && each.equals(pki)) && Trees.holdsFile(each)) {
+        boolean isBrought =
+            (isOurs && each.equals(pki)) || each.equals(new Layout(folder).nodeSettings());
+        if (!isBrought && Trees.holdsFile(each)) {
           return true;
         }
       }

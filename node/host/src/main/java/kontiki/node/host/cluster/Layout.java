@@ -43,6 +43,11 @@ public record Layout(Path root) {
     return root.resolve("nodes").resolve(name);
   }
 
+  /** What people tell the nodes of this machine. It may be there before the cluster is. */
+  public Path nodeSettings() {
+    return root.resolve("node-settings");
+  }
+
   /** The volumes of claims on a node's own disk, where its kubelet has them. */
   public Path volumes(String node) {
     return node(node).resolve("kubelet/disks");

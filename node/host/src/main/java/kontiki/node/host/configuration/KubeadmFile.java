@@ -27,18 +27,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param documents those that {@code init} and {@code join} read
  * @param others the kinds of the rest
+ * @param kubelet its KubeletConfiguration; empty if it has none
  */
-public record KubeadmFile(Path file, Map<KubeadmKind, JsonObject> documents, List<String> others) {
+public record KubeadmFile(
+    Path file, Map<KubeadmKind, JsonObject> documents, List<String> others, JsonObject kubelet) {
+  /** By which {@code init} and {@code join} are given the text of a KubeletConfiguration. */
+  public static final String KUBELET_FLAG = "--kubelet-configuration";
+
   private static final String GROUP = "kubeadm.k8s.io/";
   private static final Set<String> VERSIONS = Set.of("v1beta3", "v1beta4");
 
   /** Kinds that kubeadm passes on to other programs. */
-  private static final Set<String> PASSED_ON =
-      Set.of("KubeletConfiguration", "KubeProxyConfiguration");
+  private static final Set<String> PASSED_ON = Set.of("KubeProxyConfiguration");
 
   /** Kinds of other commands of kubeadm. */
   private static final Set<String> OTHER_COMMANDS =
       Set.of("ResetConfiguration", "UpgradeConfiguration");
+
+  /** One without a KubeletConfiguration. */
+  public KubeadmFile(Path file, Map<KubeadmKind, JsonObject> documents, List<String> others) {
+    this(file, documents, others, new JsonObject());
+  }
 
   /**
    * Reads one.
@@ -59,6 +68,7 @@ public record KubeadmFile(Path file, Map<KubeadmKind, JsonObject> documents, Lis
     Map<KubeadmKind, JsonObject> documents = new EnumMap<>(KubeadmKind.class);
     List<String> others = new ArrayList<>();
     List<String> twice = new ArrayList<>();
+    JsonObject kubelet = new JsonObject();
     byte[] text = decode(content).getBytes(StandardCharsets.UTF_8);
     for (Object document : Yaml.parseAll(text, JsonLimits.REQUEST, twice::add)) {
       if (!(document instanceof JsonObject object)) {
@@ -71,6 +81,8 @@ public record KubeadmFile(Path file, Map<KubeadmKind, JsonObject> documents, Lis
         if (documents.put(known.get(), object) != null) {
           throw new IOException(file + ": it has two documents of the kind " + kind);
         }
+      } else if (kind.equals(KubeletDocument.KIND)) {
+        object.forEach(kubelet::put);
       } else if (PASSED_ON.contains(kind) || OTHER_COMMANDS.contains(kind)) {
         others.add(kind);
       } else {
@@ -94,7 +106,7 @@ public record KubeadmFile(Path file, Map<KubeadmKind, JsonObject> documents, Lis
               + " or "
               + KubeadmKind.JOIN.text());
     }
-    return new KubeadmFile(file, documents, others);
+    return new KubeadmFile(file, documents, others, kubelet);
   }
 
   private static void checkVersion(Path file, String kind, String version) throws IOException {
@@ -147,6 +159,7 @@ public record KubeadmFile(Path file, Map<KubeadmKind, JsonObject> documents, Lis
     others.stream()
         .filter(PASSED_ON::contains)
         .forEach(kind -> translation.withoutMeaning().add("all of " + kind));
+    KubeletDocument.translate(kubelet, translation);
     return translation;
   }
 

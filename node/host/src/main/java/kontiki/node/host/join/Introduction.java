@@ -57,6 +57,12 @@ public final class Introduction {
         ClusterSettings.NAME,
         List.of(group(NEWCOMERS), group(NODES)));
 
+    map(ClusterSettings.NAMESPACE, KubeletConfigMap.NAME, KubeletConfigMap.data(site));
+    readable(
+        ClusterSettings.NAMESPACE,
+        "kubeadm:kubelet-config",
+        KubeletConfigMap.NAME,
+        List.of(group(NEWCOMERS), group(NODES)));
     // Newcomers ask for a certificate, nodes renew theirs and ask for that of their servers.
     bind("kubeadm:kubelet-bootstrap", "system:node-bootstrapper", group(NEWCOMERS));
     bind("kubeadm:node-autoapprove-bootstrap", REQUESTS + "nodeclient", group(NEWCOMERS));

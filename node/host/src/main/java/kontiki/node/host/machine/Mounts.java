@@ -27,6 +27,14 @@ public final class Mounts {
     return below(folder).contains(real(folder).toString());
   }
 
+  /** Whether mounts below the root reach those who have it mounted, by the lines of the list. */
+  static boolean rootPropagates(List<String> lines) {
+    return lines.reversed().stream()
+        .filter(line -> line.split(" ")[4].equals("/"))
+        .limit(1)
+        .anyMatch(line -> line.contains(" shared:") || line.contains(" master:"));
+  }
+
   /** Takes away every mount at or below a folder. */
   public static void detachBelow(Path folder) throws IOException {
     for (String point : below(folder)) {

@@ -96,6 +96,15 @@ public final class Preflight {
     return preflight.problems;
   }
 
+  /** What keeps some pods from running, and no cluster. */
+  public static List<String> warnings() throws IOException {
+    return Mounts.rootPropagates(Files.readAllLines(Path.of("/proc/self/mountinfo")))
+        ? List.of()
+        : List.of(
+            "/ is no shared mount, so pods that ask for mountPropagation, as node-exporter does,"
+                + " do not start: 'mount --make-rshared /' mends that, also later");
+  }
+
   /** Problems of a first start: what another program, or an earlier run, holds. */
   public static List<String> leftovers(ClusterSpec spec) throws IOException {
     Preflight preflight = new Preflight(spec.dataDirectory(), spec.members(), spec.nodes());

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.JoinedStore;
+import kontiki.node.host.cluster.KubeletFolder;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.NodePlace;
 import kontiki.node.host.cluster.Processes;
@@ -23,8 +24,8 @@ import kontiki.pki.ca.PkiDirectory;
 
 /**
  * The processes of a cluster, what lives in each, and all flags: one place says how the parts are
- * put together. Pure, apart from looking up where this executable is, and whether secrets have
- * keys.
+ * put together. Pure, apart from looking up where this executable is, and which keys and settings
+ * there are.
  */
 public final class Topology {
 
@@ -32,10 +33,6 @@ public final class Topology {
 
   /** For so long people can look at what changed, and take it back; about 10 MB an hour. */
   private static final String HISTORY = "6h";
-
-  /** A share of the disk would be much of one that people have for other things too. */
-  private static final String EVICTION =
-      "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi";
 
   /** Whom a machine asks for names that are not the cluster's. */
   private static final Path RESOLVER = Path.of("/etc/resolv.conf");
@@ -285,12 +282,7 @@ public final class Topology {
             .add("--cluster-domain", site.domain())
             .add("--pod-infra-container-image", ImageArchive.PAUSE)
             .add("--cgroup-root", "/" + Cgroups.ROOT + "/" + node);
-    if (!site.isMachine()) {
-      arguments
-          .add("--eviction-hard", EVICTION)
-          // There are few nodes to go to meanwhile.
-          .add("--eviction-pressure-transition-period", "30s");
-    }
+    new KubeletFolder(spec, node).flags().forEach(arguments::flag);
     String server = url(place.address(), Addresses.KUBELET_PORT);
     String access =
         spec.hasControlPlane()

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.KubeletFolder;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.NodePlace;
 import kontiki.node.host.machine.Cgroups;
@@ -50,12 +51,15 @@ public final class Teardown {
 
   /** Ends everything that runs and removes what is not a file of the data directory. */
   public void run() throws IOException, InterruptedException {
-    stop("supervisor", Topology.SUPERVISOR::equals);
-    stop("kubelets and proxies", name -> name.contains("/") && !name.endsWith("/containerd"));
+    stop("supervisor", GRACE, Topology.SUPERVISOR::equals);
+    stop(
+        "kubelets and proxies",
+        kubeletsGrace(),
+        name -> name.contains("/") && !name.endsWith("/containerd"));
     Thread controlPlane = Thread.ofVirtual().start(this::stopControlPlane);
     TreeSet<String> sandboxes = removePods();
     controlPlane.join();
-    stop("container engines", name -> name.endsWith("/containerd"));
+    stop("container engines", GRACE, name -> name.endsWith("/containerd"));
     killRest();
     Mounts.detachBelow(layout.root());
     EngineLeftovers.remove(spec, sandboxes);
@@ -64,12 +68,26 @@ public final class Teardown {
     progress.accept("network, mounts and control groups removed");
   }
 
+  /** When the machine shuts down, a kubelet ends its pods first, in the time that it was given. */
+  private Duration kubeletsGrace() {
+    Duration longest = Duration.ZERO;
+    for (NodePlace place : spec.places()) {
+      try {
+        Duration own = new KubeletFolder(spec, place.name()).shutdownTime();
+        longest = own.compareTo(longest) > 0 ? own : longest;
+      } catch (IOException wrong) {
+        progress.accept("pods of " + place.name() + " are not waited for: " + wrong.getMessage());
+      }
+    }
+    return GRACE.plus(longest);
+  }
+
   private void stopControlPlane() {
-    stop("control plane and store", name -> !name.contains("/"));
+    stop("control plane and store", GRACE, name -> !name.contains("/"));
   }
 
   /** Asks components to end, and ends those that do not. */
-  private void stop(String what, Predicate<String> which) {
+  private void stop(String what, Duration grace, Predicate<String> which) {
     Supplier<List<ProcessIdentity>> running =
         () ->
             processes.all().stream()
@@ -80,7 +98,7 @@ public final class Teardown {
       return;
     }
     found.forEach(ProcessIdentity::terminate);
-    if (!Patience.until(GRACE, () -> found.stream().noneMatch(ProcessIdentity::isAlive))) {
+    if (!Patience.until(grace, () -> found.stream().noneMatch(ProcessIdentity::isAlive))) {
       found.forEach(ProcessIdentity::kill);
       Patience.until(AFTER_KILL, () -> found.stream().noneMatch(ProcessIdentity::isAlive));
     }

@@ -149,12 +149,32 @@ class KubeadmFileTest {
   void whatMayBeMistypedIsNamed() throws IOException {
     Translation translation = translate(CLUSTER.replace("podSubnet", "podSubent"), INIT);
     assertThat(translation.unknown()).containsExactly("ClusterConfiguration.networking.podSubent");
-    Translation more =
-        translate(
-            CLUSTER
-                + "---\napiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n",
-            INIT);
-    assertThat(more.withoutMeaning()).contains("all of KubeletConfiguration");
+  }
+
+  @Test
+  void ofAKubeletConfigurationCountsWhatAKubeletStartsWith() throws IOException {
+    String file =
+        CLUSTER
+            +
+"""
+---
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+cgroupDriver: systemd
+staticPodPath: /etc/kubernetes/manifests
+evictionPressureTransitionPeriod: 0s
+systemReserved: {cpu: 100m}
+""";
+    Translation taken = translate(file, INIT);
+    assertThat(taken.flags().getLast().value())
+        .contains("cpu: 100m")
+        .doesNotContain("systemd", "staticPodPath", "0s");
+    assertThat(taken.withoutMeaning())
+        .contains("KubeletConfiguration.cgroupDriver", "KubeletConfiguration.staticPodPath");
+
+    Translation wrong = translate(file.replace("cpu:", "wind:"), INIT);
+    assertThat(wrong.flags()).isEqualTo(translate(CLUSTER, INIT).flags());
+    assertThat(wrong.withoutMeaning().getLast()).contains("cannot reserve \"wind\"");
   }
 
   @Test

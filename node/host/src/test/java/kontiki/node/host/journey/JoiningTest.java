@@ -26,6 +26,7 @@ import kontiki.node.host.join.ClusterSettings;
 import kontiki.node.host.join.Discovery;
 import kontiki.node.host.join.Introduction;
 import kontiki.node.host.join.JoinTarget;
+import kontiki.node.host.join.KubeletConfigMap;
 import kontiki.node.host.join.RequestedRenewal;
 import kontiki.node.host.plane.SealedAuthorities;
 import kontiki.node.host.supervise.CertificateRenewal;
@@ -75,6 +76,7 @@ class JoiningTest {
     String server = KubeConfig.load(house.adminKubeconfig()).connection().server().getAuthority();
     try (ApiClient api = house.admin()) {
       new Introduction(api).write(site(server), WaysIn.NONE, house.pki());
+      KubeletConfigMap.share(api, "for all");
       new Introduction(api).write(site(server), WaysIn.NONE, house.pki());
     }
     String[] words =
@@ -104,6 +106,7 @@ class JoiningTest {
     try (ApiClient newcomer = ApiClient.connect(target.asNewcomer(token, server))) {
       ClusterSettings settings = ClusterSettings.read(newcomer);
       assertThat(settings.podRange()).isEqualTo("10.244.0.0/16");
+      assertThat(KubeletConfigMap.shared(newcomer)).isEqualTo("for all");
       own.trust(NODES, settings.kubeletClients());
       own.trust(CertificateSet.NODE, settings.nodes());
       order.orderClient(newcomer);

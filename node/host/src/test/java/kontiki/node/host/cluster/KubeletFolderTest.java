@@ -1,0 +1,67 @@
+package kontiki.node.host.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import kontiki.node.host.bringup.Clusters;
+import kontiki.node.host.supervise.Topology;
+import kontiki.node.kubelet.pressure.Signal;
+import kontiki.node.kubelet.settings.NodeSettings;
+import kontiki.node.kubelet.settings.SettingsFlags;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.pki.ca.PkiDirectory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** What people put into a node's folder arrives in its kubelet. */
+class KubeletFolderTest {
+  @TempDir Path folder;
+
+  /** As the kubelet reads them, from the command line that the supervisor gives it. */
+  private static NodeSettings settings(ClusterSpec spec) throws IOException {
+    List<String> command =
+        new Topology(spec, PkiDirectory.empty(spec.layout().pki()))
+            .processes().stream()
+                .filter(process -> process.name().equals("kn1/kubelet"))
+                .findFirst()
+                .orElseThrow()
+                .command();
+    SettingsFlags flags = new SettingsFlags();
+    new CommandLine(flags)
+        .setUnmatchedArgumentsAllowed(true)
+        .parseArgs(command.toArray(String[]::new));
+    return flags.read(flags.files());
+  }
+
+  @Test
+  void filesOfPeopleCountBeforeTheDefaults() throws IOException {
+    ClusterSpec spec =
+        new ClusterSpec("i", "m", folder, 1, 1, Processes.SEPARATE, Optional.empty());
+    KubeletFolder kubelet = new KubeletFolder(spec, "kn1");
+    Path own = folder.resolve("node-settings/kn1");
+    kubelet.prepare();
+    Clusters.checkFolder(folder);
+    NodeSettings plain = settings(spec);
+    assertThat(plain.staticPods()).contains(own.resolve("manifests"));
+    assertThat(plain.pressure().hardLeast(Signal.NODE_DISK, 1L << 40)).isEqualTo(1L << 30);
+    assertThat(plain.credentialPrograms()).isEmpty();
+
+    kubelet.takeOver(
+        KubeletFolder.document(
+            JsonObject.of("shutdownGracePeriod", "40s", "evictionPressureTransitionPeriod", "1m")));
+    Files.writeString(
+        own.resolve("kubelet.conf.d/mine.conf"),
+        KubeletFolder.document(JsonObject.of("evictionPressureTransitionPeriod", "2m")));
+    Files.createFile(own.resolve("credential-providers.yaml"));
+    kubelet.prepare();
+    NodeSettings changed = settings(spec);
+    assertThat(changed.pressure().transition()).hasMinutes(2);
+    assertThat(changed.credentialPrograms()).isPresent();
+    assertThat(kubelet.shutdownTime()).hasSeconds(40);
+  }
+}
