@@ -237,6 +237,9 @@ public final class BackupCommand implements Callable<Integer> {
         isWhole = true;
         timeline.step("the store, the authorities and the settings are in " + folder);
         new Bringup(cluster, timeline).run();
+        if (cluster.site().isMachine()) {
+          start.atBoot(cluster);
+        }
         return 0;
       } finally {
         if (!isWhole) {

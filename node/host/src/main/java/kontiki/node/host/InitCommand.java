@@ -274,6 +274,9 @@ public final class InitCommand implements Callable<Integer> {
       }
       new Bringup(cluster, timeline).run();
     }
+    if (wanted.contains(InitPhase.SERVICE)) {
+      start.atBoot(cluster);
+    }
     opening.run(cluster, known.isEmpty());
     return 0;
   }

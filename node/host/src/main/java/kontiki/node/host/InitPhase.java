@@ -13,6 +13,7 @@ enum InitPhase {
   CERTS(false),
   KUBECONFIG(false),
   CONTROL_PLANE(false),
+  SERVICE(true),
   UPLOAD_CONFIG(true),
   UPLOAD_CERTS(true),
   MARK_CONTROL_PLANE(true),

@@ -52,6 +52,10 @@ record InitStep(ClusterSpec cluster, boolean isKnown, Start start, Timeline time
           new Bringup(cluster, timeline).run();
         }
       }
+      case SERVICE -> {
+        requireKnown(phase);
+        start.atBoot(cluster);
+      }
       case UPLOAD_CONFIG, UPLOAD_CERTS, MARK_CONTROL_PLANE, BOOTSTRAP_TOKEN, SHOW_JOIN_COMMAND -> {
         requireKnown(phase);
         opening.runAlone(cluster);

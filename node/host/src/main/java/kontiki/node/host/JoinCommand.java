@@ -52,6 +52,7 @@ import picocli.CommandLine.Spec;
 /** Makes this machine a node of a cluster whose control plane is elsewhere. */
 @Command(
     name = "join",
+    subcommands = StepCommand.class,
     mixinStandardHelpOptions = true,
     description = {
       "Make this machine a node of a cluster that '"
@@ -130,7 +131,7 @@ public final class JoinCommand implements Callable<Integer> {
 
   @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
-  @Mixin private JoinPhases phases = new JoinPhases();
+  @Mixin private Steps steps = new Steps();
 
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
@@ -145,8 +146,11 @@ public final class JoinCommand implements Callable<Integer> {
           spec, config, Objects.requireNonNull(ConfigCommand.READ.get(spec.name())));
     }
     proxyMode.check();
+    if (controlPlane && wants(Step.CERTS) && !wants(Step.START)) {
+      throw wrong("a control plane gets its certificates as it enters the store: run 'join' whole");
+    }
     Timeline timeline = new Timeline(out());
-    Start start = new Start(spec, timeline, yes).checking(phases.wantsPreflight());
+    Start start = new Start(spec, timeline, yes).checking(wants(Step.PREFLIGHT));
     Path folder = Clusters.folder(dataDirectory);
     if (start.report(Preflight.basics(folder))) {
       return Main.FAILED;
@@ -163,6 +167,10 @@ public final class JoinCommand implements Callable<Integer> {
           ? goOn(proxyMode.choose(known.get()), start, timeline)
           : join(folder, start, timeline);
     }
+  }
+
+  private boolean wants(Step step) {
+    return steps.wanted().contains(step);
   }
 
   private void checkSame(ClusterSpec known) throws IOException {
@@ -187,19 +195,32 @@ public final class JoinCommand implements Callable<Integer> {
 
   private int goOn(ClusterSpec known, Start start, Timeline timeline)
       throws IOException, InterruptedException {
-    if (start.isUnneeded(known)) {
-      return 0;
-    }
-    if (!start.isPossible(known, true)) {
+    boolean runs = wants(Step.START) && start.isUnneeded(known);
+    if (!runs && !start.isPossible(known, true)) {
       return Main.FAILED;
     }
-    new Bringup(known, timeline).run();
-    farewell(known);
+    boolean starts = wants(Step.START) && !runs;
+    if (starts) {
+      new Bringup(known, timeline).run();
+    }
+    return finish(known, start, starts);
+  }
+
+  private int finish(ClusterSpec cluster, Start start, boolean hasStarted) {
+    if (wants(Step.ENABLE)) {
+      start.atBoot(cluster);
+    }
+    if (hasStarted) {
+      farewell(cluster);
+    }
     return 0;
   }
 
   private int join(Path folder, Start start, Timeline timeline)
       throws IOException, InterruptedException {
+    if (!wants(Step.PREFLIGHT) && !wants(Step.CERTS)) {
+      throw new IOException("this machine has not joined yet: 'join phase certs' comes first");
+    }
     BootstrapToken secret = checkArguments();
     String server = Objects.requireNonNull(endpoint);
     List<String> named = new ArrayList<>(nodeIp.named(address));
@@ -215,13 +236,16 @@ public final class JoinCommand implements Callable<Integer> {
         return Main.FAILED;
       }
       ClusterSpec cluster = proxyMode.choose(worker(folder, site));
+      if (!wants(Step.CERTS)) {
+        ClusterSpec planned = controlPlane ? PlaneJoin.planned(cluster, settings) : cluster;
+        return start.isPossible(planned, false) ? 0 : Main.FAILED;
+      }
       new KubeletFolder(cluster, name)
           .takeOver(kubelet.isEmpty() ? KubeletConfigMap.shared(api) : kubelet);
       if (controlPlane) {
         String key = Objects.requireNonNull(certificateKey);
         ClusterSpec joined = new PlaneJoin(start, timeline).run(cluster, settings, api, key);
-        farewell(joined);
-        return 0;
+        return finish(joined, start, true);
       }
       if (!start.isPossible(cluster, false)) {
         return Main.FAILED;
@@ -229,9 +253,10 @@ public final class JoinCommand implements Callable<Integer> {
       Files.createDirectories(folder);
       cluster.write(cluster.layout().spec());
       order(cluster, target, settings, api, timeline);
-      new Bringup(cluster, timeline).run();
-      farewell(cluster);
-      return 0;
+      if (wants(Step.START)) {
+        new Bringup(cluster, timeline).run();
+      }
+      return finish(cluster, start, wants(Step.START));
     }
   }
 

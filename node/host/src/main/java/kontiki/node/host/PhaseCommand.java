@@ -23,6 +23,7 @@ import picocli.CommandLine.Unmatched;
       PhaseCommand.Certs.class,
       PhaseCommand.Kubeconfig.class,
       PhaseCommand.ControlPlane.class,
+      PhaseCommand.Service.class,
       PhaseCommand.UploadConfig.class,
       UploadCertsCommand.class,
       PhaseCommand.MarkControlPlane.class,
@@ -85,6 +86,12 @@ final class PhaseCommand implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Start the store, the API server and all else that belongs to this machine.")
   static final class ControlPlane extends Single {}
+
+  @Command(
+      name = "service",
+      mixinStandardHelpOptions = true,
+      description = "Enable the service that starts all this when the machine boots.")
+  static final class Service extends Single {}
 
   @Command(
       name = "upload-config",

@@ -62,9 +62,7 @@ final class PlaneJoin {
   ClusterSpec run(ClusterSpec node, ClusterSettings settings, ApiClient newcomer, String key)
       throws IOException, InterruptedException {
     String reached = node.site().server();
-    String port =
-        settings.endpoint().isEmpty() ? portOf(reached) : String.valueOf(Addresses.API_PORT);
-    ClusterSpec planned = planned(node, settings, port);
+    ClusterSpec planned = planned(node, settings);
     Map<String, byte[]> files = SealedAuthorities.open(handedOn(newcomer), key);
     if (start.report(planned.site().problems()) || !start.isPossible(planned, false)) {
       throw new IOException("this machine cannot be a control plane yet; nothing was changed");
@@ -111,6 +109,15 @@ final class PlaneJoin {
 
   private static String portOf(String server) {
     return server.substring(server.lastIndexOf(':') + 1);
+  }
+
+  /** What the machine is to be, as far as it can know before it has asked the other servers. */
+  static ClusterSpec planned(ClusterSpec node, ClusterSettings settings) {
+    String port =
+        settings.endpoint().isEmpty()
+            ? portOf(node.site().server())
+            : String.valueOf(Addresses.API_PORT);
+    return planned(node, settings, port);
   }
 
   private static ClusterSpec planned(ClusterSpec node, ClusterSettings settings, String port) {

@@ -5,12 +5,15 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import kontiki.node.host.bringup.Clusters;
 import kontiki.node.host.bringup.MachineLock;
 import kontiki.node.host.bringup.Timeline;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.machine.BootService;
 import kontiki.node.host.machine.Preflight;
 import kontiki.node.host.plane.Departure;
 import kontiki.node.host.teardown.Teardown;
@@ -21,13 +24,16 @@ import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Takes away what {@code init} or {@code join} has put on this machine. */
 @Command(
     name = "reset",
+    subcommands = StepCommand.class,
     mixinStandardHelpOptions = true,
     description = {
       "Undo 'init' or 'join' on this machine: ends its pods and deletes all data of the cluster"
@@ -73,11 +79,17 @@ public final class ResetCommand implements Callable<Integer> {
       })
   private @Nullable String lost;
 
+  @Mixin private Steps steps = new Steps();
+
   /** Made by the executable. */
   public ResetCommand() {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    Set<Step> wanted = steps.wanted();
+    if (lost != null && !wanted.containsAll(Step.of(spec))) {
+      throw new ParameterException(spec.commandLine(), "--lost has no phases: leave them out");
+    }
     PrintWriter out = spec.commandLine().getOut();
     Timeline timeline = new Timeline(out);
     Path folder = Clusters.folder(dataDirectory);
@@ -107,19 +119,41 @@ public final class ResetCommand implements Callable<Integer> {
       if (lost != null) {
         return takeOut(cluster, lost, out);
       }
-      if (!yes && !force && !Consent.given(question(cluster))) {
+      if (!yes && !force && !Consent.given(question(cluster, wanted))) {
         throw new IOException("nothing was changed: confirm it, or use --yes");
       }
-      Optional<KubeConfig> others = cluster.hasControlPlane() ? leave(cluster) : Optional.empty();
-      Teardown teardown = new Teardown(cluster, timeline::step);
-      teardown.run();
-      teardown.removeFiles(false);
-      if (others.isPresent()) {
-        forget(others.get(), cluster.site().node());
-      }
-      out.println(farewell(cluster, others.isPresent()));
+      out.println(reset(cluster, wanted, timeline));
       return 0;
     }
+  }
+
+  /** Does the steps; gives what is so then. */
+  private String reset(ClusterSpec cluster, Set<Step> wanted, Timeline timeline)
+      throws IOException, InterruptedException {
+    boolean leaves = cluster.hasControlPlane() && wanted.contains(Step.LEAVE);
+    boolean staysMember =
+        cluster.hasControlPlane() && !leaves && new Departure(cluster).hasOthers();
+    Optional<KubeConfig> others = leaves ? leave(cluster) : Optional.empty();
+    if (others.isPresent()) {
+      timeline.step("the store goes on without this machine");
+    }
+    if (wanted.contains(Step.DISABLE) && BootService.HERE.isAvailable()) {
+      BootService.HERE.disable();
+      timeline.step("the service kontiki is disabled");
+    }
+    if (!wanted.contains(Step.CLEAN)) {
+      return "Pods and data are still here: '" + Called.NAME + " reset' does the rest.";
+    }
+    Teardown teardown = new Teardown(cluster, timeline::step);
+    teardown.run();
+    teardown.removeFiles(false);
+    String node = cluster.site().node();
+    others.ifPresent(servers -> forget(servers, node));
+    return staysMember
+        ? "This machine is empty. If the store still has it: 'reset --lost "
+            + node
+            + "' on another control plane."
+        : farewell(cluster, others.isPresent());
   }
 
   private static int takeOut(ClusterSpec cluster, String node, PrintWriter out)
@@ -189,7 +223,11 @@ public final class ResetCommand implements Callable<Integer> {
             + "'.";
   }
 
-  private static String question(ClusterSpec cluster) throws IOException {
+  private static String question(ClusterSpec cluster, Set<Step> wanted) throws IOException {
+    if (!wanted.contains(Step.CLEAN)) {
+      return wanted.stream().map(step -> step.description() + " ").collect(Collectors.joining())
+          + "Go on?";
+    }
     return cluster.hasControlPlane() && !new Departure(cluster).hasOthers()
         ? "This ends the whole cluster and deletes all its data in "
             + cluster.dataDirectory()

@@ -8,6 +8,7 @@ import kontiki.node.host.bringup.Clusters;
 import kontiki.node.host.bringup.Timeline;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.machine.BootService;
 import kontiki.node.host.machine.ClusterProcesses;
 import kontiki.node.host.machine.Packages;
 import kontiki.node.host.machine.Preflight;
@@ -77,6 +78,22 @@ final class Start {
     }
     Preflight.warnings().forEach(this::warn);
     return true;
+  }
+
+  /** Has a machine of a cluster come back when it boots, or says who must see to that. */
+  void atBoot(ClusterSpec cluster) {
+    String byHand = "after a boot '" + Called.NAME + " up' brings this machine back";
+    if (!Called.isInstalled() || !BootService.HERE.isAvailable()) {
+      timeline.step("no service without systemd and the package: " + byHand);
+      return;
+    }
+    try {
+      if (BootService.HERE.enable(cluster.layout())) {
+        timeline.step("the service kontiki is enabled: this machine comes back when it boots");
+      }
+    } catch (IOException refused) {
+      warn("the service kontiki is not enabled (" + refused.getMessage() + "): " + byHand);
+    }
   }
 
   private void warn(String warning) {

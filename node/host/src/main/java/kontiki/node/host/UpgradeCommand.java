@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import kontiki.node.host.bringup.Bringup;
 import kontiki.node.host.bringup.Clusters;
@@ -124,6 +125,7 @@ public final class UpgradeCommand implements Callable<Integer> {
   @Command(
       name = "apply",
       aliases = "node",
+      subcommands = StepCommand.class,
       mixinStandardHelpOptions = true,
       description = {
         "Restart what runs another release than the installed one: first the supervisor, then the"
@@ -153,9 +155,12 @@ public final class UpgradeCommand implements Callable<Integer> {
         description = "Do not ask where the API is away for some seconds.")
     private boolean yes;
 
+    @Mixin private Steps steps = new Steps();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
       PrintWriter out = spec.commandLine().getOut();
+      Set<Step> wanted = steps.wanted();
       Timeline timeline = new Timeline(out);
       ClusterSpec cluster = place.cluster();
       if (new Start(spec, timeline, true).report(Preflight.basics(cluster.dataDirectory()))) {
@@ -170,14 +175,21 @@ public final class UpgradeCommand implements Callable<Integer> {
           return 0;
         }
         List<String> others = Upgrade.others(cluster);
-        boolean isAway = cluster.hasControlPlane() && others.isEmpty();
+        boolean isAway =
+            cluster.hasControlPlane() && others.isEmpty() && wanted.contains(Step.CONTROL_PLANE);
         if (isAway
             && !yes
             && !Consent.given("The API is away for some seconds; pods run on. Go on?")) {
           throw new IOException("nothing was changed: confirm it, or use --yes");
         }
         PkiDirectory pki = new Bringup(cluster, timeline).issue();
-        new Upgrade(cluster, pki, timeline::step).run(plan);
+        UpgradePlan chosen =
+            plan.limitedTo(wanted.contains(Step.CONTROL_PLANE), wanted.contains(Step.KUBELET));
+        new Upgrade(cluster, pki, timeline::step).run(chosen);
+        if (!chosen.due().equals(plan.due())) {
+          out.println("'" + Called.NAME + " upgrade plan' shows what is left on this machine.");
+          return 0;
+        }
         out.println("This machine runs " + plan.installed() + ".");
         if (!others.isEmpty()) {
           out.println("Go on with the next control plane, and with the other machines after them.");

@@ -119,4 +119,22 @@ class ConfigCommandTest {
     assertThat(run("join", "--skip-phases", "kubelet-start")).isEqualTo(2);
     assertThat(out.toString()).contains("--skip-phases kubelet-start: a node needs it");
   }
+
+  @Test
+  void joinResetAndUpgradeHavePhasesToo() {
+    assertThat(run("join", "phase", "--help")).isZero();
+    assertThat(out.toString())
+        .containsSubsequence("preflight", "certs", "kubelet-start", "service");
+    assertThat(run("reset", "phase")).isZero();
+    assertThat(out.toString()).containsSubsequence("remove-etcd-member", "service", "cleanup-node");
+    String here = "--data-dir=" + folder;
+    assertThat(run("upgrade", "node", "phase", "certs", here)).isEqualTo(2);
+    assertThat(out.toString()).contains("no phase certs; there are: control-plane, kubelet");
+    assertThat(run("upgrade", "apply", here, "phase", "kubelet")).isOne();
+    assertThat(out.toString()).contains("there is no cluster in " + folder);
+    assertThat(run("reset", "--skip-phases", "certs", here)).isEqualTo(2);
+    assertThat(out.toString()).contains("no such phase; these can be skipped: remove-etcd-member");
+    assertThat(run("join", "phase", "certs", "--control-plane", here)).isEqualTo(2);
+    assertThat(out.toString()).contains("run 'join' whole");
+  }
 }

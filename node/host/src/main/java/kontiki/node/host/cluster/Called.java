@@ -10,4 +10,9 @@ public final class Called {
   public static final String IN_HELP = "${sys:kontiki.called:-./kontiki}";
 
   private Called() {}
+
+  /** Whether it is that of the package. */
+  public static boolean isInstalled() {
+    return NAME.equals("kontiki");
+  }
 }

@@ -72,6 +72,15 @@ public record UpgradePlan(Release installed, List<Part> parts) {
     }
   }
 
+  /** Of some parts alone. The supervisor stays in it, because it starts all others. */
+  public UpgradePlan limitedTo(boolean controlPlane, boolean nodes) {
+    return new UpgradePlan(
+        installed,
+        parts.stream()
+            .filter(part -> part.isSupervisor() || (part.isOfControlPlane() ? controlPlane : nodes))
+            .toList());
+  }
+
   /** Those that are to restart. */
   public List<Part> due() {
     return parts.stream().filter(part -> !part.release().equals(installed.toString())).toList();

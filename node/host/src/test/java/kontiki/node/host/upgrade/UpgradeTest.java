@@ -128,4 +128,17 @@ class UpgradeTest {
         .hasMessageEndingWith("install the release before and run it with that");
     assertThat(plan.parts().getLast().process().isAlive()).as("the next one runs on").isTrue();
   }
+
+  @Test
+  void aPhaseRestartsItsOwnPartsAlone() throws Exception {
+    UpgradePlan plan =
+        supervised(
+            process("control-plane", "old", "exec sleep 1000"),
+            process("kn1/node", "old", "exec sleep 1000"));
+    assertThat(plan.limitedTo(true, false).due()).containsExactly(plan.parts().getFirst());
+    upgrade().run(plan.limitedTo(false, true));
+    assertThat(plan.parts())
+        .extracting(part -> part.process().isAlive())
+        .containsExactly(true, false);
+  }
 }

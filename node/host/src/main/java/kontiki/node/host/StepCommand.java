@@ -1,0 +1,43 @@
+package kontiki.node.host;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Unmatched;
+
+/** Lists the {@link Step}s of the command above it, or runs that command for one of them. */
+@Command(name = "phase", description = "List the steps, or do one alone, with the same flags.")
+final class StepCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = {"-h", "--help"},
+      description = "List the steps.")
+  private boolean help;
+
+  @Unmatched private List<String> rest = new ArrayList<>();
+
+  @Override
+  public Integer call() {
+    PrintWriter out = spec.commandLine().getOut();
+    if (help || rest.isEmpty()) {
+      out.println("Usage: " + spec.qualifiedName() + " PHASE [FLAG...]");
+      out.println("Do one step alone; --skip-phases leaves steps out. In their order:");
+      Step.of(spec.parent())
+          .forEach(step -> out.printf("  %-20s%s%n", step.word(), step.description()));
+      out.flush();
+      return 0;
+    }
+    // Flags may stand before the word, too.
+    List<String> words = new ArrayList<>(spec.root().commandLine().getParseResult().expandedArgs());
+    int own = words.indexOf(spec.name());
+    String name = words.remove(own + 1);
+    words.set(own, InitPhases.ONLY + "=" + name);
+    return Main.run(out, spec.commandLine().getErr(), words.toArray(String[]::new));
+  }
+}

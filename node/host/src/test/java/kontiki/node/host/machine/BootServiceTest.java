@@ -1,0 +1,43 @@
+package kontiki.node.host.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import kontiki.node.host.cluster.Layout;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The real systemctl and the package's unit, in a folder that stands for a machine. */
+class BootServiceTest {
+  @TempDir Path root;
+
+  @Test
+  void aMachineBootsIntoItsClusterUntilItIsReset() throws IOException {
+    Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemctl")), "no systemctl here");
+    BootService service = new BootService(root);
+    Layout layout = new Layout(Path.of("/srv/cluster"));
+    Path units = Files.createDirectories(root.resolve("usr/lib/systemd/system"));
+    Files.createDirectories(root.resolve("run/systemd/system"));
+    assertThat(service.isAvailable()).isFalse();
+    assertThatThrownBy(() -> service.enable(layout)).isInstanceOf(IOException.class);
+
+    Files.copy(Path.of("src/main/package/kontiki.service"), units.resolve("kontiki.service"));
+    assertThat(service.isAvailable()).isTrue();
+    assertThat(service.enable(layout)).isTrue();
+    assertThat(service.enable(layout)).isFalse();
+    Path wanted = root.resolve("etc/systemd/system/multi-user.target.wants/kontiki.service");
+    Path dropIns = root.resolve("etc/systemd/system/kontiki.service.d");
+    assertThat(wanted).isSymbolicLink();
+    assertThat(dropIns.resolve("machine.conf"))
+        .content()
+        .contains("ConditionPathExists=/srv/cluster/cluster.json", "--data-dir /srv/cluster");
+
+    service.disable();
+    assertThat(Files.isSymbolicLink(wanted)).isFalse();
+    assertThat(dropIns).doesNotExist();
+  }
+}
