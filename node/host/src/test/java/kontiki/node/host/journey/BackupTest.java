@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.KvClient;
 import kontiki.node.host.Main;
@@ -29,6 +30,7 @@ import kontiki.node.host.secrets.StoredSecrets;
 import kontiki.node.host.supervise.Kubeconfigs;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.Revocations;
 import org.junit.jupiter.api.Test;
@@ -106,17 +108,28 @@ class BackupTest {
     return code;
   }
 
+  private void issueRevokeAndImport(PkiDirectory pki) throws IOException {
+    pki(pki, "issue", "apiserver", "alice", "--out=" + folder);
+    pki(pki, "issue", "apiserver", "eve", "--out=" + folder);
+    pki(pki, "revoke", "apiserver/eve");
+    // What is signed elsewhere must be good for the next machine, too.
+    ClusterPlan.Member both = new ClusterPlan.Member("m1", List.of("127.0.8.1", "127.0.8.2"));
+    PkiDirectory.create(
+        pki.root(),
+        ClusterPlan.of(List.of(both), List.of(), List.of()),
+        Set.of(CertificateSet.STORE_PEER),
+        InstantSource.system());
+    Files.move(pki.authorityKey(CertificateSet.STORE_PEER), folder.resolve("kept"));
+    pki(pki, "import", "store-peer", "--authority=" + pki.authority(CertificateSet.STORE_PEER));
+  }
+
   @Test
   void aClusterComesBackWithItsStoreAndItsAuthorities() throws Exception {
     ClusterSpec before = machine(1);
     before.write(before.layout().spec());
     PkiDirectory pki = certificates(before);
     SecretKeys.ensure(before);
-    pki(pki, "issue", "apiserver", "alice", "--out=" + folder);
-    pki(pki, "issue", "apiserver", "eve", "--out=" + folder);
-    pki(pki, "revoke", "apiserver/eve");
-    Files.move(pki.authorityKey(CertificateSet.STORE_PEER), folder.resolve("kept"));
-    pki(pki, "import", "store-peer", "--authority=" + pki.authority(CertificateSet.STORE_PEER));
+    issueRevokeAndImport(pki);
     Path file = folder.resolve("saved");
     try (RoleProcess member = PlanesTest.start(before, pki)) {
       PlanesTest.awaitServing(member, "127.0.8.1");
