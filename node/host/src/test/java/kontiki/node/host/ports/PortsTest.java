@@ -13,10 +13,12 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.pki.ca.CertificateSet;
@@ -38,6 +40,9 @@ class PortsTest {
   private static final long PATIENCE_MINUTES = 10;
 
   private final Layout layout = new Layout(Path.of(System.getProperty("ports.cluster", "")));
+
+  /** What each port answered last, by certificate. */
+  private final Map<ClusterPort, Map<String, Set<String>>> matrix = new HashMap<>();
 
   @TempDir Path folder;
 
@@ -61,7 +66,30 @@ class PortsTest {
     while (!wrong.isEmpty() && System.nanoTime() < end) {
       wrong = wrong(wrong.keySet(), documented, passes);
     }
+    print(ports);
     assertThat(wrong).isEmpty();
+  }
+
+  private void print(List<ClusterPort> ports) {
+    System.out.println(
+        "How many paths each port answers to each certificate; - none, blank not tried");
+    printRow("", ports.stream().map(ClusterPort::name));
+    Set<String> certificates = new TreeSet<>();
+    matrix.values().forEach(answers -> certificates.addAll(answers.keySet()));
+    for (String certificate : certificates) {
+      printRow(certificate, ports.stream().map(port -> cell(port, certificate)));
+    }
+  }
+
+  private String cell(ClusterPort port, String certificate) {
+    return Optional.ofNullable(matrix.getOrDefault(port, Map.of()).get(certificate))
+        .map(paths -> paths.isEmpty() ? "-" : Integer.toString(paths.size()))
+        .orElse("");
+  }
+
+  private static void printRow(String name, Stream<String> cells) {
+    System.out.printf(
+        "%-34s%s%n", name, cells.map(" %5.5s"::formatted).collect(Collectors.joining()));
   }
 
   /** What differs from the documentation, for each port where something does. */
@@ -69,6 +97,7 @@ class PortsTest {
       Collection<ClusterPort> ports, Map<String, DocumentedPort> documented, Path passes)
       throws IOException, InterruptedException {
     Map<ClusterPort, Map<String, Set<String>>> answers = visit(ports, documented, passes);
+    matrix.putAll(answers);
     Map<ClusterPort, List<String>> wrong = new LinkedHashMap<>();
     for (ClusterPort port : ports) {
       Map<String, Set<String>> answered = answers.getOrDefault(port, Map.of());
