@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -43,7 +43,6 @@ public final class ClusterFollowers implements Followers {
   private static final Duration VOLUMES = Duration.ofSeconds(45);
 
   private static final String ROOT_CERTIFICATES = "kube-root-ca.crt";
-  private static final String CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
   /** Made by the executable. */
   public ClusterFollowers() {}
@@ -64,8 +63,16 @@ public final class ClusterFollowers implements Followers {
       }
       try (ApiClient api =
           ApiClient.connect(new Kubeconfigs(directory, spec.site()).followed(), "kontiki")) {
+        List<String> foreign = new ArrayList<>();
         if (spec.site().isMachine()) {
-          await(() -> behind(api, directory, set), progress);
+          await(
+              () -> {
+                Laggards laggards = behind(api, directory, set);
+                foreign.clear();
+                foreign.addAll(laggards.foreign());
+                return laggards.awaited().stream().map(name -> "node " + name).toList();
+              },
+              progress);
         }
         if (set == CertificateSet.API_SERVER
             && AuthorityFiles.read(directory, set).awaitsSuccessor()) {
@@ -73,6 +80,7 @@ public final class ClusterFollowers implements Followers {
           progress.accept("waiting until pods can read it in their volumes");
           Thread.sleep(VOLUMES);
         }
+        requireNone(foreign, directory, set);
       }
     }
     Thread.sleep(SETTLING);
@@ -150,24 +158,31 @@ public final class ClusterFollowers implements Followers {
   }
 
   /** Machines that trust others than this directory, or have certificates of an older authority. */
-  private static List<String> behind(ApiClient api, PkiDirectory directory, CertificateSet set) {
-    String name = set.directory() + "=";
-    String wanted = name + AuthorityFiles.read(directory, set).shown().digest();
-    List<String> behind = new ArrayList<>();
-    for (Node node : api.resource(Node.class).listAll(ListOptions.ALL).items()) {
-      List<String> said =
-          List.of(AuthorityWatch.reported(node, AuthorityWatch.ANNOTATION).split(","));
-      boolean hasSet = isControlPlane(node) || AuthorityWatch.isOfNodes(set);
-      if (hasSet && !said.contains(wanted)) {
-        behind.add("node " + node.getMetadata().getName());
-      }
-    }
-    return behind;
+  private static Laggards behind(ApiClient api, PkiDirectory directory, CertificateSet set) {
+    return Laggards.of(
+        api.resource(Node.class).listAll(ListOptions.ALL).items(),
+        set,
+        AuthorityFiles.read(directory, set).shown().digest(),
+        Instant.now());
   }
 
-  private static boolean isControlPlane(Node node) {
-    Map<String, String> labels = node.getMetadata().getLabels();
-    return labels != null && labels.containsKey(CONTROL_PLANE);
+  /** The next phase would shut them out. */
+  private static void requireNone(List<String> foreign, PkiDirectory directory, CertificateSet set)
+      throws IOException {
+    if (foreign.isEmpty()) {
+      return;
+    }
+    boolean needCertificates =
+        set == CertificateSet.API_SERVER_NODE
+            && !AuthorityFiles.read(directory, set).awaitsSuccessor();
+    throw new IOException(
+        "all have followed but nodes that 'join' has not made: "
+            + String.join(", ", foreign)
+            + ": "
+            + (needCertificates
+                ? "have their kubelets ask for new certificates"
+                : "see that their kubelets trust " + directory.authority(set))
+            + ", and go on with --step");
   }
 
   /** Namespaces whose pods are told of other certificates than those of this directory. */
