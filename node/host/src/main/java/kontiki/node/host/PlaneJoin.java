@@ -35,6 +35,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
 
 /**
  * Makes a machine a further control plane. What can fail by itself comes first: the store is told
@@ -61,9 +62,7 @@ final class PlaneJoin {
   ClusterSpec run(ClusterSpec node, ClusterSettings settings, ApiClient newcomer, String key)
       throws IOException, InterruptedException {
     String reached = node.site().server();
-    String port =
-        settings.endpoint().isEmpty() ? portOf(reached) : String.valueOf(Addresses.API_PORT);
-    ClusterSpec planned = planned(node, settings, port);
+    ClusterSpec planned = planned(node, settings);
     Map<String, byte[]> files = SealedAuthorities.open(handedOn(newcomer), key);
     if (start.report(planned.site().problems()) || !start.isPossible(planned, false)) {
       throw new IOException("this machine cannot be a control plane yet; nothing was changed");
@@ -75,8 +74,7 @@ final class PlaneJoin {
     Trees.delete(fresh);
     SealedAuthorities.write(files, PkiDirectory.empty(fresh));
     ApiServers.write(layout, List.of(reached));
-    PkiDirectory pki =
-        PkiDirectory.create(fresh, CertificateNames.plan(planned), InstantSource.system());
+    PkiDirectory pki = certify(planned, fresh);
     KubeConfig admin =
         new Kubeconfigs(pki, planned.site()).admin().withServers(List.of("https://" + reached));
     try (ApiClient api = ApiClient.connect(admin)) {
@@ -93,8 +91,33 @@ final class PlaneJoin {
     }
   }
 
+  /** Where certificates are still to be brought, the machine is left with those that it had. */
+  private static PkiDirectory certify(ClusterSpec planned, Path fresh) throws IOException {
+    Layout layout = planned.layout();
+    if (Files.isDirectory(layout.pki())) {
+      SealedAuthorities.addBrought(PkiDirectory.open(layout.pki()), PkiDirectory.open(fresh));
+    }
+    try {
+      return PkiDirectory.create(fresh, CertificateNames.plan(planned), InstantSource.system());
+    } catch (PkiException lacking) {
+      for (Path made : List.of(fresh, layout.servers(), layout.spec())) {
+        Trees.delete(made);
+      }
+      throw lacking;
+    }
+  }
+
   private static String portOf(String server) {
     return server.substring(server.lastIndexOf(':') + 1);
+  }
+
+  /** What the machine is to be, as far as it can know before it has asked the other servers. */
+  static ClusterSpec planned(ClusterSpec node, ClusterSettings settings) {
+    String port =
+        settings.endpoint().isEmpty()
+            ? portOf(node.site().server())
+            : String.valueOf(Addresses.API_PORT);
+    return planned(node, settings, port);
   }
 
   private static ClusterSpec planned(ClusterSpec node, ClusterSettings settings, String port) {

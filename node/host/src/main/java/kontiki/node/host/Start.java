@@ -8,6 +8,7 @@ import kontiki.node.host.bringup.Clusters;
 import kontiki.node.host.bringup.Timeline;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.machine.BootService;
 import kontiki.node.host.machine.ClusterProcesses;
 import kontiki.node.host.machine.Packages;
 import kontiki.node.host.machine.Preflight;
@@ -69,7 +70,34 @@ final class Start {
    */
   boolean isPossible(ClusterSpec cluster, boolean isKnown)
       throws IOException, InterruptedException {
-    return !checks || (installPackages() && !report(problems(cluster, isKnown)));
+    if (!checks) {
+      return true;
+    }
+    if (!installPackages() || report(problems(cluster, isKnown))) {
+      return false;
+    }
+    Preflight.warnings().forEach(this::warn);
+    return true;
+  }
+
+  /** Has a machine of a cluster come back when it boots, or says who must see to that. */
+  void atBoot(ClusterSpec cluster) {
+    String byHand = "after a boot '" + Called.NAME + " up' brings this machine back";
+    if (!Called.isInstalled() || !BootService.HERE.isAvailable()) {
+      timeline.step("no service without systemd and the package: " + byHand);
+      return;
+    }
+    try {
+      if (BootService.HERE.enable(cluster.layout())) {
+        timeline.step("the service kontiki is enabled: this machine comes back when it boots");
+      }
+    } catch (IOException refused) {
+      warn("the service kontiki is not enabled (" + refused.getMessage() + "): " + byHand);
+    }
+  }
+
+  private void warn(String warning) {
+    command.commandLine().getErr().println("warning: " + warning);
   }
 
   /** Of the machine, if there is something to start; parts that run on need nothing more. */
