@@ -75,6 +75,8 @@ public final class Engine {
       address = "%2$s"
     [plugins."io.containerd.internal.v1.opt"]
       path = "%1$s/opt"
+    [plugins."io.containerd.nri.v1.nri"]
+      socket_path = "%8$s/nri.sock"
     [plugins."io.containerd.grpc.v1.cri"]
       sandbox_image = "%3$s"
       netns_mounts_under_state_dir = true
