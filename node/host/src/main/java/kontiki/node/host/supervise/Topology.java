@@ -221,6 +221,10 @@ public final class Topology {
             .signing("node-to-node", CertificateSet.NODE, pki)
             .election(spec)
             .health(LOOPBACK, Addresses.CONTROLLERS_PORT, PkiDirectory.HEALTH, pki);
+    if (!site.isMachine()) {
+      // A change of load shows in full after two periods, and here somebody waits to see it.
+      arguments.add("--horizontal-pod-autoscaler-sync-period", "10s");
+    }
     if (!spec.waysIn().balancerPool().isEmpty()) {
       arguments.add("--load-balancer-pool", spec.waysIn().balancerPool());
     }

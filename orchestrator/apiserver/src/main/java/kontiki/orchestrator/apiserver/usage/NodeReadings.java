@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * node once for all who want to know at that time. Thread-safe.
  */
 final class NodeReadings {
-  /** How long an answer counts, and that there was none. */
-  static final Duration KEPT = Duration.ofSeconds(10);
+  /** How long an answer counts, and that there was none: less than an autoscaler's period. */
+  static final Duration KEPT = Duration.ofSeconds(8);
 
   /** A reading that is older says nothing about the present: another is taken to begin with. */
   static final Duration WINDOW_MAX = Duration.ofMinutes(1);
