@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.pod;
 
+import java.util.HashSet;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -39,6 +40,7 @@ final class ContainerStarts {
   private final Runnable wake;
   private final Map<String, StatusFacts.Waiting> waiting = new LinkedHashMap<>();
   private final Map<String, CrashLoop> crashLoops = new LinkedHashMap<>();
+private final Set<String> failed = new HashSet<>();
 
   /**
    * @param wake called when an image is there, or can be asked for again
@@ -57,7 +59,12 @@ final class ContainerStarts {
     return Map.copyOf(crashLoops);
   }
 
-  /** These containers wait for their time only. */
+  /** The containers whose start failed in the last call. */
+Set<String> failed() {
+return Set.copyOf(failed);
+}
+
+/** These containers wait for their time only. */
   void backOff(Set<String> names) {
     names.forEach(waiting::remove);
   }
@@ -68,13 +75,15 @@ final class ContainerStarts {
    * @throws PodExecutor.StartFailure the first that failed
    */
   boolean start(PodActions actions, Place place) {
-    boolean started = false;
+    failed.clear();
+boolean started = false;
     PodExecutor.StartFailure first = null;
     for (PodActions.Start start : actions.starts()) {
       try {
         started |= start(start, actions, place);
       } catch (PodExecutor.StartFailure failure) {
-        first = first == null ? failure : first;
+        failed.add(start.name());
+first = first == null ? failure : first;
       }
     }
     if (first != null) {

@@ -125,7 +125,7 @@ final class PodExecutor {
           pod,
           null,
           "FailedCreatePodSandBox",
-          "Failed to create pod sandbox: " + failure.getMessage());
+          "Failed to create pod sandbox: " + withoutId(failure.getMessage()));
       throw failure;
     }
   }
@@ -203,12 +203,17 @@ final class PodExecutor {
 
   private StartFailure failed(Pod pod, String name, String reason, @Nullable String why) {
     checkInterrupted("starting " + name);
-    String message = String.valueOf(why);
+    String message = withoutId(why);
     events.warning(pod, name, "Failed", "Error: " + message);
     return new StartFailure(reason, message);
   }
 
-  private void postStart(Pod pod, StartRequest request, String id) {
+  /** Each attempt has another id, which would make news of the same failure. */
+static String withoutId(@Nullable String message) {
+return String.valueOf(message).replaceAll("(container|sandbox) \"[0-9a-f]{64}\"", "$1");
+}
+
+private void postStart(Pod pod, StartRequest request, String id) {
     Lifecycle lifecycle = request.container().getLifecycle();
     if (lifecycle == null || lifecycle.getPostStart() == null) {
       return;

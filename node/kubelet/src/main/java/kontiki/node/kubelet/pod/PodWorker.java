@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.pod;
 
+import kontiki.node.kubelet.plan.PodPhase;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
@@ -28,8 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PodWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodWorker.class);
-  private static final Duration FIRST_RETRY = Duration.ofMillis(500);
-  private static final Duration LONGEST_RETRY = Duration.ofSeconds(30);
+  
 
   private final PodTools tools;
   private final String uid;
@@ -53,7 +53,7 @@ final class PodWorker implements AutoCloseable {
   private @Nullable EarlyEnd early;
 
   // The pod thread's own.
-  private Duration retry = FIRST_RETRY;
+  private final Retries retries = new Retries();
 
   /**
    * Makes a worker.
@@ -156,7 +156,6 @@ final class PodWorker implements AutoCloseable {
       while (awaitUntil(next)) {
         try {
           next = round();
-          retry = FIRST_RETRY;
           if (next == null) {
             gone.run();
             return;
@@ -165,16 +164,16 @@ final class PodWorker implements AutoCloseable {
           if (Thread.currentThread().isInterrupted()) {
             return;
           }
-          LOG.atWarn()
+          Instant now = tools.clock().instant();
+Duration retry = retries.failed(now);
+LOG.atWarn()
               .setCause(Defects.in(failure))
               .log(
                   "pod={} event=sync-failed retryMillis={} error={}",
                   PodExecutor.name(pod()),
                   retry.toMillis(),
                   failure.toString());
-          next = tools.clock().instant().plus(retry);
-          Duration doubled = retry.multipliedBy(2);
-          retry = doubled.compareTo(LONGEST_RETRY) > 0 ? LONGEST_RETRY : doubled;
+          next = now.plus(retry);
         }
       }
     } finally {
@@ -218,22 +217,20 @@ final class PodWorker implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    boolean over = gone || pod.getMetadata().getDeletionTimestamp() != null || ended(pod);
+    boolean over = gone || pod.getMetadata().getDeletionTimestamp() != null || PodPhase.isOver(pod);
     StatusFacts.Waiting failure = order == null || over ? null : order.why();
     failure = over || failure != null ? failure : tools.admissions().refusal(pod, runs);
     failure = failure == null ? deadlineExceeded(pod) : failure;
     if (over || failure != null) {
-      return end.advance(pod, runs, gone, failure);
+      Instant next = end.advance(pod, runs, gone, failure);
+retries.reset();
+return next;
     }
     Instant next = run(resizes.allocated(pod, runs), runs);
     return earliest(deadline(pod), next);
   }
 
-  /** Whether the pod has ended before, perhaps under an earlier kubelet: it never runs again. */
-  private static boolean ended(Pod pod) {
-    String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
-    return "Succeeded".equals(phase) || "Failed".equals(phase);
-  }
+  
 
   private Instant run(Pod pod, PodRuns runs) {
     SandboxRun sandbox = runs.newestSandbox();
@@ -246,21 +243,29 @@ final class PodWorker implements AutoCloseable {
     PodActions actions = planned.idle() ? resizes.apply(pod, runs, planned) : planned;
     starts.backOff(actions.backingOff().keySet());
     if (actions.idle()) {
-      return idle(pod, runs, actions, now);
-    }
-    try {
-      if (act(pod, runs, actions, podIp)) {
+      Instant next = idle(pod, runs, actions, now);
+retries.reset();
+return next;
+}
+return pursue(pod, runs, retries.due(pod.getSpec(), actions, now), podIp);
+}
+
+/** Acts and tells what came of it; when to look again. */
+private Instant pursue(Pod pod, PodRuns runs, PodActions actions, String podIp) {
+try { if (act(pod, runs, actions, podIp)) {
+retries.progressed();
         return Instant.MIN;
       }
-    } catch (VolumeException notYet) {
-      tools.events().warning(pod, null, "FailedMount", String.valueOf(notYet.getMessage()));
-      reports.report(pod, runs, actions, false, null);
-      throw notYet;
     } catch (PodExecutor.StartFailure failure) {
+retries.hold(starts.failed());
       reports.report(pod, tools.reader().read(uid), actions, false, null);
       throw failure;
     } catch (RuntimeException failure) {
-      reports.report(pod, runs, actions, false, null);
+      if (failure instanceof VolumeException) {
+tools.events().warning(pod, null, "FailedMount", String.valueOf(failure.getMessage()));
+}
+retries.hold(Retries.startsOf(actions));
+reports.report(pod, runs, actions, false, null);
       throw failure;
     }
     reports.report(pod, tools.reader().read(uid), actions, false, null);
@@ -366,7 +371,7 @@ final class PodWorker implements AutoCloseable {
   private @Nullable Instant deadline(Pod pod) {
     Long seconds = pod.getSpec().getActiveDeadlineSeconds();
     PodStatus status = reports.newest(pod);
-    return seconds == null || status == null || status.getStartTime() == null || ended(pod)
+    return seconds == null || status == null || status.getStartTime() == null || PodPhase.isOver(pod)
         ? null
         : Instant.parse(status.getStartTime()).plusSeconds(seconds);
   }
