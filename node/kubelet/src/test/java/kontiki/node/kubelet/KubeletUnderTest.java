@@ -82,6 +82,10 @@ public final class KubeletUnderTest implements AutoCloseable {
       CriRuntime runtime,
       NodeSettings settings)
       throws IOException {
+this(directory, pki, cgroupRoot, runtime, settings, InstantSource.system());
+}
+
+KubeletUnderTest(Path directory, PkiDirectory pki, String cgroupRoot, CriRuntime runtime, NodeSettings settings, InstantSource clock) throws IOException {
     CertificateSet set = CertificateSet.API_SERVER_NODE;
     config =
         new KubeletConfig(
@@ -105,8 +109,7 @@ public final class KubeletUnderTest implements AutoCloseable {
             TlsIdentity.load(pki.certificate(set, NODE), pki.key(set, NODE), pki.authority(set)),
             TlsIdentity.trusting(pki.authority(set)),
             new LinuxMounts(),
-            new Cgroups(Path.of("/sys/fs/cgroup")),
-            InstantSource.system());
+            new Cgroups(Path.of("/sys/fs/cgroup")), clock);
     apiServer = identity(pki, "apiserver");
     node = identity(pki, NODE + "-client");
     https = HttpsClient.create(apiServer);

@@ -1,5 +1,11 @@
 package kontiki.node.kubelet.server;
 
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import java.util.stream.Stream;
+import java.util.Objects;
+import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,13 +103,24 @@ public final class LogRoute {
     if (all.isEmpty()) {
       throw new Refusal(
           400,
-          "container \"%s\" in pod \"%s\" is waiting to start: ContainerCreating"
-              .formatted(container, name));
+          "container \"%s\" in pod \"%s\" is waiting to start: %s".formatted(container, name, whyWaiting(pod, container)));
     }
     return all.getFirst();
   }
 
-  private ContainerLogs.Options options(HttpExchange exchange) {
+  /** What the pod's status says, in the words that people know from the kubelet. */
+private static String whyWaiting(Pod pod, String container) {
+PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+String reason = Stream.of(status.getInitContainerStatuses(), status.getContainerStatuses(), status.getEphemeralContainerStatuses())
+.flatMap(List::stream).filter(one -> container.equals(one.getName())).findFirst().map(ContainerStatus::getState).map(ContainerState::getWaiting).map(ContainerStateWaiting::getReason).orElse("ContainerCreating");
+return switch (reason) {
+case "ErrImagePull" -> "image can't be pulled";
+case "ImagePullBackOff" -> "trying and failing to pull image";
+default -> reason;
+};
+}
+
+private ContainerLogs.Options options(HttpExchange exchange) {
     Instant since =
         exchange
             .query("sinceSeconds")
