@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.pod;
 
+import kontiki.orchestrator.client.ApiException;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ImageVolumeSource;
@@ -142,10 +143,11 @@ public final class ImagePulls {
 
   /** When a pod with absent images should ask again; far away if it has none. */
   public Instant askAt(String uid) {
+Instant now = clock.instant();
     return failures.entrySet().stream()
         .filter(entry -> entry.getKey().uid().equals(uid))
         .map(entry -> entry.getValue())
-        .map(failure -> failure.told() ? failure.until() : clock.instant().plusSeconds(1))
+        .map(failure -> failure.told() && failure.until().isAfter(now) ? failure.until() : now.plusSeconds(1))
         .min(Comparator.naturalOrder())
         .orElse(Instant.MAX);
   }
@@ -194,7 +196,7 @@ public final class ImagePulls {
                   seconds(Duration.between(began, ended)),
                   seconds(Duration.between(asked, ended))));
       pulls.put(start, true);
-    } catch (CriException failed) {
+    } catch (CriException | ApiException failed) {
       pulls.remove(start);
       String message = String.valueOf(failed.getMessage());
       Failure before = failures.get(key);
