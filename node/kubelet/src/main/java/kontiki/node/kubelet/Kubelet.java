@@ -1,5 +1,6 @@
 package kontiki.node.kubelet;
 
+import kontiki.node.kubelet.node.OwnNode;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
@@ -92,6 +93,7 @@ public final class Kubelet implements AutoCloseable {
   private final Evictor evictor;
   private final NodeShutdown shutdown;
   private final NodeReporter node;
+private final OwnNode own;
   private final NodeLease lease;
   private final StreamRoutes streams;
   private final KubeletServer server;
@@ -133,7 +135,8 @@ public final class Kubelet implements AutoCloseable {
             config,
             new StorageDrivers.Surroundings(
                 client, objects, around.mounts(), disks, this::registered, clock));
-    pods =
+    own = new OwnNode(config.nodeName(), client, this::refusal);
+pods =
         new PodWorkers(
             config,
             new PodParts(
@@ -146,7 +149,7 @@ public final class Kubelet implements AutoCloseable {
                 new ResolvConf(Path.of("/etc/resolv.conf")),
                 new ApiPodEvents(events),
                 mirrors,
-                this::refusal,
+                own,
                 facts.allocatable(),
                 facts.memoryBytes(),
                 clock));
@@ -206,6 +209,7 @@ public final class Kubelet implements AutoCloseable {
   private void start() {
     evictor.start();
     node.start();
+own.start(node::seen);
     lease.start();
     serviceInformer.start();
     drivers.start();
@@ -285,6 +289,7 @@ public final class Kubelet implements AutoCloseable {
     podInformer.close();
     serviceInformer.close();
     node.close();
+own.close();
     lease.close();
     logs.close();
     images.close();

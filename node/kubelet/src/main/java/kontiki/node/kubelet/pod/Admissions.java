@@ -66,7 +66,9 @@ final class Admissions {
     PodAdmission.Abilities abilities = features.abilities();
     PodNeeds needs = PodNeeds.of(pod.getSpec());
     Optional<Waiting> closed = runs.sandboxes().isEmpty() ? gate.refusal(pod) : Optional.empty();
-    Optional<Waiting> why;
+    boolean extended = runs.sandboxes().isEmpty() && needs.amounts().names().stream().anyMatch(PodNeeds::isExtended);
+Amounts offered = needs.offered(extended ? allocatable.orElse(gate.extendedResources(pod)) : allocatable);
+Optional<Waiting> why;
     synchronized (decisions) {
       List<PodNeeds> others =
           decisions.values().stream().map(Decision::needs).filter(Objects::nonNull).toList();
@@ -74,7 +76,7 @@ final class Admissions {
           runs.sandboxes().isEmpty()
               ? closed
                   .or(() -> PodAdmission.refusal(pod.getSpec(), abilities))
-                  .or(() -> PodAdmission.noRoom(needs, others, allocatable))
+                  .or(() -> PodAdmission.noRoom(needs, others, offered))
               : Optional.empty();
       why = why.map(one -> new Waiting(one.reason(), "Pod was rejected: " + one.message()));
       decisions.put(uid, new Decision(why, why.isEmpty() ? needs : null));

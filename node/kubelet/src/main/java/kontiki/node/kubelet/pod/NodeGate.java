@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.pod;
 
+import kontiki.orchestrator.api.quota.Amounts;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Optional;
 import kontiki.node.kubelet.plan.StatusFacts;
@@ -9,7 +10,12 @@ public interface NodeGate {
   /** Why it does not take this one; empty where it does. */
   Optional<StatusFacts.Waiting> refusal(Pod pod);
 
-  /** The same, asking another one too. */
+  /** What operators have given the node, for a pod that asks for some of it. */
+default Amounts extendedResources(Pod pod) {
+return Amounts.NONE;
+}
+
+/** The same, asking another one too. */
   default NodeGate and(NodeGate other) {
     return pod -> refusal(pod).or(() -> other.refusal(pod));
   }
