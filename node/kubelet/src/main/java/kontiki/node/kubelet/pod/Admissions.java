@@ -1,5 +1,9 @@
 package kontiki.node.kubelet.pod;
 
+import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import java.util.stream.Stream;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import kontiki.node.kubelet.plan.ResizePlan;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -29,6 +33,9 @@ final class Admissions {
   /** Guarded by itself, by the pods' uids. */
   private final Map<String, Decision> decisions = new LinkedHashMap<>();
 
+/** What wakes the pods that wait for room to grow, by their uids; guarded by the decisions. */
+private final Map<String, Runnable> deferred = new LinkedHashMap<>();
+
   /**
    * @param needs what the pod takes of the node; null when it takes nothing, or nothing any more
    */
@@ -47,14 +54,23 @@ final class Admissions {
     PodStatus status = pod.getStatus();
     if (status != null && status.getStartTime() != null) {
       boolean over = status.getPhase() != null && PodPhase.over(status.getPhase());
-      Decision taken = new Decision(Optional.empty(), over ? null : PodNeeds.of(pod.getSpec()));
+      Decision taken = new Decision(Optional.empty(), over ? null : given(pod));
       synchronized (decisions) {
         decisions.putIfAbsent(pod.getMetadata().getUid(), taken);
       }
     }
   }
 
-  /** Why the node does not take the pod; null where it does. */
+  /** What a pod has by its status; its spec may ask for more than it was given. */
+private static PodNeeds given(Pod pod) {
+Map<String, ResourceRequirements> given = new LinkedHashMap<>(ResizePlan.resources(pod.getSpec()));
+Stream.concat(pod.getStatus().getInitContainerStatuses().stream(), pod.getStatus().getContainerStatuses().stream())
+.filter(one -> one.getAllocatedResources() != null && !one.getAllocatedResources().isEmpty())
+.forEach(one -> given.replace(one.getName(), new ResourceRequirementsBuilder().withRequests(one.getAllocatedResources()).build()));
+return PodNeeds.of(ResizePlan.with(pod, given).getSpec());
+}
+
+/** Why the node does not take the pod; null where it does. */
   @Nullable Waiting refusal(Pod pod, PodRuns runs) {
     String uid = pod.getMetadata().getUid();
     synchronized (decisions) {
@@ -95,10 +111,10 @@ Optional<Waiting> why;
   /**
    * Gives a pod that the node has taken what it asks for now, if there is room.
    *
+   * @param wake called once when there may be room, where there is none now
    * @return why not, with the reason that its condition has; empty when it has it
    */
-  Optional<Waiting> resize(Pod pod) {
-    PodNeeds needs = PodNeeds.of(pod.getSpec());
+  Optional<Waiting> resize(Pod pod, Runnable wake) { PodNeeds needs = PodNeeds.of(pod.getSpec());
     synchronized (decisions) {
       List<PodNeeds> others =
           decisions.entrySet().stream()
@@ -112,18 +128,36 @@ Optional<Waiting> why;
               .or(() ->
                   PodAdmission.noRoom(needs, others, allocatable)
                       .map(now -> new Waiting("Deferred", now.message())));
-      if (why.isEmpty()) {
-        decisions.put(pod.getMetadata().getUid(), new Decision(Optional.empty(), needs));
-      }
-      return why;
-    }
-  }
+      if (why.isPresent()) {
+deferred.put(pod.getMetadata().getUid(), wake);
+return why;
+}
+decisions.put(pod.getMetadata().getUid(), new Decision(Optional.empty(), needs));
+}
+wakeDeferred();
+return Optional.empty();
+}
+
+private void wakeDeferred() {
+List<Runnable> waiting;
+synchronized (decisions) {
+waiting = List.copyOf(deferred.values());
+deferred.clear();
+}
+waiting.forEach(Runnable::run);
+}
 
   /** The pod has ended, or is the node's no more: others can have what it took. */
   void release(String uid) {
     synchronized (decisions) {
-      decisions.computeIfPresent(uid, (same, old) -> new Decision(old.refusal, null));
-    }
+      deferred.remove(uid);
+Decision old = decisions.get(uid);
+if (old == null || old.needs == null) {
+return;
+}
+decisions.put(uid, new Decision(old.refusal, null));
+}
+wakeDeferred();
   }
 
   /** Nothing is left of the pod. */

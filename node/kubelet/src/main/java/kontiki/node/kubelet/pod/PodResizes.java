@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class PodResizes {
   private final PodTools tools;
   private final Path file;
+private final Runnable wake;
   private @Nullable Given given;
   private Optional<Told> pending = Optional.empty();
   private Optional<Told> inProgress = Optional.empty();
@@ -55,8 +56,8 @@ final class PodResizes {
   /** A condition. */
   private record Told(String type, String reason, String message, Instant since) {}
 
-  PodResizes(PodTools tools, String uid) {
-    this.tools = tools;
+  PodResizes(PodTools tools, String uid, Runnable wake) { this.tools = tools;
+this.wake = wake;
     this.file = tools.paths().pod(uid).resolve("resources.json");
   }
 
@@ -76,7 +77,7 @@ final class PodResizes {
     if (wanted.equals(allocated)) {
       pending = Optional.empty();
     } else {
-      Optional<StatusFacts.Waiting> why = tools.admissions().resize(pod);
+      Optional<StatusFacts.Waiting> why = tools.admissions().resize(pod, wake);
       pending = why.map(one -> told(pending, "PodResizePending", one.reason(), one.message()));
       allocated = why.isEmpty() ? wanted : allocated;
     }

@@ -76,7 +76,7 @@ final class PodWorker implements AutoCloseable {
             tools.probeCounts(),
             pod.getMetadata());
     this.starts = new ContainerStarts(tools, this::wake);
-    this.resizes = new PodResizes(tools, uid);
+    this.resizes = new PodResizes(tools, uid, this::wake);
     this.reports = new PodReports(tools, probes, starts, resizes);
     this.files = new PodFiles(tools);
     this.end = new PodEnd(tools, probes, reports, files, this::wake);
