@@ -1,5 +1,6 @@
 package kontiki.node.kubelet;
 
+import kontiki.node.kubelet.settings.NodeLimits;
 import kontiki.node.kubelet.node.OwnNode;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -160,8 +161,9 @@ pods =
                 client.resource(Pod.class),
                 ListOptions.fields("spec.nodeName=" + config.nodeName()))
             .handler(new PodSource());
-    logs = new LogRotation(around.runtime(), clock);
-    images = new ImageCollection(around.runtime(), config.pauseImage(), clock);
+    NodeLimits limits = config.settings().limits();
+logs = new LogRotation(around.runtime(), limits, clock);
+    images = new ImageCollection(around.runtime(), config.pauseImage(), limits, pods::pods, clock);
     evictor =
         new Evictor(
             config.settings().pressure(),

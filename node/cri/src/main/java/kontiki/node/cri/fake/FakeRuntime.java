@@ -61,6 +61,7 @@ public final class FakeRuntime implements CriRuntime {
   private int exitCodeOfCommands;
   private long lastId;
   private int imageLists;
+private int containerLists;
 
   public FakeRuntime(InstantSource clock) {
     this.clock = clock;
@@ -72,7 +73,12 @@ public final class FakeRuntime implements CriRuntime {
         name, Image.newBuilder().setId("sha256:" + name).addRepoTags(name).setSize(1).build());
   }
 
-  /** Ends a running container as if its process had ended by itself. */
+  /** Makes an image present under its first tag. */
+public synchronized void addImage(Image image) {
+images.put(image.getRepoTags(0), image);
+}
+
+/** Ends a running container as if its process had ended by itself. */
   public synchronized void exit(String containerId, int code) {
     container(containerId).end(code, nanos());
   }
@@ -234,9 +240,12 @@ public final class FakeRuntime implements CriRuntime {
     containers.remove(containerId);
   }
 
-  @Override
-  public synchronized List<Container> listContainers(ContainerFilter filter) {
-    return containers.values().stream()
+  /** Each time in another order, as containerd does. */
+@Override
+public synchronized List<Container> listContainers(ContainerFilter filter) {
+List<FakeContainer> all = new ArrayList<>(containers.values());
+Collections.rotate(all, ++containerLists);
+return all.stream()
         .filter(container -> container.matches(filter))
         .map(FakeContainer::listed)
         .toList();

@@ -1,5 +1,11 @@
 package kontiki.node.kubelet.pod;
 
+import java.util.function.Supplier;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Objects;
+import io.fabric8.kubernetes.api.model.ImageVolumeSource;
+import io.fabric8.kubernetes.api.model.Volume;
+import kontiki.node.kubelet.settings.NodeLimits;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -26,23 +32,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees the disk that images lie on (docs: "Container image lifecycle"): when {@link #HIGH} per
- * cent of it are taken, images that no container has go, those first that were used the longest
- * ago, down to {@link #LOW}. Images that were imported stay, because nobody could get them back.
+ * Frees the disk that images lie on (docs: "Container image lifecycle"): when it is fuller than {@link NodeLimits} allow, images that no container and no volume has go, those first that were used the longest ago. Images that were imported stay, because nobody could get them back.
  * Looks every {@link #PERIOD}, on one virtual thread.
  */
 public final class ImageCollection implements AutoCloseable {
-  static final int HIGH = 85;
-  static final int LOW = 80;
+  
   static final Duration PERIOD = Duration.ofMinutes(5);
 
-  /** A pod may be about to use an image that has just come. */
-  static final Duration LEAST_AGE = Duration.ofMinutes(2);
+  
 
   private static final Logger LOG = LoggerFactory.getLogger(ImageCollection.class);
 
   private final CriRuntime runtime;
   private final String pauseImage;
+private final NodeLimits limits;
+private final Supplier<List<Pod>> pods;
   private final InstantSource clock;
   private final Rounds rounds = new Rounds("image-collection", this::round);
 
@@ -50,6 +54,15 @@ public final class ImageCollection implements AutoCloseable {
   private Map<String, Instant> used = Map.of();
 
   public ImageCollection(CriRuntime runtime, String pauseImage, InstantSource clock) {
+this(runtime, pauseImage, NodeLimits.DEFAULT, List::of, clock);
+}
+
+/**
+ * @param pods of the node; the engine does not know which images are their volumes
+ */
+public ImageCollection(CriRuntime runtime, String pauseImage, NodeLimits limits, Supplier<List<Pod>> pods, InstantSource clock) {
+this.limits = limits;
+this.pods = pods;
     this.runtime = runtime;
     this.pauseImage = pauseImage;
     this.clock = clock;
@@ -78,7 +91,7 @@ public final class ImageCollection implements AutoCloseable {
     List<Image> images = runtime.listImages();
     Instant now = clock.instant();
     used = lastUses(images, now);
-    remove(surplus(images, Long.MAX_VALUE, now.minus(LEAST_AGE)));
+    remove(surplus(images, Long.MAX_VALUE, now.minus(limits.imageLeastAge())));
   }
 
   private synchronized void collect() throws IOException {
@@ -89,8 +102,8 @@ public final class ImageCollection implements AutoCloseable {
       Path place = Path.of(disk.getFsId().getMountpoint());
       if (Files.exists(place)) {
         FileStore store = Files.getFileStore(place);
-        long excess = excess(store.getTotalSpace(), store.getUsableSpace());
-        remove(surplus(images, excess, now.minus(LEAST_AGE)));
+        long excess = excess(limits, store.getTotalSpace(), store.getUsableSpace());
+        remove(surplus(images, excess, now.minus(limits.imageLeastAge())));
       }
     }
   }
@@ -102,8 +115,14 @@ public final class ImageCollection implements AutoCloseable {
     }
   }
 
-  private Map<String, Instant> lastUses(List<Image> images, Instant now) {
-    Set<String> inUse = new LinkedHashSet<>();
+  /** The ids of the images that are volumes of pods. */
+private List<String> volumes() {
+return pods.get().stream().flatMap(pod -> pod.getSpec().getVolumes().stream()).map(Volume::getImage).filter(Objects::nonNull).map(ImageVolumeSource::getReference).filter(name -> name != null && ImageNames.wellFormed(name)).distinct()
+.flatMap(name -> runtime.imageStatus(ImageSpec.newBuilder().setImage(name).build()).stream()).map(Image::getId).toList();
+}
+
+private Map<String, Instant> lastUses(List<Image> images, Instant now) {
+    Set<String> inUse = new LinkedHashSet<>(volumes());
     for (Container container : runtime.listContainers(ContainerFilter.getDefaultInstance())) {
       inUse.add(container.getImageRef());
       inUse.add(container.getImage().getImage());
@@ -117,9 +136,10 @@ public final class ImageCollection implements AutoCloseable {
   }
 
   /** How many bytes are to be freed; 0 while there is room. */
-  static long excess(long capacity, long available) {
+  static long excess(NodeLimits limits, long capacity, long available) {
     long taken = capacity - available;
-    return taken * 100 < capacity * HIGH ? 0 : taken - capacity / 100 * LOW;
+    long high = limits.imagesHighPercent();
+return high == 100 || taken * 100 < capacity * high ? 0 : taken - capacity / 100 * limits.imagesLowPercent();
   }
 
   /** Those to remove for so many bytes, if they were not used since. */

@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.pod;
 
+import kontiki.node.kubelet.settings.NodeLimits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
@@ -26,13 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the logs of running containers (docs: "Log rotation"): one of more than {@link #MAX_BYTES}
- * is moved away, and the engine begins another; of each run {@link #MAX_FILES} are kept, all but
+ * Bounds the logs of running containers (docs: "Log rotation"): one of more than {@link NodeLimits#logBytes}
+ * is moved away, and the engine begins another; of each run {@link NodeLimits#logFiles} are kept, all but
  * the two newest compressed. Looks every {@link #PERIOD}, on one virtual thread.
  */
 public final class LogRotation implements AutoCloseable {
-  static final long MAX_BYTES = 10 << 20;
-  static final int MAX_FILES = 5;
+  
   static final Duration PERIOD = Duration.ofSeconds(10);
   private static final String COMPRESSED = ".gz";
   private static final DateTimeFormatter TIME =
@@ -40,6 +40,7 @@ public final class LogRotation implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogRotation.class);
 
   private final CriRuntime runtime;
+private final NodeLimits limits;
   private final InstantSource clock;
   private final Rounds rounds = new Rounds("log-rotation", this::round);
 
@@ -47,6 +48,11 @@ public final class LogRotation implements AutoCloseable {
   private Map<String, Path> logs = Map.of();
 
   public LogRotation(CriRuntime runtime, InstantSource clock) {
+this(runtime, NodeLimits.DEFAULT, clock);
+}
+
+public LogRotation(CriRuntime runtime, NodeLimits limits, InstantSource clock) {
+this.limits = limits;
     this.runtime = runtime;
     this.clock = clock;
   }
@@ -69,7 +75,7 @@ public final class LogRotation implements AutoCloseable {
     return PERIOD;
   }
 
-  private void rotateAll() {
+  void rotateAll() {
     ContainerFilter running =
         ContainerFilter.newBuilder()
             .setState(ContainerStateValue.newBuilder().setState(ContainerState.CONTAINER_RUNNING))
@@ -84,7 +90,7 @@ public final class LogRotation implements AutoCloseable {
                 ? Path.of(runtime.containerStatus(container.getId()).getLogPath())
                 : known;
         logs.put(container.getId(), log);
-        if (Files.exists(log) && Files.size(log) > MAX_BYTES) {
+        if (Files.exists(log) && Files.size(log) > limits.logBytes()) {
           rotate(container.getId(), log);
         }
       } catch (CriException | IOException failure) {
@@ -97,7 +103,7 @@ public final class LogRotation implements AutoCloseable {
   private void rotate(String container, Path log) throws IOException {
     List<Path> older = older(log);
     // This one and the next are files too.
-    while (older.size() > MAX_FILES - 2) {
+    while (older.size() > limits.logFiles() - 2) {
       Files.deleteIfExists(older.removeFirst());
     }
     for (Path one : older) {

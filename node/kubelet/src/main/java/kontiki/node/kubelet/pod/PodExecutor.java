@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.pod;
 
+import kontiki.node.kubelet.settings.NodeLimits;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -103,14 +104,18 @@ final class PodExecutor {
   }
 
   /** Makes the cgroup, the log directory and the sandbox. */
-  void createSandbox(Pod pod, int attempt) {
+void createSandbox(Pod pod, int attempt, NodeLimits limits) {
     try {
       cgroups.make(sandboxes.cgroupParent(pod), PodResources.ofPod(pod.getSpec()));
-      Files.createDirectories(paths.logs(pod.getMetadata()));
+      if (limits.podProcesses() > 0) {
+cgroups.limitProcesses(sandboxes.cgroupParent(pod), limits.podProcesses());
+}
+Files.createDirectories(paths.logs(pod.getMetadata()));
       Files.createDirectories(paths.pod(pod.getMetadata().getUid()));
     } catch (IOException unusable) {
-      throw new UncheckedIOException(
-          "cannot prepare the pod's cgroup and directories: " + unusable.getMessage(), unusable);
+      String message = "cannot prepare the pod's cgroup and directories: " + unusable.getMessage();
+events.warning(pod, null, "FailedCreatePodContainer", message);
+throw new UncheckedIOException(message, unusable);
     }
     sandboxes
         .resolver(pod)

@@ -340,7 +340,7 @@ reports.report(pod, runs, actions, false, null);
     }
     if (actions.sandboxAttempt() != null) {
       files.prepare(pod, null);
-      tools.executor().createSandbox(pod, actions.sandboxAttempt());
+      tools.executor().createSandbox(pod, actions.sandboxAttempt(), tools.config().settings().limits());
     }
     for (PodActions.Kill kill : actions.kills()) {
       ContainerRun run =

@@ -15,14 +15,20 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * @param reserved what is not for pods
  * @param shutdown how pods end when the machine does
  * @param credentialPrograms where programs are that get credentials of registries
+ * @param limits of processes, logs and images
  */
 public record NodeSettings(
     Optional<Path> staticPods,
     PressureSettings pressure,
     Reserved reserved,
     ShutdownSettings shutdown,
-    Optional<CredentialPrograms.Place> credentialPrograms) {
+    Optional<CredentialPrograms.Place> credentialPrograms, NodeLimits limits) {
   public static final NodeSettings DEFAULT = of(new JsonObject());
+
+/** With the usual limits. */
+public NodeSettings(Optional<Path> staticPods, PressureSettings pressure, Reserved reserved, ShutdownSettings shutdown, Optional<CredentialPrograms.Place> credentialPrograms) {
+this(staticPods, pressure, reserved, shutdown, credentialPrograms, NodeLimits.DEFAULT);
+}
 
   /**
    * Takes the fields that it knows out of the tree.
@@ -35,12 +41,12 @@ public record NodeSettings(
         PressureSettings.of(fields),
         Reserved.of(fields),
         ShutdownSettings.of(fields),
-        Optional.empty());
+        Optional.empty(), NodeLimits.of(fields));
   }
 
   /** The same with programs that get credentials of registries, of which only flags tell. */
   public NodeSettings with(CredentialPrograms.Place programs) {
-    return new NodeSettings(staticPods, pressure, reserved, shutdown, Optional.of(programs));
+    return new NodeSettings(staticPods, pressure, reserved, shutdown, Optional.of(programs), limits);
   }
 
   private static Optional<Path> path(JsonObject fields, String name) {

@@ -1,5 +1,17 @@
 package kontiki.node.kubelet.pod;
 
+import kontiki.node.kubelet.settings.NodeLimits;
+import kontiki.orchestrator.client.memory.SteppingClock;
+import java.util.stream.Stream;
+import kontiki.node.cri.pb.ImageSpec;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.time.Duration;
+import kontiki.node.cri.fake.FakeRuntime;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.node.cri.pb.ContainerConfig;
+import kontiki.node.cri.pb.PodSandboxConfig;
+import kontiki.node.kubelet.settings.NodeSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
@@ -22,9 +34,9 @@ class ImageCollectionTest {
 
   @Test
   void aFullDiskIsBroughtDownToFourFifths() {
-    assertThat(ImageCollection.excess(1000, 151)).isZero();
-    assertThat(ImageCollection.excess(1000, 150)).isEqualTo(50);
-    assertThat(ImageCollection.excess(1000, 0)).isEqualTo(200);
+    assertThat(ImageCollection.excess(NodeLimits.DEFAULT, 1000, 151)).isZero();
+    assertThat(ImageCollection.excess(NodeLimits.DEFAULT, 1000, 150)).isEqualTo(50);
+    assertThat(ImageCollection.excess(NodeLimits.DEFAULT, 1000, 0)).isEqualTo(200);
   }
 
   @Test
@@ -47,4 +59,35 @@ class ImageCollectionTest {
         .extracting(Image::getId)
         .containsExactly("older", "old");
   }
+
+private static NodeLimits limits(Object... fields) {
+return NodeSettings.of(JsonObject.of(fields)).limits();
+}
+
+@Test
+void thresholdsCanBeSet() {
+NodeLimits early = limits("imageGCHighThresholdPercent", 50L, "imageGCLowThresholdPercent", 20L);
+assertThat(ImageCollection.excess(early, 1000, 500)).isEqualTo(300);
+assertThat(ImageCollection.excess(limits("imageGCHighThresholdPercent", 100L), 1000, 0)).isZero();
+}
+
+@Test
+void theEngineKeepsWhatContainersAndVolumesHave() {
+SteppingClock clock = new SteppingClock();
+FakeRuntime engine = new FakeRuntime(clock);
+Stream.of("pause", "run", "volume", "unused").forEach(name -> engine.addImage(image(name)));
+PodSandboxConfig sandbox = PodSandboxConfig.getDefaultInstance();
+engine.createContainer(engine.runPodSandbox(sandbox, ""), ContainerConfig.newBuilder().setImage(ImageSpec.newBuilder().setImage("run")).build(), sandbox);
+Pod pod = new PodBuilder().withNewSpec().addNewVolume().withNewImage("Never", "example.com/volume:1").endVolume().endSpec().build();
+try (ImageCollection collection = new ImageCollection(engine, "example.com/pause:1", limits("imageMinimumGCAge", "1h"), () -> List.of(pod), clock)) {
+collection.removeUnused();
+clock.advance(Duration.ofMinutes(59));
+collection.removeUnused();
+assertThat(engine.listImages()).hasSize(4);
+
+clock.advance(Duration.ofMinutes(2));
+collection.removeUnused();
+assertThat(engine.listImages()).extracting(Image::getId).containsExactlyInAnyOrder("pause", "run", "volume");
+}
+}
 }

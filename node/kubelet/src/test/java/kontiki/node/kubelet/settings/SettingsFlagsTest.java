@@ -1,5 +1,7 @@
 package kontiki.node.kubelet.settings;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -106,4 +108,19 @@ class SettingsFlagsTest {
     assertThatThrownBy(() -> read("--image-credential-provider-bin-dir=/bin"))
         .hasMessageContaining("belong together");
   }
+
+@Test
+void limitsHaveDefaultsFieldsAndFlags() throws IOException {
+assertThat(read().limits()).isEqualTo(new NodeLimits(-1, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
+Files.writeString(file, HEAD + "podPidsLimit: 7\nimageMinimumGCAge: 0s\n");
+assertThat(read("--config=" + file).limits()).isEqualTo(new NodeLimits(7, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
+NodeSettings said = read("--pod-max-pids=9", "--container-log-max-size=1Ki", "--container-log-max-files=2", "--image-gc-high-threshold=60", "--image-gc-low-threshold=40", "--minimum-image-ttl-duration=1h");
+assertThat(said.limits()).isEqualTo(new NodeLimits(9, 1024, 2, 60, 40, Duration.ofHours(1)));
+}
+
+@ParameterizedTest
+@CsvSource({"--pod-max-pids=many, podPidsLimit: write a number", "--container-log-max-size=10MB, containerLogMaxSize: write a size", "--container-log-max-files=1, containerLogMaxFiles: write a number from 2", "--image-gc-high-threshold=70, 80 must be less than imageGCHighThresholdPercent", "--minimum-image-ttl-duration=-1s, imageMinimumGCAge: write a time"})
+void aWrongLimitIsNamed(String flag, String words) {
+assertThatThrownBy(() -> read(flag)).hasMessageContaining(words);
+}
 }
