@@ -51,7 +51,12 @@ final class Figures {
     return cgroups.interfaces(ProcessHandle.current().pid());
   }
 
-  Reading read() {
+  /** The limits of a control group, and what came of them. */
+Map<GroupFigure, Double> limits(String cgroup) {
+return cgroups.limits(cgroup);
+}
+
+Reading read() {
     Map<String, List<Reading.OfContainer>> containers = containers();
     Instant now = clock.instant();
     List<Reading.OfPod> readings = new ArrayList<>();

@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.stats;
 
+import java.util.function.Function;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
@@ -156,7 +157,7 @@ final class MetricsPages {
   }
 
   /** {@code /metrics/cadvisor}: the machine, control groups and networks. */
-  static byte[] groups(Reading reading, long machineMemoryBytes) {
+  static byte[] groups(Reading reading, long machineMemoryBytes, Function<String, Map<GroupFigure, Double>> limitsOf) {
     MetricsText text = new MetricsText();
     text.family("machine_cpu_cores", "gauge", "Number of logical CPU cores.")
         .sample(Runtime.getRuntime().availableProcessors());
@@ -176,10 +177,21 @@ final class MetricsPages {
         text.sample(container.startedAt().getEpochSecond(), labels(pod, container));
       }
     }
-    network(text, reading, "container_network_receive_bytes_total", NetworkInterface::rxBytes);
+    text.family("container_fs_usage_bytes", "gauge", "What it has written to its own file system");
+for (Reading.OfPod pod : reading.pods()) {
+for (Reading.OfContainer container : pod.containers()) {
+text.sample(container.written().bytes(), labels(pod, container));
+}
+}
+limits(text, reading, limitsOf);
+network(text, reading, "container_network_receive_bytes_total", NetworkInterface::rxBytes);
     network(text, reading, "container_network_receive_errors_total", NetworkInterface::rxErrors);
     network(text, reading, "container_network_transmit_bytes_total", NetworkInterface::txBytes);
     network(text, reading, "container_network_transmit_errors_total", NetworkInterface::txErrors);
+network(text, reading, "container_network_receive_packets_total", NetworkInterface::rxPackets);
+network(text, reading, "container_network_receive_packets_dropped_total", NetworkInterface::rxDropped);
+network(text, reading, "container_network_transmit_packets_total", NetworkInterface::txPackets);
+network(text, reading, "container_network_transmit_packets_dropped_total", NetworkInterface::txDropped);
     return text.bytes();
   }
 
@@ -203,7 +215,26 @@ final class MetricsPages {
     }
   }
 
-  private static void network(
+  private static void limits(MetricsText text, Reading reading, Function<String, Map<GroupFigure, Double>> limitsOf) {
+Map<List<String>, Map<GroupFigure, Double>> byLabels = new LinkedHashMap<>();
+for (Reading.OfPod pod : reading.pods()) {
+byLabels.put(List.of(labels(pod)), limitsOf.apply(pod.cgroup()));
+for (Reading.OfContainer container : pod.containers()) {
+byLabels.put(List.of(labels(pod, container)), limitsOf.apply(pod.cgroup() + "/" + container.id()));
+}
+}
+for (GroupFigure figure : GroupFigure.values()) {
+figure.begin(text);
+byLabels.forEach((labels, figures) -> {
+Double value = figures.get(figure);
+if (value != null) {
+text.sample(value, labels.toArray(String[]::new));
+}
+});
+}
+}
+
+private static void network(
       MetricsText text, Reading reading, String name, ToLongFunction<NetworkInterface> value) {
     text.family(name, "counter", "Cumulative count of the pod's interface");
     for (Reading.OfPod pod : reading.pods()) {
