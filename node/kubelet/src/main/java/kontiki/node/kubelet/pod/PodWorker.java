@@ -356,8 +356,7 @@ reports.report(pod, runs, actions, false, null);
         actions.stopPod() || actions.sandboxAttempt() != null || !actions.kills().isEmpty();
     SandboxRun sandbox = runs.newestSandbox();
     if (!actions.starts().isEmpty() && sandbox != null) {
-      files.prepare(pod, sandbox);
-      files.writeHosts(pod, sandbox);
+      files.prepareStart(pod, sandbox);
       progress |=
           starts.start(
               actions,

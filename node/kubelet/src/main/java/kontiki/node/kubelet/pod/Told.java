@@ -33,6 +33,9 @@ public final class Told {
   private final Path directory;
   private final Mounts mounts;
 
+/** Looking it up takes a reading of all mounts of the machine. Guarded by this. */
+private boolean mounted;
+
   public Told(Path directory, Mounts mounts) {
     this.directory = directory;
     this.mounts = mounts;
@@ -52,7 +55,8 @@ public final class Told {
     remove(PODS, uid);
     try {
       if (files(PODS).isEmpty()) {
-        mounts.unmountBelow(directory);
+        mounted = false;
+mounts.unmountBelow(directory);
       }
     } catch (IOException busy) {
       LOG.warn("path={} event=still-mounted error={}", directory, busy.toString());
@@ -62,12 +66,15 @@ public final class Told {
   /** Keeps the newest value; what cannot be kept has to be asked for again by the next kubelet. */
   synchronized void put(String kind, String key, Object value) {
     try {
-      Files.createDirectories(directory);
-      if (mounts.memory(directory, null)) {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-      }
       Path file = file(kind, key);
-      Files.createDirectories(file.getParent());
+if (!mounted || Files.notExists(file.getParent())) {
+Files.createDirectories(directory);
+if (mounts.memory(directory, null)) {
+Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+}
+Files.createDirectories(file.getParent());
+mounted = true;
+}
       Path fresh = directory.resolve("new");
       Files.write(fresh, Json.write(Map.of("key", key, "value", value)));
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

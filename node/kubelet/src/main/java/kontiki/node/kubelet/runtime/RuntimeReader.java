@@ -1,5 +1,7 @@
 package kontiki.node.kubelet.runtime;
 
+import java.util.TreeSet;
+import java.util.Set;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -62,20 +64,15 @@ public final class RuntimeReader {
 
   /** Every pod that has a sandbox or a container, with a text that changes when its state does. */
   public Map<PodIdentity, String> states() {
-    Map<PodIdentity, StringBuilder> states = new LinkedHashMap<>();
+    // Sorted, because the engine lists them in any order.
+Map<PodIdentity, Set<String>> states = new LinkedHashMap<>();
     for (PodSandbox sandbox : runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance())) {
       states
-          .computeIfAbsent(identity(sandbox.getLabelsMap()), id -> new StringBuilder())
-          .append(sandbox.getId())
-          .append(sandbox.getStateValue())
-          .append(' ');
+          .computeIfAbsent(identity(sandbox.getLabelsMap()), id -> new TreeSet<>()).add(sandbox.getId() + sandbox.getStateValue());
     }
     for (Container container : runtime.listContainers(ContainerFilter.getDefaultInstance())) {
       states
-          .computeIfAbsent(identity(container.getLabelsMap()), id -> new StringBuilder())
-          .append(container.getId())
-          .append(container.getStateValue())
-          .append(' ');
+          .computeIfAbsent(identity(container.getLabelsMap()), id -> new TreeSet<>()).add(container.getId() + container.getStateValue());
     }
     Map<PodIdentity, String> texts = new LinkedHashMap<>();
     states.forEach((identity, text) -> {

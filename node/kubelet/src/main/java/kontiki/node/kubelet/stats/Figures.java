@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.stats;
 
+import java.util.function.Predicate;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -57,12 +58,26 @@ return cgroups.limits(cgroup);
 }
 
 Reading read() {
+return read(pod -> true);
+}
+
+/** Without processes and networks, which take most of the time. */
+Reading brief() {
+return read(pod -> true, cgroup -> List.of());
+}
+
+/** Of some pods only. */
+Reading read(Predicate<Pod> which) {
+return read(which, cgroups::processes);
+}
+
+private Reading read(Predicate<Pod> which, Function<String, List<Long>> processesOf) {
     Map<String, List<Reading.OfContainer>> containers = containers();
     Instant now = clock.instant();
     List<Reading.OfPod> readings = new ArrayList<>();
-    for (Pod pod : pods.get()) {
+    for (Pod pod : pods.get().stream().filter(which).toList()) {
       String cgroup = cgroupOf.apply(pod);
-      List<Long> processes = cgroups.processes(cgroup);
+      List<Long> processes = processesOf.apply(cgroup);
       readings.add(
           new Reading.OfPod(
               pod,

@@ -100,11 +100,11 @@ public final class PressureFigures implements Evictor.Figures {
     if (pods.get().stream().noneMatch(which)) {
       return List.of();
     }
-    Reading reading = figures.read();
+    Reading reading = figures.read(which);
     Disk disk = Disk.of(config.rootDir(), reading.at());
     List<PodUse> uses = new ArrayList<>();
     for (Reading.OfPod pod : reading.pods()) {
-      if (!PodPhase.isOver(pod.pod()) && which.test(pod.pod())) {
+      if (!PodPhase.isOver(pod.pod()) ) {
         uses.add(use(pod, disk));
       }
     }

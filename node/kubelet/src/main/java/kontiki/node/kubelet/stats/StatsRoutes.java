@@ -59,7 +59,7 @@ public final class StatsRoutes {
                   runtime.listContainers(ContainerFilter.getDefaultInstance()),
                   pods.get().stream().flatMap(pod -> drivers.of(pod).stream()).toList()));
       case "/metrics/cadvisor" -> Optional.of(MetricsPages.groups(figures.read(), nodeMemory, figures::limits));
-      case "/metrics/resource" -> Optional.of(MetricsPages.resource(figures.read()));
+      case "/metrics/resource" -> Optional.of(MetricsPages.resource(figures.brief()));
       case "/metrics/probes" ->
           Optional.of(MetricsPages.probes(probes.counts(), probes.durations()));
       default -> Optional.empty();
@@ -72,7 +72,7 @@ public final class StatsRoutes {
    * @param brief processors and memory only
    */
   public byte[] summary(boolean brief) {
-    Reading reading = figures.read();
+    Reading reading = brief ? figures.brief() : figures.read();
     return Json.write(
         brief
             ? summary.brief(reading)
