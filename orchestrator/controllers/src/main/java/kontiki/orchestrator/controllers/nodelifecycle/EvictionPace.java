@@ -51,6 +51,19 @@ final class EvictionPace {
     return allLost;
   }
 
+  /**
+   * Whether a node that was to be emptied is so no more. Those that a split cuts off are missed one
+   * after the other, and the first looks like a single loss.
+   */
+  synchronized boolean spares(Node node, Instant now) {
+    if (isBlind(now)) {
+      return true;
+    }
+    Zone zone = zones.get(zoneOf(node));
+    return zone != null
+        && options.pause(options.state(zone.nodes, zone.lost), zone.nodes).isNegative();
+  }
+
   /** Whether a lost node may be emptied now; the next one of its zone then has to wait. */
   synchronized boolean allows(Node node, Instant now) {
     count(now);

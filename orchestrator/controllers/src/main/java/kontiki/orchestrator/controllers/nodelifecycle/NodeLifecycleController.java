@@ -142,7 +142,7 @@ public final class NodeLifecycleController implements Controller {
   private void retaint(Node node, Instant now) {
     boolean empties =
         !NodeHealth.ready(node).equals("True")
-            && (NodeHealth.isEmptied(node) ? !pace.isBlind(now) : pace.allows(node, now));
+            && (NodeHealth.isEmptied(node) ? !pace.spares(node, now) : pace.allows(node, now));
     List<Taint> wanted = NodeHealth.wanted(node, empties, now);
     Set<Taint> has = new HashSet<>(NodeHealth.taints(node));
     if (has.equals(new HashSet<>(wanted))) {

@@ -1,0 +1,238 @@
+package kontiki.orchestrator.controllers.nodelifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Taint;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.InformerSet;
+import kontiki.orchestrator.client.ListOptions;
+import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.client.memory.MemoryApi;
+import kontiki.orchestrator.client.memory.SteppingClock;
+import kontiki.orchestrator.controllers.Cluster;
+import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.ControllersCommand;
+import kontiki.orchestrator.controllers.SideBySide;
+import kontiki.orchestrator.controllers.podgc.PodGcController;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/**
+ * Nodes fall silent, each with one pod, while informers and loops act in a seeded order and writes
+ * fail now and then. The first letter of a node's name is its zone.
+ */
+class NodeLifecycleSimulationTest {
+  private static final int GRACE_SECONDS = 50;
+  private static final long TOLERATED_SECONDS = 120;
+
+  /** Enough for the loops to have acted, however their writes failed. */
+  private static final int SLACK_SECONDS = 30;
+
+  private final SteppingClock clock = new SteppingClock();
+  private final Random random = new Random();
+  private final MemoryApi api = new MemoryApi(clock, random);
+  private final ApiClient client = new ApiClient(api);
+  private final Resource<Node> nodes = client.resource(Node.class);
+  private final Resource<Pod> pods = client.resource(Pod.class).inNamespace("default");
+  private final List<Callable<Boolean>> actors = new ArrayList<>();
+  private final Set<String> alive = new TreeSet<>();
+
+  private void begin(long number, String... names) throws Exception {
+    long seed = number + Long.getLong("simulation.shift", 0);
+    System.out.println("simulation seed=" + seed);
+    random.setSeed(seed);
+    Cluster cluster = new Cluster(new InformerSet(client, clock, random));
+    ControllerContext context =
+        new ControllerContext(
+            client, cluster, component -> new Unheard(), clock, random, SideBySide.IN_TURN);
+    Duration grace =
+        new CommandLine(new ControllersCommand())
+            .getCommandSpec()
+            .findOption("--node-monitor-grace-period")
+            .getValue();
+    Stream.of(
+            new NodeLifecycleController(context, grace, new EvictionOptions()),
+            new TaintEvictionController(context),
+            new PodGcController(context))
+        .flatMap(controller -> controller.loops().stream())
+        .forEach(loop -> actors.add(loop::step));
+    Stream.of(cluster.nodes, cluster.leases, cluster.pods)
+        .forEach(informer -> actors.add(informer::poll));
+    for (String name : names) {
+      add(name);
+      pass(random.nextInt(4));
+    }
+    pass(10);
+  }
+
+  private void add(String name) {
+    nodes.create(
+        new NodeBuilder()
+            .withNewMetadata()
+            .withName(name)
+            .addToLabels("topology.kubernetes.io/zone", name.substring(0, 1))
+            .endMetadata()
+            .build());
+    alive.add(name);
+    beat(name);
+    pods.create(
+        new PodBuilder()
+            .withNewMetadata()
+            .withName(name)
+            .endMetadata()
+            .withNewSpec()
+            .withNodeName(name)
+            .withTerminationGracePeriodSeconds(30L)
+            .addNewToleration(
+                "NoExecute", NodeHealth.UNREACHABLE, "Exists", TOLERATED_SECONDS, null)
+            .endSpec()
+            .build());
+    pods.mergePatchStatus(
+        name,
+        Map.of(
+            "status",
+            Map.of(
+                "phase",
+                "Running",
+                "conditions",
+                List.of(Map.of("type", "Ready", "status", "True")))));
+  }
+
+  private void beat(String name) {
+    Map<String, String> ready =
+        Map.of(
+            "type",
+            "Ready",
+            "status",
+            "True",
+            "lastHeartbeatTime",
+            Timestamps.format(clock.instant()));
+    nodes.mergePatchStatus(name, Map.of("status", Map.of("conditions", List.of(ready))));
+  }
+
+  /** They are heard a last time, each a few seconds after the other. */
+  private void silence(String... names) throws Exception {
+    for (String name : names) {
+      pass(random.nextInt(4));
+      beat(name);
+      alive.remove(name);
+    }
+  }
+
+  private void pass(long seconds) throws Exception {
+    for (long second = 0; second < seconds; second++) {
+      clock.advance(Duration.ofSeconds(1));
+      long time = clock.instant().getEpochSecond();
+      if (time % 10 == 0) {
+        alive.forEach(this::beat);
+      }
+      // Never for long, so that there is a time by which all is done.
+      boolean faulty = time % 7 == 0;
+      api.faults((method, path) ->
+          faulty && !method.equals("GET")
+              ? MemoryApi.Fault.values()[random.nextInt(4)]
+              : MemoryApi.Fault.NONE);
+      boolean busy = true;
+      while (busy) {
+        busy = false;
+        Collections.shuffle(actors, random);
+        for (Callable<Boolean> actor : actors) {
+          busy |= actor.call();
+        }
+      }
+      api.faults(MemoryApi.Faults.NONE);
+    }
+  }
+
+  private List<String> podsThat(Predicate<Pod> which) {
+    return pods.listAll(ListOptions.ALL).items().stream()
+        .filter(which)
+        .map(Pods::nodeName)
+        .sorted()
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aSilentNodeIsEmptiedInItsTimeAndGivenUpOnlyWhenSomebodySaysSo(long seed) throws Exception {
+    begin(seed, "a1", "a2", "a3");
+    silence("a1");
+    pass(GRACE_SECONDS);
+    assertThat(NodeHealth.ready(nodes.get("a1"))).isEqualTo("True");
+    pass(SLACK_SECONDS);
+    assertThat(NodeHealth.ready(nodes.get("a1"))).isEqualTo("Unknown");
+    assertThat(podsThat(Pods::isReady)).containsExactly("a2", "a3");
+    pass(TOLERATED_SECONDS - SLACK_SECONDS);
+    assertThat(podsThat(Pods::isTerminating)).isEmpty();
+    pass(3 * SLACK_SECONDS);
+    assertThat(podsThat(Pods::isTerminating)).containsExactly("a1");
+
+    Taint givenUp = new Taint("NoExecute", "node.kubernetes.io/out-of-service", null, null);
+    nodes.mergePatch("a1", Map.of("spec", Map.of("taints", List.of(givenUp))));
+    pass(SLACK_SECONDS);
+    assertThat(podsThat(pod -> true)).containsExactly("a2", "a3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, a1 a2 a3", "2, a1 a2 a3", "3, a1 a2 a3 a4 a5"})
+  void aSplitNetworkEmptiesNoNode(long seed, String cutOff) throws Exception {
+    begin(seed, "a1", "a2", "a3", "a4", "a5");
+    String[] lost = cutOff.split(" ", -1);
+    silence(lost);
+    pass(GRACE_SECONDS + TOLERATED_SECONDS + SLACK_SECONDS);
+    assertThat(podsThat(pod -> !Pods.isReady(pod))).containsExactly(lost);
+
+    alive.addAll(List.of(lost));
+    pass(SLACK_SECONDS);
+    assertThat(podsThat(Pods::isActive)).hasSize(5);
+    assertThat(nodes.listAll(ListOptions.ALL).items()).flatMap(NodeHealth::taints).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aZoneThatIsLostIsEmptiedOneNodeAfterAnother(long seed) throws Exception {
+    begin(seed, "a1", "a2", "a3", "b1");
+    silence("a1", "a2", "a3");
+    pass(GRACE_SECONDS + TOLERATED_SECONDS + 6 * SLACK_SECONDS);
+
+    assertThat(podsThat(Pods::isTerminating)).containsExactly("a1", "a2", "a3");
+    List<Instant> times =
+        nodes.listAll(ListOptions.ALL).items().stream()
+            .flatMap(node -> NodeHealth.taints(node).stream())
+            .filter(taint -> taint.getEffect().equals("NoExecute"))
+            .map(taint -> Instant.parse(taint.getTimeAdded()))
+            .sorted()
+            .toList();
+    assertThat(times.get(1)).isBetween(times.get(0).plusSeconds(10), times.get(2).minusSeconds(10));
+  }
+
+  private static final class Unheard implements Events {
+    @Override
+    public void normal(HasMetadata about, String reason, String message) {}
+
+    @Override
+    public void warning(HasMetadata about, String reason, String message) {}
+  }
+}
