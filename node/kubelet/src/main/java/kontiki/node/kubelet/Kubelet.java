@@ -1,7 +1,5 @@
 package kontiki.node.kubelet;
 
-import kontiki.node.kubelet.settings.NodeLimits;
-import kontiki.node.kubelet.node.OwnNode;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
@@ -26,6 +24,7 @@ import kontiki.node.kubelet.node.NodeFacts;
 import kontiki.node.kubelet.node.NodeLease;
 import kontiki.node.kubelet.node.NodeReporter;
 import kontiki.node.kubelet.node.NodeStrain;
+import kontiki.node.kubelet.node.OwnNode;
 import kontiki.node.kubelet.node.ResolvConf;
 import kontiki.node.kubelet.plan.PodOrigin;
 import kontiki.node.kubelet.plan.StatusFacts;
@@ -48,6 +47,7 @@ import kontiki.node.kubelet.server.KubeletServer;
 import kontiki.node.kubelet.server.LogRoute;
 import kontiki.node.kubelet.server.NodeAccess;
 import kontiki.node.kubelet.server.StreamRoutes;
+import kontiki.node.kubelet.settings.NodeLimits;
 import kontiki.node.kubelet.shutdown.MachineEnd;
 import kontiki.node.kubelet.shutdown.NodeShutdown;
 import kontiki.node.kubelet.stats.PressureFigures;
@@ -94,7 +94,7 @@ public final class Kubelet implements AutoCloseable {
   private final Evictor evictor;
   private final NodeShutdown shutdown;
   private final NodeReporter node;
-private final OwnNode own;
+  private final OwnNode own;
   private final NodeLease lease;
   private final StreamRoutes streams;
   private final KubeletServer server;
@@ -137,7 +137,7 @@ private final OwnNode own;
             new StorageDrivers.Surroundings(
                 client, objects, around.mounts(), disks, this::registered, clock));
     own = new OwnNode(config.nodeName(), client, this::refusal);
-pods =
+    pods =
         new PodWorkers(
             config,
             new PodParts(
@@ -162,7 +162,7 @@ pods =
                 ListOptions.fields("spec.nodeName=" + config.nodeName()))
             .handler(new PodSource());
     NodeLimits limits = config.settings().limits();
-logs = new LogRotation(around.runtime(), limits, clock);
+    logs = new LogRotation(around.runtime(), limits, clock);
     images = new ImageCollection(around.runtime(), config.pauseImage(), limits, pods::pods, clock);
     evictor =
         new Evictor(
@@ -211,7 +211,7 @@ logs = new LogRotation(around.runtime(), limits, clock);
   private void start() {
     evictor.start();
     node.start();
-own.start(node::seen);
+    own.start(node::seen);
     lease.start();
     serviceInformer.start();
     drivers.start();
@@ -291,7 +291,7 @@ own.start(node::seen);
     podInformer.close();
     serviceInformer.close();
     node.close();
-own.close();
+    own.close();
     lease.close();
     logs.close();
     images.close();

@@ -24,11 +24,12 @@ public record FakeNode(Path directory, FakeRuntime engine, KubeletUnderTest kube
   /** Starts one with these fields of a KubeletConfiguration; no disk is too full for it. */
   public static FakeNode start(Path directory, Object... fields) throws IOException {
     return startWith(InstantSource.system(), directory, fields);
-}
+  }
 
-/** The same, for which time passes as this clock says. */
-public static FakeNode startWith(InstantSource clock, Path directory, Object... fields) throws IOException {
-FakeRuntime engine = new FakeRuntime(clock);
+  /** The same, for which time passes as this clock says. */
+  public static FakeNode startWith(InstantSource clock, Path directory, Object... fields)
+      throws IOException {
+    FakeRuntime engine = new FakeRuntime(clock);
     engine.addImage(IMAGE);
     JsonObject configuration = JsonObject.of(fields);
     if (!configuration.has("evictionHard")) {
@@ -42,7 +43,8 @@ FakeRuntime engine = new FakeRuntime(clock);
             KubeletUnderTest.certificates(directory.resolve("pki"), "127.0.0.1"),
             CGROUP,
             engine,
-            NodeSettings.of(configuration), clock));
+            NodeSettings.of(configuration),
+            clock));
   }
 
   /** A container that runs until it is stopped. */

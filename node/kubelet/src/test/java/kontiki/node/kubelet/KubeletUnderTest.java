@@ -82,10 +82,17 @@ public final class KubeletUnderTest implements AutoCloseable {
       CriRuntime runtime,
       NodeSettings settings)
       throws IOException {
-this(directory, pki, cgroupRoot, runtime, settings, InstantSource.system());
-}
+    this(directory, pki, cgroupRoot, runtime, settings, InstantSource.system());
+  }
 
-KubeletUnderTest(Path directory, PkiDirectory pki, String cgroupRoot, CriRuntime runtime, NodeSettings settings, InstantSource clock) throws IOException {
+  KubeletUnderTest(
+      Path directory,
+      PkiDirectory pki,
+      String cgroupRoot,
+      CriRuntime runtime,
+      NodeSettings settings,
+      InstantSource clock)
+      throws IOException {
     CertificateSet set = CertificateSet.API_SERVER_NODE;
     config =
         new KubeletConfig(
@@ -109,7 +116,8 @@ KubeletUnderTest(Path directory, PkiDirectory pki, String cgroupRoot, CriRuntime
             TlsIdentity.load(pki.certificate(set, NODE), pki.key(set, NODE), pki.authority(set)),
             TlsIdentity.trusting(pki.authority(set)),
             new LinuxMounts(),
-            new Cgroups(Path.of("/sys/fs/cgroup")), clock);
+            new Cgroups(Path.of("/sys/fs/cgroup")),
+            clock);
     apiServer = identity(pki, "apiserver");
     node = identity(pki, NODE + "-client");
     https = HttpsClient.create(apiServer);

@@ -61,7 +61,7 @@ public final class FakeRuntime implements CriRuntime {
   private int exitCodeOfCommands;
   private long lastId;
   private int imageLists;
-private int containerLists;
+  private int containerLists;
 
   public FakeRuntime(InstantSource clock) {
     this.clock = clock;
@@ -74,11 +74,11 @@ private int containerLists;
   }
 
   /** Makes an image present under its first tag. */
-public synchronized void addImage(Image image) {
-images.put(image.getRepoTags(0), image);
-}
+  public synchronized void addImage(Image image) {
+    images.put(image.getRepoTags(0), image);
+  }
 
-/** Ends a running container as if its process had ended by itself. */
+  /** Ends a running container as if its process had ended by itself. */
   public synchronized void exit(String containerId, int code) {
     container(containerId).end(code, nanos());
   }
@@ -241,11 +241,11 @@ images.put(image.getRepoTags(0), image);
   }
 
   /** Each time in another order, as containerd does. */
-@Override
-public synchronized List<Container> listContainers(ContainerFilter filter) {
-List<FakeContainer> all = new ArrayList<>(containers.values());
-Collections.rotate(all, ++containerLists);
-return all.stream()
+  @Override
+  public synchronized List<Container> listContainers(ContainerFilter filter) {
+    List<FakeContainer> all = new ArrayList<>(containers.values());
+    Collections.rotate(all, ++containerLists);
+    return all.stream()
         .filter(container -> container.matches(filter))
         .map(FakeContainer::listed)
         .toList();

@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.node;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeStatus;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
@@ -59,8 +59,8 @@ public final class NodeReporter implements AutoCloseable {
   private String toldProblem = "";
   private volatile @Nullable Node node;
 
-/** What the server has in place of the conditions written, since it took the node for lost. */
-private final AtomicReference<List<NodeCondition>> overwritten = new AtomicReference<>(List.of());
+  /** What the server has in place of the conditions written, since it took the node for lost. */
+  private final AtomicReference<List<NodeCondition>> overwritten = new AtomicReference<>(List.of());
 
   /**
    * @param strain says what else the node's conditions depend on; asked at each look
@@ -87,14 +87,16 @@ private final AtomicReference<List<NodeCondition>> overwritten = new AtomicRefer
   }
 
   /** The server has the node so. Where it counts as lost, its status is sent at the next look. */
-public void seen(Node there) {
-List<NodeCondition> its = there.getStatus() == null ? List.of() : there.getStatus().getConditions();
-if (its.stream().anyMatch(one -> "Ready".equals(one.getType()) && "Unknown".equals(one.getStatus()))) {
-overwritten.set(its);
-}
-}
+  public void seen(Node there) {
+    List<NodeCondition> its =
+        there.getStatus() == null ? List.of() : there.getStatus().getConditions();
+    if (its.stream()
+        .anyMatch(one -> "Ready".equals(one.getType()) && "Unknown".equals(one.getStatus()))) {
+      overwritten.set(its);
+    }
+  }
 
-/** The node as registered; empty before. */
+  /** The node as registered; empty before. */
   public Optional<Node> node() {
     return Optional.ofNullable(node);
   }
@@ -107,11 +109,11 @@ overwritten.set(its);
   /** Looks and writes once; how long to wait. */
   Duration step() {
     List<NodeCondition> lost = overwritten.getAndSet(List.of());
-if (!lost.isEmpty()) {
-conditions = lost;
-written = null;
-}
-now = strain.get();
+    if (!lost.isEmpty()) {
+      conditions = lost;
+      written = null;
+    }
+    now = strain.get();
     RuntimeHealth health = health();
     try {
       boolean changed = !health.equals(written) || !now.equals(writtenStrain);

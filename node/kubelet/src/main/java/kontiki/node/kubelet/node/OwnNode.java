@@ -1,79 +1,94 @@
 package kontiki.node.kubelet.node;
 
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Optional;
 import java.util.function.Consumer;
+import kontiki.node.kubelet.plan.PodAdmission;
 import kontiki.node.kubelet.plan.PodNeeds;
 import kontiki.node.kubelet.plan.PodOrigin;
-import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ListOptions;
-import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.Informer;
-import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.ResourceHandler;
-import org.slf4j.LoggerFactory;
-import kontiki.orchestrator.api.quota.Amounts;
-import io.fabric8.kubernetes.api.model.Pod;
-import org.slf4j.Logger;
-import java.util.Optional;
-import kontiki.node.kubelet.plan.PodAdmission;
 import kontiki.node.kubelet.plan.StatusFacts.Waiting;
 import kontiki.node.kubelet.pod.NodeGate;
-import io.fabric8.kubernetes.api.model.Node;
+import kontiki.orchestrator.api.quota.Amounts;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.ListOptions;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
- * Judges new pods by what others have written into the node: labels, taints, extended resources.
- * It follows the node's object, and asks the server itself only before it refuses or counts,
- * because a scheduler may have heard of a change sooner. What it cannot learn refuses no pod.
- * Thread-safe.
+ * Judges new pods by what others have written into the node: labels, taints, extended resources. It
+ * follows the node's object, and asks the server itself only before it refuses or counts, because a
+ * scheduler may have heard of a change sooner. What it cannot learn refuses no pod. Thread-safe.
  */
 public final class OwnNode implements NodeGate, AutoCloseable {
-private static final Logger LOG = LoggerFactory.getLogger(OwnNode.class);
+  private static final Logger LOG = LoggerFactory.getLogger(OwnNode.class);
 
-private final String name;
-private final Resource<Node> nodes;
-private final Informer<Node> informer;
-private final NodeGate first;
+  private final String name;
+  private final Resource<Node> nodes;
+  private final Informer<Node> informer;
+  private final NodeGate first;
 
-/**
- * @param first its refusals count before these
- */
-public OwnNode(String name, ApiClient client, NodeGate first) {
-this.name = name;
-this.nodes = client.resource(Node.class);
-this.informer = Informer.of(nodes, ListOptions.fields("metadata.name=" + name));
-this.first = first;
-}
+  /**
+   * @param first its refusals count before these
+   */
+  public OwnNode(String name, ApiClient client, NodeGate first) {
+    this.name = name;
+    this.nodes = client.resource(Node.class);
+    this.informer = Informer.of(nodes, ListOptions.fields("metadata.name=" + name));
+    this.first = first;
+  }
 
-/** Begins to follow the node, and tells of each change. */
-public void start(Consumer<Node> changed) {
-informer.handler(ResourceHandler.<Node>each(changed::accept)).start();
-}
+  /** Begins to follow the node, and tells of each change. */
+  public void start(Consumer<Node> changed) {
+    informer.handler(ResourceHandler.<Node>each(changed::accept)).start();
+  }
 
-@Override
-public void close() {
-informer.close();
-}
+  @Override
+  public void close() {
+    informer.close();
+  }
 
-@Override
-public Optional<Waiting> refusal(Pod pod) {
-return first.refusal(pod).or(() -> misfit(pod));
-}
+  @Override
+  public Optional<Waiting> refusal(Pod pod) {
+    return first.refusal(pod).or(() -> misfit(pod));
+  }
 
-private Optional<Waiting> misfit(Pod pod) {
-boolean fits = informer.store().get(name).filter(node -> PodAdmission.misfit(pod, node).isEmpty()).isPresent();
-return fits ? Optional.empty() : newest(pod).flatMap(node -> PodAdmission.misfit(pod, node));
-}
+  private Optional<Waiting> misfit(Pod pod) {
+    boolean fits =
+        informer
+            .store()
+            .get(name)
+            .filter(node -> PodAdmission.misfit(pod, node).isEmpty())
+            .isPresent();
+    return fits ? Optional.empty() : newest(pod).flatMap(node -> PodAdmission.misfit(pod, node));
+  }
 
-@Override
-public Amounts extendedResources(Pod pod) {
-return newest(pod).map(Node::getStatus).map(status -> PodNeeds.amounts(status.getAllocatable()).orElse(PodNeeds.amounts(status.getCapacity())).only(PodNeeds::isExtended)).orElse(Amounts.NONE);
-}
+  @Override
+  public Amounts extendedResources(Pod pod) {
+    return newest(pod)
+        .map(Node::getStatus)
+        .map(status ->
+            PodNeeds.amounts(status.getAllocatable())
+                .orElse(PodNeeds.amounts(status.getCapacity()))
+                .only(PodNeeds::isExtended))
+        .orElse(Amounts.NONE);
+  }
 
-/** A static pod waits for no server: it may be one. */
-private Optional<Node> newest(Pod pod) {
-try {
-return PodOrigin.isStatic(pod) ? informer.store().get(name) : nodes.find(name);
-} catch (ApiException away) {
-LOG.warn("node={} pod={} event=not-compared-with-node error={}", name, pod.getMetadata().getName(), away.getMessage());
-return Optional.empty();
-}
-}
+  /** A static pod waits for no server: it may be one. */
+  private Optional<Node> newest(Pod pod) {
+    try {
+      return PodOrigin.isStatic(pod) ? informer.store().get(name) : nodes.find(name);
+    } catch (ApiException away) {
+      LOG.warn(
+          "node={} pod={} event=not-compared-with-node error={}",
+          name,
+          pod.getMetadata().getName(),
+          away.getMessage());
+      return Optional.empty();
+    }
+  }
 }

@@ -1,11 +1,9 @@
 package kontiki.node.kubelet.plan;
 
-import kontiki.orchestrator.client.Tolerations;
-import io.fabric8.kubernetes.api.model.Pod;
-import kontiki.orchestrator.client.NodeSelectors;
-import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.AppArmorProfile;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SecurityContext;
@@ -18,6 +16,8 @@ import java.util.stream.Stream;
 import kontiki.node.kubelet.plan.StatusFacts.Waiting;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.value.Quantity;
+import kontiki.orchestrator.client.NodeSelectors;
+import kontiki.orchestrator.client.Tolerations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,26 +63,45 @@ public final class PodAdmission {
   /** Why the node does not take the pod; empty where it does. */
   public static Optional<Waiting> refusal(PodSpec spec, Abilities node) {
     PodAdmission admission = new PodAdmission(spec, node);
-    return admission.system().or(admission::sysctls).or(admission::appArmor).or(admission::groups).or(admission::devices);
+    return admission
+        .system()
+        .or(admission::sysctls)
+        .or(admission::appArmor)
+        .or(admission::groups)
+        .or(admission::devices);
   }
 
   /** Why a pod is not for a node with these labels and taints; empty where it is. */
-public static Optional<Waiting> misfit(Pod pod, Node node) {
-if (!NodeSelectors.matches(pod.getSpec(), node)) {
-return Optional.of(new Waiting("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"));
-}
-if (PodOrigin.isStatic(pod) || node.getSpec() == null) {
-return Optional.empty();
-}
-return node.getSpec().getTaints().stream().filter(taint -> "NoExecute".equals(taint.getEffect())).filter(taint -> !Tolerations.tolerated(taint, pod.getSpec().getTolerations())).findFirst()
-.map(taint -> new Waiting("TaintToleration", "Predicate TaintToleration failed: node(s) had untolerated taint " + taint.getKey()));
-}
+  public static Optional<Waiting> misfit(Pod pod, Node node) {
+    if (!NodeSelectors.matches(pod.getSpec(), node)) {
+      return Optional.of(
+          new Waiting(
+              "NodeAffinity",
+              "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"));
+    }
+    if (PodOrigin.isStatic(pod) || node.getSpec() == null) {
+      return Optional.empty();
+    }
+    return node.getSpec().getTaints().stream()
+        .filter(taint -> "NoExecute".equals(taint.getEffect()))
+        .filter(taint -> !Tolerations.tolerated(taint, pod.getSpec().getTolerations()))
+        .findFirst()
+        .map(taint ->
+            new Waiting(
+                "TaintToleration",
+                "Predicate TaintToleration failed: node(s) had untolerated taint "
+                    + taint.getKey()));
+  }
 
-private Optional<Waiting> system() {
-return spec.getOs() == null || "linux".equals(spec.getOs().getName()) ? Optional.empty() : Optional.of(new Waiting("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS"));
-}
+  private Optional<Waiting> system() {
+    return spec.getOs() == null || "linux".equals(spec.getOs().getName())
+        ? Optional.empty()
+        : Optional.of(
+            new Waiting(
+                "PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS"));
+  }
 
-private Optional<Waiting> devices() {
+  private Optional<Waiting> devices() {
     return spec.getResourceClaims().isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -56,26 +56,26 @@ public record PodNeeds(Amounts amounts, List<HostPort> ports) {
   }
 
   /** Whether a resource is one that operators declare, and not one of the machine. */
-public static boolean isExtended(String resource) {
-return resource.contains("/") && !resource.contains("kubernetes.io/");
-}
+  public static boolean isExtended(String resource) {
+    return resource.contains("/") && !resource.contains("kubernetes.io/");
+  }
 
-/**
- * What a node has for this pod: nothing of what it does not name, as of huge pages. An extended
- * resource that it does not name is not counted, because it may be one of the whole cluster
- * (docs: "Cluster-level extended resources").
- */
-public Amounts offered(Amounts named) {
-Amounts offered = named;
-for (String resource : amounts.names()) {
-if (!named.has(resource) && !isExtended(resource)) {
-offered = offered.with(resource, kontiki.orchestrator.api.value.Quantity.ZERO);
-}
-}
-return offered;
-}
+  /**
+   * What a node has for this pod: nothing of what it does not name, as of huge pages. An extended
+   * resource that it does not name is not counted, because it may be one of the whole cluster
+   * (docs: "Cluster-level extended resources").
+   */
+  public Amounts offered(Amounts named) {
+    Amounts offered = named;
+    for (String resource : amounts.names()) {
+      if (!named.has(resource) && !isExtended(resource)) {
+        offered = offered.with(resource, kontiki.orchestrator.api.value.Quantity.ZERO);
+      }
+    }
+    return offered;
+  }
 
-/** What a node says that it has. */
+  /** What a node says that it has. */
   public static Amounts amounts(Map<String, Quantity> quantities) {
     return Amounts.of(tree(quantities));
   }

@@ -1,21 +1,21 @@
 package kontiki.node.kubelet.pod;
 
-import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
-import java.util.stream.Stream;
-import io.fabric8.kubernetes.api.model.ResourceRequirements;
-import kontiki.node.kubelet.plan.ResizePlan;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import kontiki.node.kubelet.plan.PodAdmission;
 import kontiki.node.kubelet.plan.PodNeeds;
 import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodRuns;
+import kontiki.node.kubelet.plan.ResizePlan;
 import kontiki.node.kubelet.plan.StatusFacts.Waiting;
 import kontiki.orchestrator.api.quota.Amounts;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +33,8 @@ final class Admissions {
   /** Guarded by itself, by the pods' uids. */
   private final Map<String, Decision> decisions = new LinkedHashMap<>();
 
-/** What wakes the pods that wait for room to grow, by their uids; guarded by the decisions. */
-private final Map<String, Runnable> deferred = new LinkedHashMap<>();
+  /** What wakes the pods that wait for room to grow, by their uids; guarded by the decisions. */
+  private final Map<String, Runnable> deferred = new LinkedHashMap<>();
 
   /**
    * @param needs what the pod takes of the node; null when it takes nothing, or nothing any more
@@ -62,15 +62,24 @@ private final Map<String, Runnable> deferred = new LinkedHashMap<>();
   }
 
   /** What a pod has by its status; its spec may ask for more than it was given. */
-private static PodNeeds given(Pod pod) {
-Map<String, ResourceRequirements> given = new LinkedHashMap<>(ResizePlan.resources(pod.getSpec()));
-Stream.concat(pod.getStatus().getInitContainerStatuses().stream(), pod.getStatus().getContainerStatuses().stream())
-.filter(one -> one.getAllocatedResources() != null && !one.getAllocatedResources().isEmpty())
-.forEach(one -> given.replace(one.getName(), new ResourceRequirementsBuilder().withRequests(one.getAllocatedResources()).build()));
-return PodNeeds.of(ResizePlan.with(pod, given).getSpec());
-}
+  private static PodNeeds given(Pod pod) {
+    Map<String, ResourceRequirements> given =
+        new LinkedHashMap<>(ResizePlan.resources(pod.getSpec()));
+    Stream.concat(
+            pod.getStatus().getInitContainerStatuses().stream(),
+            pod.getStatus().getContainerStatuses().stream())
+        .filter(
+            one -> one.getAllocatedResources() != null && !one.getAllocatedResources().isEmpty())
+        .forEach(one ->
+            given.replace(
+                one.getName(),
+                new ResourceRequirementsBuilder()
+                    .withRequests(one.getAllocatedResources())
+                    .build()));
+    return PodNeeds.of(ResizePlan.with(pod, given).getSpec());
+  }
 
-/** Why the node does not take the pod; null where it does. */
+  /** Why the node does not take the pod; null where it does. */
   @Nullable Waiting refusal(Pod pod, PodRuns runs) {
     String uid = pod.getMetadata().getUid();
     synchronized (decisions) {
@@ -82,9 +91,12 @@ return PodNeeds.of(ResizePlan.with(pod, given).getSpec());
     PodAdmission.Abilities abilities = features.abilities();
     PodNeeds needs = PodNeeds.of(pod.getSpec());
     Optional<Waiting> closed = runs.sandboxes().isEmpty() ? gate.refusal(pod) : Optional.empty();
-    boolean extended = runs.sandboxes().isEmpty() && needs.amounts().names().stream().anyMatch(PodNeeds::isExtended);
-Amounts offered = needs.offered(extended ? allocatable.orElse(gate.extendedResources(pod)) : allocatable);
-Optional<Waiting> why;
+    boolean extended =
+        runs.sandboxes().isEmpty()
+            && needs.amounts().names().stream().anyMatch(PodNeeds::isExtended);
+    Amounts offered =
+        needs.offered(extended ? allocatable.orElse(gate.extendedResources(pod)) : allocatable);
+    Optional<Waiting> why;
     synchronized (decisions) {
       List<PodNeeds> others =
           decisions.values().stream().map(Decision::needs).filter(Objects::nonNull).toList();
@@ -114,7 +126,8 @@ Optional<Waiting> why;
    * @param wake called once when there may be room, where there is none now
    * @return why not, with the reason that its condition has; empty when it has it
    */
-  Optional<Waiting> resize(Pod pod, Runnable wake) { PodNeeds needs = PodNeeds.of(pod.getSpec());
+  Optional<Waiting> resize(Pod pod, Runnable wake) {
+    PodNeeds needs = PodNeeds.of(pod.getSpec());
     synchronized (decisions) {
       List<PodNeeds> others =
           decisions.entrySet().stream()
@@ -129,35 +142,35 @@ Optional<Waiting> why;
                   PodAdmission.noRoom(needs, others, allocatable)
                       .map(now -> new Waiting("Deferred", now.message())));
       if (why.isPresent()) {
-deferred.put(pod.getMetadata().getUid(), wake);
-return why;
-}
-decisions.put(pod.getMetadata().getUid(), new Decision(Optional.empty(), needs));
-}
-wakeDeferred();
-return Optional.empty();
-}
+        deferred.put(pod.getMetadata().getUid(), wake);
+        return why;
+      }
+      decisions.put(pod.getMetadata().getUid(), new Decision(Optional.empty(), needs));
+    }
+    wakeDeferred();
+    return Optional.empty();
+  }
 
-private void wakeDeferred() {
-List<Runnable> waiting;
-synchronized (decisions) {
-waiting = List.copyOf(deferred.values());
-deferred.clear();
-}
-waiting.forEach(Runnable::run);
-}
+  private void wakeDeferred() {
+    List<Runnable> waiting;
+    synchronized (decisions) {
+      waiting = List.copyOf(deferred.values());
+      deferred.clear();
+    }
+    waiting.forEach(Runnable::run);
+  }
 
   /** The pod has ended, or is the node's no more: others can have what it took. */
   void release(String uid) {
     synchronized (decisions) {
       deferred.remove(uid);
-Decision old = decisions.get(uid);
-if (old == null || old.needs == null) {
-return;
-}
-decisions.put(uid, new Decision(old.refusal, null));
-}
-wakeDeferred();
+      Decision old = decisions.get(uid);
+      if (old == null || old.needs == null) {
+        return;
+      }
+      decisions.put(uid, new Decision(old.refusal, null));
+    }
+    wakeDeferred();
   }
 
   /** Nothing is left of the pod. */

@@ -1,10 +1,10 @@
 package kontiki.node.kubelet.pod;
 
-import java.util.HashSet;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class ContainerStarts {
   private final Runnable wake;
   private final Map<String, StatusFacts.Waiting> waiting = new LinkedHashMap<>();
   private final Map<String, CrashLoop> crashLoops = new LinkedHashMap<>();
-private final Set<String> failed = new HashSet<>();
+  private final Set<String> failed = new HashSet<>();
 
   /**
    * @param wake called when an image is there, or can be asked for again
@@ -60,11 +60,11 @@ private final Set<String> failed = new HashSet<>();
   }
 
   /** The containers whose start failed in the last call. */
-Set<String> failed() {
-return Set.copyOf(failed);
-}
+  Set<String> failed() {
+    return Set.copyOf(failed);
+  }
 
-/** These containers wait for their time only. */
+  /** These containers wait for their time only. */
   void backOff(Set<String> names) {
     names.forEach(waiting::remove);
   }
@@ -76,14 +76,14 @@ return Set.copyOf(failed);
    */
   boolean start(PodActions actions, Place place) {
     failed.clear();
-boolean started = false;
+    boolean started = false;
     PodExecutor.StartFailure first = null;
     for (PodActions.Start start : actions.starts()) {
       try {
         started |= start(start, actions, place);
       } catch (PodExecutor.StartFailure failure) {
         failed.add(start.name());
-first = first == null ? failure : first;
+        first = first == null ? failure : first;
       }
     }
     if (first != null) {

@@ -1,11 +1,8 @@
 package kontiki.node.kubelet.pod;
 
-import java.util.function.Supplier;
-import io.fabric8.kubernetes.api.model.Pod;
-import java.util.Objects;
 import io.fabric8.kubernetes.api.model.ImageVolumeSource;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
-import kontiki.node.kubelet.settings.NodeLimits;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -19,7 +16,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
@@ -28,25 +27,26 @@ import kontiki.node.cri.pb.FilesystemUsage;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.kubelet.Rounds;
+import kontiki.node.kubelet.settings.NodeLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees the disk that images lie on (docs: "Container image lifecycle"): when it is fuller than {@link NodeLimits} allow, images that no container and no volume has go, those first that were used the longest ago. Images that were imported stay, because nobody could get them back.
- * Looks every {@link #PERIOD}, on one virtual thread.
+ * Frees the disk that images lie on (docs: "Container image lifecycle"): when it is fuller than
+ * {@link NodeLimits} allow, images that no container and no volume has go, those first that were
+ * used the longest ago. Images that were imported stay, because nobody could get them back. Looks
+ * every {@link #PERIOD}, on one virtual thread.
  */
 public final class ImageCollection implements AutoCloseable {
-  
-  static final Duration PERIOD = Duration.ofMinutes(5);
 
-  
+  static final Duration PERIOD = Duration.ofMinutes(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(ImageCollection.class);
 
   private final CriRuntime runtime;
   private final String pauseImage;
-private final NodeLimits limits;
-private final Supplier<List<Pod>> pods;
+  private final NodeLimits limits;
+  private final Supplier<List<Pod>> pods;
   private final InstantSource clock;
   private final Rounds rounds = new Rounds("image-collection", this::round);
 
@@ -54,15 +54,20 @@ private final Supplier<List<Pod>> pods;
   private Map<String, Instant> used = Map.of();
 
   public ImageCollection(CriRuntime runtime, String pauseImage, InstantSource clock) {
-this(runtime, pauseImage, NodeLimits.DEFAULT, List::of, clock);
-}
+    this(runtime, pauseImage, NodeLimits.DEFAULT, List::of, clock);
+  }
 
-/**
- * @param pods of the node; the engine does not know which images are their volumes
- */
-public ImageCollection(CriRuntime runtime, String pauseImage, NodeLimits limits, Supplier<List<Pod>> pods, InstantSource clock) {
-this.limits = limits;
-this.pods = pods;
+  /**
+   * @param pods of the node; the engine does not know which images are their volumes
+   */
+  public ImageCollection(
+      CriRuntime runtime,
+      String pauseImage,
+      NodeLimits limits,
+      Supplier<List<Pod>> pods,
+      InstantSource clock) {
+    this.limits = limits;
+    this.pods = pods;
     this.runtime = runtime;
     this.pauseImage = pauseImage;
     this.clock = clock;
@@ -116,12 +121,21 @@ this.pods = pods;
   }
 
   /** The ids of the images that are volumes of pods. */
-private List<String> volumes() {
-return pods.get().stream().flatMap(pod -> pod.getSpec().getVolumes().stream()).map(Volume::getImage).filter(Objects::nonNull).map(ImageVolumeSource::getReference).filter(name -> name != null && ImageNames.wellFormed(name)).distinct()
-.flatMap(name -> runtime.imageStatus(ImageSpec.newBuilder().setImage(name).build()).stream()).map(Image::getId).toList();
-}
+  private List<String> volumes() {
+    return pods.get().stream()
+        .flatMap(pod -> pod.getSpec().getVolumes().stream())
+        .map(Volume::getImage)
+        .filter(Objects::nonNull)
+        .map(ImageVolumeSource::getReference)
+        .filter(name -> name != null && ImageNames.wellFormed(name))
+        .distinct()
+        .flatMap(
+            name -> runtime.imageStatus(ImageSpec.newBuilder().setImage(name).build()).stream())
+        .map(Image::getId)
+        .toList();
+  }
 
-private Map<String, Instant> lastUses(List<Image> images, Instant now) {
+  private Map<String, Instant> lastUses(List<Image> images, Instant now) {
     Set<String> inUse = new LinkedHashSet<>(volumes());
     for (Container container : runtime.listContainers(ContainerFilter.getDefaultInstance())) {
       inUse.add(container.getImageRef());
@@ -139,7 +153,9 @@ private Map<String, Instant> lastUses(List<Image> images, Instant now) {
   static long excess(NodeLimits limits, long capacity, long available) {
     long taken = capacity - available;
     long high = limits.imagesHighPercent();
-return high == 100 || taken * 100 < capacity * high ? 0 : taken - capacity / 100 * limits.imagesLowPercent();
+    return high == 100 || taken * 100 < capacity * high
+        ? 0
+        : taken - capacity / 100 * limits.imagesLowPercent();
   }
 
   /** Those to remove for so many bytes, if they were not used since. */

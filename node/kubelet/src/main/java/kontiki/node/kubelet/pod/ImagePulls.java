@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.pod;
 
-import kontiki.orchestrator.client.ApiException;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ImageVolumeSource;
@@ -22,6 +21,7 @@ import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.PodSandboxConfig;
+import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,11 +143,12 @@ public final class ImagePulls {
 
   /** When a pod with absent images should ask again; far away if it has none. */
   public Instant askAt(String uid) {
-Instant now = clock.instant();
+    Instant now = clock.instant();
     return failures.entrySet().stream()
         .filter(entry -> entry.getKey().uid().equals(uid))
         .map(entry -> entry.getValue())
-        .map(failure -> failure.told() && failure.until().isAfter(now) ? failure.until() : now.plusSeconds(1))
+        .map(failure ->
+            failure.told() && failure.until().isAfter(now) ? failure.until() : now.plusSeconds(1))
         .min(Comparator.naturalOrder())
         .orElse(Instant.MAX);
   }

@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.pod;
 
-import kontiki.node.kubelet.settings.NodeLimits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
@@ -23,16 +22,18 @@ import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.ContainerState;
 import kontiki.node.cri.pb.ContainerStateValue;
 import kontiki.node.kubelet.Rounds;
+import kontiki.node.kubelet.settings.NodeLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the logs of running containers (docs: "Log rotation"): one of more than {@link NodeLimits#logBytes}
- * is moved away, and the engine begins another; of each run {@link NodeLimits#logFiles} are kept, all but
- * the two newest compressed. Looks every {@link #PERIOD}, on one virtual thread.
+ * Bounds the logs of running containers (docs: "Log rotation"): one of more than {@link
+ * NodeLimits#logBytes} is moved away, and the engine begins another; of each run {@link
+ * NodeLimits#logFiles} are kept, all but the two newest compressed. Looks every {@link #PERIOD}, on
+ * one virtual thread.
  */
 public final class LogRotation implements AutoCloseable {
-  
+
   static final Duration PERIOD = Duration.ofSeconds(10);
   private static final String COMPRESSED = ".gz";
   private static final DateTimeFormatter TIME =
@@ -40,7 +41,7 @@ public final class LogRotation implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogRotation.class);
 
   private final CriRuntime runtime;
-private final NodeLimits limits;
+  private final NodeLimits limits;
   private final InstantSource clock;
   private final Rounds rounds = new Rounds("log-rotation", this::round);
 
@@ -48,11 +49,11 @@ private final NodeLimits limits;
   private Map<String, Path> logs = Map.of();
 
   public LogRotation(CriRuntime runtime, InstantSource clock) {
-this(runtime, NodeLimits.DEFAULT, clock);
-}
+    this(runtime, NodeLimits.DEFAULT, clock);
+  }
 
-public LogRotation(CriRuntime runtime, NodeLimits limits, InstantSource clock) {
-this.limits = limits;
+  public LogRotation(CriRuntime runtime, NodeLimits limits, InstantSource clock) {
+    this.limits = limits;
     this.runtime = runtime;
     this.clock = clock;
   }

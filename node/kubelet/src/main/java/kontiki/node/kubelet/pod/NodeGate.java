@@ -1,9 +1,9 @@
 package kontiki.node.kubelet.pod;
 
-import kontiki.orchestrator.api.quota.Amounts;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Optional;
 import kontiki.node.kubelet.plan.StatusFacts;
+import kontiki.orchestrator.api.quota.Amounts;
 
 /** Whether the node takes new pods, as it is now. Called by the pods' threads. */
 public interface NodeGate {
@@ -11,11 +11,11 @@ public interface NodeGate {
   Optional<StatusFacts.Waiting> refusal(Pod pod);
 
   /** What operators have given the node, for a pod that asks for some of it. */
-default Amounts extendedResources(Pod pod) {
-return Amounts.NONE;
-}
+  default Amounts extendedResources(Pod pod) {
+    return Amounts.NONE;
+  }
 
-/** The same, asking another one too. */
+  /** The same, asking another one too. */
   default NodeGate and(NodeGate other) {
     return pod -> refusal(pod).or(() -> other.refusal(pod));
   }

@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.pod;
 
-import kontiki.node.kubelet.settings.NodeLimits;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -37,6 +36,7 @@ import kontiki.node.kubelet.runtime.Fields;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.PodResources;
 import kontiki.node.kubelet.runtime.SandboxSpec;
+import kontiki.node.kubelet.settings.NodeLimits;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,18 +104,18 @@ final class PodExecutor {
   }
 
   /** Makes the cgroup, the log directory and the sandbox. */
-void createSandbox(Pod pod, int attempt, NodeLimits limits) {
+  void createSandbox(Pod pod, int attempt, NodeLimits limits) {
     try {
       cgroups.make(sandboxes.cgroupParent(pod), PodResources.ofPod(pod.getSpec()));
       if (limits.podProcesses() > 0) {
-cgroups.limitProcesses(sandboxes.cgroupParent(pod), limits.podProcesses());
-}
-Files.createDirectories(paths.logs(pod.getMetadata()));
+        cgroups.limitProcesses(sandboxes.cgroupParent(pod), limits.podProcesses());
+      }
+      Files.createDirectories(paths.logs(pod.getMetadata()));
       Files.createDirectories(paths.pod(pod.getMetadata().getUid()));
     } catch (IOException unusable) {
       String message = "cannot prepare the pod's cgroup and directories: " + unusable.getMessage();
-events.warning(pod, null, "FailedCreatePodContainer", message);
-throw new UncheckedIOException(message, unusable);
+      events.warning(pod, null, "FailedCreatePodContainer", message);
+      throw new UncheckedIOException(message, unusable);
     }
     sandboxes
         .resolver(pod)
@@ -214,11 +214,11 @@ throw new UncheckedIOException(message, unusable);
   }
 
   /** Each attempt has another id, which would make news of the same failure. */
-static String withoutId(@Nullable String message) {
-return String.valueOf(message).replaceAll("(container|sandbox) \"[0-9a-f]{64}\"", "$1");
-}
+  static String withoutId(@Nullable String message) {
+    return String.valueOf(message).replaceAll("(container|sandbox) \"[0-9a-f]{64}\"", "$1");
+  }
 
-private void postStart(Pod pod, StartRequest request, String id) {
+  private void postStart(Pod pod, StartRequest request, String id) {
     Lifecycle lifecycle = request.container().getLifecycle();
     if (lifecycle == null || lifecycle.getPostStart() == null) {
       return;

@@ -17,7 +17,7 @@ final class PodFiles {
   private final PodTools tools;
   private Map<String, Path> volumes = Map.of();
   private Instant preparedAt = Instant.MIN;
-private boolean preparedForSandbox;
+  private boolean preparedForSandbox;
 
   PodFiles(PodTools tools) {
     this.tools = tools;
@@ -36,17 +36,17 @@ private boolean preparedForSandbox;
   void prepare(Pod pod, @Nullable SandboxRun sandbox) {
     volumes = tools.volumes().prepare(pod, fields(pod, sandbox));
     preparedAt = tools.clock().instant();
-preparedForSandbox = sandbox == null;
-}
+    preparedForSandbox = sandbox == null;
+  }
 
-/** The same before a start, unless it was just done for the sandbox. */
-void prepareStart(Pod pod, SandboxRun sandbox) {
-if (!preparedForSandbox) {
-prepare(pod, sandbox);
-}
-preparedForSandbox = false;
-writeHosts(pod, sandbox);
-}
+  /** The same before a start, unless it was just done for the sandbox. */
+  void prepareStart(Pod pod, SandboxRun sandbox) {
+    if (!preparedForSandbox) {
+      prepare(pod, sandbox);
+    }
+    preparedForSandbox = false;
+    writeHosts(pod, sandbox);
+  }
 
   private void writeHosts(Pod pod, SandboxRun sandbox) {
     Path file = tools.paths().hosts(pod.getMetadata().getUid());

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class PodResizes {
   private final PodTools tools;
   private final Path file;
-private final Runnable wake;
+  private final Runnable wake;
   private @Nullable Given given;
   private Optional<Told> pending = Optional.empty();
   private Optional<Told> inProgress = Optional.empty();
@@ -56,8 +56,9 @@ private final Runnable wake;
   /** A condition. */
   private record Told(String type, String reason, String message, Instant since) {}
 
-  PodResizes(PodTools tools, String uid, Runnable wake) { this.tools = tools;
-this.wake = wake;
+  PodResizes(PodTools tools, String uid, Runnable wake) {
+    this.tools = tools;
+    this.wake = wake;
     this.file = tools.paths().pod(uid).resolve("resources.json");
   }
 

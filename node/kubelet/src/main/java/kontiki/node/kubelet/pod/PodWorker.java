@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.pod;
 
-import kontiki.node.kubelet.plan.PodPhase;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.ContainerRun;
 import kontiki.node.kubelet.plan.PodActions;
+import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodPlan;
 import kontiki.node.kubelet.plan.PodRuns;
 import kontiki.node.kubelet.plan.SandboxRun;
@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 final class PodWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodWorker.class);
-  
 
   private final PodTools tools;
   private final String uid;
@@ -165,8 +164,8 @@ final class PodWorker implements AutoCloseable {
             return;
           }
           Instant now = tools.clock().instant();
-Duration retry = retries.failed(now);
-LOG.atWarn()
+          Duration retry = retries.failed(now);
+          LOG.atWarn()
               .setCause(Defects.in(failure))
               .log(
                   "pod={} event=sync-failed retryMillis={} error={}",
@@ -223,14 +222,12 @@ LOG.atWarn()
     failure = failure == null ? deadlineExceeded(pod) : failure;
     if (over || failure != null) {
       Instant next = end.advance(pod, runs, gone, failure);
-retries.reset();
-return next;
+      retries.reset();
+      return next;
     }
     Instant next = run(resizes.allocated(pod, runs), runs);
     return earliest(deadline(pod), next);
   }
-
-  
 
   private Instant run(Pod pod, PodRuns runs) {
     SandboxRun sandbox = runs.newestSandbox();
@@ -244,28 +241,29 @@ return next;
     starts.backOff(actions.backingOff().keySet());
     if (actions.idle()) {
       Instant next = idle(pod, runs, actions, now);
-retries.reset();
-return next;
-}
-return pursue(pod, runs, retries.due(pod.getSpec(), actions, now), podIp);
-}
+      retries.reset();
+      return next;
+    }
+    return pursue(pod, runs, retries.due(pod.getSpec(), actions, now), podIp);
+  }
 
-/** Acts and tells what came of it; when to look again. */
-private Instant pursue(Pod pod, PodRuns runs, PodActions actions, String podIp) {
-try { if (act(pod, runs, actions, podIp)) {
-retries.progressed();
+  /** Acts and tells what came of it; when to look again. */
+  private Instant pursue(Pod pod, PodRuns runs, PodActions actions, String podIp) {
+    try {
+      if (act(pod, runs, actions, podIp)) {
+        retries.progressed();
         return Instant.MIN;
       }
     } catch (PodExecutor.StartFailure failure) {
-retries.hold(starts.failed());
+      retries.hold(starts.failed());
       reports.report(pod, tools.reader().read(uid), actions, false, null);
       throw failure;
     } catch (RuntimeException failure) {
       if (failure instanceof VolumeException) {
-tools.events().warning(pod, null, "FailedMount", String.valueOf(failure.getMessage()));
-}
-retries.hold(Retries.startsOf(actions));
-reports.report(pod, runs, actions, false, null);
+        tools.events().warning(pod, null, "FailedMount", String.valueOf(failure.getMessage()));
+      }
+      retries.hold(Retries.startsOf(actions));
+      reports.report(pod, runs, actions, false, null);
       throw failure;
     }
     reports.report(pod, tools.reader().read(uid), actions, false, null);
@@ -340,7 +338,9 @@ reports.report(pod, runs, actions, false, null);
     }
     if (actions.sandboxAttempt() != null) {
       files.prepare(pod, null);
-      tools.executor().createSandbox(pod, actions.sandboxAttempt(), tools.config().settings().limits());
+      tools
+          .executor()
+          .createSandbox(pod, actions.sandboxAttempt(), tools.config().settings().limits());
     }
     for (PodActions.Kill kill : actions.kills()) {
       ContainerRun run =
@@ -370,7 +370,10 @@ reports.report(pod, runs, actions, false, null);
   private @Nullable Instant deadline(Pod pod) {
     Long seconds = pod.getSpec().getActiveDeadlineSeconds();
     PodStatus status = reports.newest(pod);
-    return seconds == null || status == null || status.getStartTime() == null || PodPhase.isOver(pod)
+    return seconds == null
+            || status == null
+            || status.getStartTime() == null
+            || PodPhase.isOver(pod)
         ? null
         : Instant.parse(status.getStartTime()).plusSeconds(seconds);
   }

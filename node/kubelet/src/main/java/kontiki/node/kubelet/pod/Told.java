@@ -33,8 +33,8 @@ public final class Told {
   private final Path directory;
   private final Mounts mounts;
 
-/** Looking it up takes a reading of all mounts of the machine. Guarded by this. */
-private boolean mounted;
+  /** Looking it up takes a reading of all mounts of the machine. Guarded by this. */
+  private boolean mounted;
 
   public Told(Path directory, Mounts mounts) {
     this.directory = directory;
@@ -56,7 +56,7 @@ private boolean mounted;
     try {
       if (files(PODS).isEmpty()) {
         mounted = false;
-mounts.unmountBelow(directory);
+        mounts.unmountBelow(directory);
       }
     } catch (IOException busy) {
       LOG.warn("path={} event=still-mounted error={}", directory, busy.toString());
@@ -67,14 +67,14 @@ mounts.unmountBelow(directory);
   synchronized void put(String kind, String key, Object value) {
     try {
       Path file = file(kind, key);
-if (!mounted || Files.notExists(file.getParent())) {
-Files.createDirectories(directory);
-if (mounts.memory(directory, null)) {
-Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-}
-Files.createDirectories(file.getParent());
-mounted = true;
-}
+      if (!mounted || Files.notExists(file.getParent())) {
+        Files.createDirectories(directory);
+        if (mounts.memory(directory, null)) {
+          Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        }
+        Files.createDirectories(file.getParent());
+        mounted = true;
+      }
       Path fresh = directory.resolve("new");
       Files.write(fresh, Json.write(Map.of("key", key, "value", value)));
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -56,15 +56,16 @@ public final class Cgroups {
   }
 
   /** Limits the processes and threads in a cgroup that was made. */
-public void limitProcesses(String path, long most) throws IOException {
-Path group = directory(unified ? mountPoint : mountPoint.resolve("pids"), path);
-if (group == null || Files.notExists(group.resolve("pids.max"))) {
-throw new IOException("podPidsLimit needs the controller \"pids\", which " + mountPoint + " does not have");
-}
-write(group.resolve("pids.max"), most);
-}
+  public void limitProcesses(String path, long most) throws IOException {
+    Path group = directory(unified ? mountPoint : mountPoint.resolve("pids"), path);
+    if (group == null || Files.notExists(group.resolve("pids.max"))) {
+      throw new IOException(
+          "podPidsLimit needs the controller \"pids\", which " + mountPoint + " does not have");
+    }
+    write(group.resolve("pids.max"), most);
+  }
 
-private void makeUnified(String path, PodLimits limits) throws IOException {
+  private void makeUnified(String path, PodLimits limits) throws IOException {
     Path at = mountPoint;
     for (Path part : Path.of(path.substring(1))) {
       String known = Files.readString(at.resolve("cgroup.controllers"));
@@ -77,7 +78,7 @@ private void makeUnified(String path, PodLimits limits) throws IOException {
       Files.writeString(at.resolve("cgroup.subtree_control"), String.join(" ", wanted));
       at = at.resolve(part);
       // Another pod of the same class may be making it too.
-Files.createDirectories(at);
+      Files.createDirectories(at);
     }
     // From 2..262144 shares to a weight of 1..10000 (KEP-2254).
     long weight = 1 + (limits.cpuShares() - 2) * 9999 / 262142;

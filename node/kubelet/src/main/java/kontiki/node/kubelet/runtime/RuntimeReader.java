@@ -1,13 +1,13 @@
 package kontiki.node.kubelet.runtime;
 
-import java.util.TreeSet;
-import java.util.Set;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
@@ -65,14 +65,16 @@ public final class RuntimeReader {
   /** Every pod that has a sandbox or a container, with a text that changes when its state does. */
   public Map<PodIdentity, String> states() {
     // Sorted, because the engine lists them in any order.
-Map<PodIdentity, Set<String>> states = new LinkedHashMap<>();
+    Map<PodIdentity, Set<String>> states = new LinkedHashMap<>();
     for (PodSandbox sandbox : runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance())) {
       states
-          .computeIfAbsent(identity(sandbox.getLabelsMap()), id -> new TreeSet<>()).add(sandbox.getId() + sandbox.getStateValue());
+          .computeIfAbsent(identity(sandbox.getLabelsMap()), id -> new TreeSet<>())
+          .add(sandbox.getId() + sandbox.getStateValue());
     }
     for (Container container : runtime.listContainers(ContainerFilter.getDefaultInstance())) {
       states
-          .computeIfAbsent(identity(container.getLabelsMap()), id -> new TreeSet<>()).add(container.getId() + container.getStateValue());
+          .computeIfAbsent(identity(container.getLabelsMap()), id -> new TreeSet<>())
+          .add(container.getId() + container.getStateValue());
     }
     Map<PodIdentity, String> texts = new LinkedHashMap<>();
     states.forEach((identity, text) -> {

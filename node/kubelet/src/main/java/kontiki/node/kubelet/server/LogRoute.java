@@ -1,12 +1,10 @@
 package kontiki.node.kubelet.server;
 
 import io.fabric8.kubernetes.api.model.ContainerState;
-import io.fabric8.kubernetes.api.model.ContainerStatus;
-import io.fabric8.kubernetes.api.model.PodStatus;
-import java.util.stream.Stream;
-import java.util.Objects;
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +13,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.OffsetDateTime;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import kontiki.node.kubelet.plan.ContainerRun;
 import kontiki.node.kubelet.plan.PodRuns;
 import kontiki.node.kubelet.pod.PodWorkers;
@@ -103,24 +103,35 @@ public final class LogRoute {
     if (all.isEmpty()) {
       throw new Refusal(
           400,
-          "container \"%s\" in pod \"%s\" is waiting to start: %s".formatted(container, name, whyWaiting(pod, container)));
+          "container \"%s\" in pod \"%s\" is waiting to start: %s"
+              .formatted(container, name, whyWaiting(pod, container)));
     }
     return all.getFirst();
   }
 
   /** What the pod's status says, in the words that people know from the kubelet. */
-private static String whyWaiting(Pod pod, String container) {
-PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
-String reason = Stream.of(status.getInitContainerStatuses(), status.getContainerStatuses(), status.getEphemeralContainerStatuses())
-.flatMap(List::stream).filter(one -> container.equals(one.getName())).findFirst().map(ContainerStatus::getState).map(ContainerState::getWaiting).map(ContainerStateWaiting::getReason).orElse("ContainerCreating");
-return switch (reason) {
-case "ErrImagePull" -> "image can't be pulled";
-case "ImagePullBackOff" -> "trying and failing to pull image";
-default -> reason;
-};
-}
+  private static String whyWaiting(Pod pod, String container) {
+    PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+    String reason =
+        Stream.of(
+                status.getInitContainerStatuses(),
+                status.getContainerStatuses(),
+                status.getEphemeralContainerStatuses())
+            .flatMap(List::stream)
+            .filter(one -> container.equals(one.getName()))
+            .findFirst()
+            .map(ContainerStatus::getState)
+            .map(ContainerState::getWaiting)
+            .map(ContainerStateWaiting::getReason)
+            .orElse("ContainerCreating");
+    return switch (reason) {
+      case "ErrImagePull" -> "image can't be pulled";
+      case "ImagePullBackOff" -> "trying and failing to pull image";
+      default -> reason;
+    };
+  }
 
-private ContainerLogs.Options options(HttpExchange exchange) {
+  private ContainerLogs.Options options(HttpExchange exchange) {
     Instant since =
         exchange
             .query("sinceSeconds")

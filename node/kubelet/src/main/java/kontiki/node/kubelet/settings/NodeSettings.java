@@ -22,13 +22,19 @@ public record NodeSettings(
     PressureSettings pressure,
     Reserved reserved,
     ShutdownSettings shutdown,
-    Optional<CredentialPrograms.Place> credentialPrograms, NodeLimits limits) {
+    Optional<CredentialPrograms.Place> credentialPrograms,
+    NodeLimits limits) {
   public static final NodeSettings DEFAULT = of(new JsonObject());
 
-/** With the usual limits. */
-public NodeSettings(Optional<Path> staticPods, PressureSettings pressure, Reserved reserved, ShutdownSettings shutdown, Optional<CredentialPrograms.Place> credentialPrograms) {
-this(staticPods, pressure, reserved, shutdown, credentialPrograms, NodeLimits.DEFAULT);
-}
+  /** With the usual limits. */
+  public NodeSettings(
+      Optional<Path> staticPods,
+      PressureSettings pressure,
+      Reserved reserved,
+      ShutdownSettings shutdown,
+      Optional<CredentialPrograms.Place> credentialPrograms) {
+    this(staticPods, pressure, reserved, shutdown, credentialPrograms, NodeLimits.DEFAULT);
+  }
 
   /**
    * Takes the fields that it knows out of the tree.
@@ -41,12 +47,14 @@ this(staticPods, pressure, reserved, shutdown, credentialPrograms, NodeLimits.DE
         PressureSettings.of(fields),
         Reserved.of(fields),
         ShutdownSettings.of(fields),
-        Optional.empty(), NodeLimits.of(fields));
+        Optional.empty(),
+        NodeLimits.of(fields));
   }
 
   /** The same with programs that get credentials of registries, of which only flags tell. */
   public NodeSettings with(CredentialPrograms.Place programs) {
-    return new NodeSettings(staticPods, pressure, reserved, shutdown, Optional.of(programs), limits);
+    return new NodeSettings(
+        staticPods, pressure, reserved, shutdown, Optional.of(programs), limits);
   }
 
   private static Optional<Path> path(JsonObject fields, String name) {

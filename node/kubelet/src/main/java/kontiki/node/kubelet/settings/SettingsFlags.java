@@ -87,30 +87,49 @@ public final class SettingsFlags {
       description = "What kubelet and container engine keep of them (kubeReserved).")
   private @Nullable String kubeReserved;
 
-@Option(names = "--pod-max-pids", paramLabel = "COUNT", description = "The most processes and threads of a pod (podPidsLimit; default: -1, any).")
-private @Nullable String podPidsLimit;
+  @Option(
+      names = "--pod-max-pids",
+      paramLabel = "COUNT",
+      description = "The most processes and threads of a pod (podPidsLimit; default: -1, any).")
+  private @Nullable String podPidsLimit;
 
-@Option(names = "--container-log-max-size", paramLabel = "SIZE", description = "A larger log is moved away (containerLogMaxSize; default: 10Mi).")
-private @Nullable String containerLogMaxSize;
+  @Option(
+      names = "--container-log-max-size",
+      paramLabel = "SIZE",
+      description = "A larger log is moved away (containerLogMaxSize; default: 10Mi).")
+  private @Nullable String containerLogMaxSize;
 
-@Option(names = "--container-log-max-files", paramLabel = "COUNT", description = "So many files of a log are kept (containerLogMaxFiles; default: 5).")
-private @Nullable String containerLogMaxFiles;
+  @Option(
+      names = "--container-log-max-files",
+      paramLabel = "COUNT",
+      description = "So many files of a log are kept (containerLogMaxFiles; default: 5).")
+  private @Nullable String containerLogMaxFiles;
 
-@Option(names = "--image-gc-high-threshold", paramLabel = "PERCENT", description = "Unused images go from a disk so full (imageGCHighThresholdPercent; default: 85).")
-private @Nullable String imageGcHighThresholdPercent;
+  @Option(
+      names = "--image-gc-high-threshold",
+      paramLabel = "PERCENT",
+      description =
+          "Unused images go from a disk so full (imageGCHighThresholdPercent; default: 85).")
+  private @Nullable String imageGcHighThresholdPercent;
 
-@Option(names = "--image-gc-low-threshold", paramLabel = "PERCENT", description = "Until it is only so full (imageGCLowThresholdPercent; default: 80).")
-private @Nullable String imageGcLowThresholdPercent;
+  @Option(
+      names = "--image-gc-low-threshold",
+      paramLabel = "PERCENT",
+      description = "Until it is only so full (imageGCLowThresholdPercent; default: 80).")
+  private @Nullable String imageGcLowThresholdPercent;
 
-@Option(names = "--minimum-image-ttl-duration", paramLabel = "TIME", description = "An unused image stays at least so long (imageMinimumGCAge; default: 2m).")
-private @Nullable String imageMinimumGcAge;
+  @Option(
+      names = "--minimum-image-ttl-duration",
+      paramLabel = "TIME",
+      description = "An unused image stays at least so long (imageMinimumGCAge; default: 2m).")
+  private @Nullable String imageMinimumGcAge;
 
   @Option(
       names = "--shutdown-grace-period",
       paramLabel = "TIME",
       description = {
         "When the machine shuts down, pods are ended within this time (shutdownGracePeriod).",
-"They run on where the kubelet alone ends."
+        "They run on where the kubelet alone ends."
       })
   private @Nullable String shutdownGracePeriod;
 
@@ -196,12 +215,12 @@ private @Nullable String imageMinimumGcAge;
     put(fields, "shutdownGracePeriod", shutdownGracePeriod);
     put(fields, "shutdownGracePeriodCriticalPods", shutdownGracePeriodCriticalPods);
     put(fields, "podPidsLimit", podPidsLimit);
-put(fields, "containerLogMaxSize", containerLogMaxSize);
-put(fields, "containerLogMaxFiles", containerLogMaxFiles);
-put(fields, "imageGCHighThresholdPercent", imageGcHighThresholdPercent);
-put(fields, "imageGCLowThresholdPercent", imageGcLowThresholdPercent);
-put(fields, "imageMinimumGCAge", imageMinimumGcAge);
-return fields;
+    put(fields, "containerLogMaxSize", containerLogMaxSize);
+    put(fields, "containerLogMaxFiles", containerLogMaxFiles);
+    put(fields, "imageGCHighThresholdPercent", imageGcHighThresholdPercent);
+    put(fields, "imageGCLowThresholdPercent", imageGcLowThresholdPercent);
+    put(fields, "imageMinimumGCAge", imageMinimumGcAge);
+    return fields;
   }
 
   private static void put(JsonObject fields, String name, @Nullable Object value) {

@@ -1,7 +1,5 @@
 package kontiki.node.kubelet.stats;
 
-import java.util.regex.Pattern;
-import java.util.EnumMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -10,10 +8,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Reads what the kernel counts of control groups, in version 1 and 2, and of the networks of their
@@ -22,12 +22,12 @@ import java.util.Optional;
  */
 final class CgroupFigures {
   /** Version 1 has a number above this where there is no limit. */
-private static final long UNLIMITED = 1L << 62;
+  private static final long UNLIMITED = 1L << 62;
 
-private static final Pattern SPACE = Pattern.compile("\\s+");
-private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+  private static final Pattern SPACE = Pattern.compile("\\s+");
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
 
-private final Path mountPoint;
+  private final Path mountPoint;
   private final Path proc;
   private final boolean unified;
 
@@ -60,59 +60,69 @@ private final Path mountPoint;
   }
 
   /** Those that the group has: without a quota there are none of throttling. */
-Map<GroupFigure, Double> limits(String cgroup) {
-Path cpu = directory("cpu", cgroup);
-Path memory = directory("memory", cgroup);
-Map<GroupFigure, Double> figures = new EnumMap<>(GroupFigure.class);
-read(cpu, () -> cpuLimits(cpu)).ifPresent(figures::putAll);
-read(memory, () -> memoryLimits(memory)).ifPresent(figures::putAll);
-return figures;
-}
+  Map<GroupFigure, Double> limits(String cgroup) {
+    Path cpu = directory("cpu", cgroup);
+    Path memory = directory("memory", cgroup);
+    Map<GroupFigure, Double> figures = new EnumMap<>(GroupFigure.class);
+    read(cpu, () -> cpuLimits(cpu)).ifPresent(figures::putAll);
+    read(memory, () -> memoryLimits(memory)).ifPresent(figures::putAll);
+    return figures;
+  }
 
-private Map<GroupFigure, Double> cpuLimits(Path group) throws IOException {
-Map<GroupFigure, Double> figures = new EnumMap<>(GroupFigure.class);
-long quota;
-if (unified) {
-String[] max = Files.readString(group.resolve("cpu.max")).split(" ", 2);
-quota = limit(max[0]);
-// From a weight of 1..10000 to 2..262144 shares (KEP-2254).
-long shares = 2 + (number(group.resolve("cpu.weight")) - 1) * 262142 / 9999;
-figures.put(GroupFigure.PERIOD_MICROS, (double) limit(max[1]));
-figures.put(GroupFigure.SHARES, (double) shares);
-} else {
-quota = number(group.resolve("cpu.cfs_quota_us"));
-figures.put(GroupFigure.PERIOD_MICROS, (double) number(group.resolve("cpu.cfs_period_us")));
-figures.put(GroupFigure.SHARES, (double) number(group.resolve("cpu.shares")));
-}
-if (quota > 0) {
-Map<String, Long> stat = table(group.resolve("cpu.stat"));
-figures.put(GroupFigure.QUOTA_MICROS, (double) quota);
-figures.put(GroupFigure.PERIODS, count(stat, "nr_periods"));
-figures.put(GroupFigure.THROTTLED_PERIODS, count(stat, "nr_throttled"));
-figures.put(GroupFigure.THROTTLED_SECONDS, unified ? count(stat, "throttled_usec") / 1e6 : count(stat, "throttled_time") / 1e9);
-}
-return figures;
-}
+  private Map<GroupFigure, Double> cpuLimits(Path group) throws IOException {
+    Map<GroupFigure, Double> figures = new EnumMap<>(GroupFigure.class);
+    long quota;
+    if (unified) {
+      String[] max = Files.readString(group.resolve("cpu.max")).split(" ", 2);
+      quota = limit(max[0]);
+      // From a weight of 1..10000 to 2..262144 shares (KEP-2254).
+      long shares = 2 + (number(group.resolve("cpu.weight")) - 1) * 262142 / 9999;
+      figures.put(GroupFigure.PERIOD_MICROS, (double) limit(max[1]));
+      figures.put(GroupFigure.SHARES, (double) shares);
+    } else {
+      quota = number(group.resolve("cpu.cfs_quota_us"));
+      figures.put(GroupFigure.PERIOD_MICROS, (double) number(group.resolve("cpu.cfs_period_us")));
+      figures.put(GroupFigure.SHARES, (double) number(group.resolve("cpu.shares")));
+    }
+    if (quota > 0) {
+      Map<String, Long> stat = table(group.resolve("cpu.stat"));
+      figures.put(GroupFigure.QUOTA_MICROS, (double) quota);
+      figures.put(GroupFigure.PERIODS, count(stat, "nr_periods"));
+      figures.put(GroupFigure.THROTTLED_PERIODS, count(stat, "nr_throttled"));
+      figures.put(
+          GroupFigure.THROTTLED_SECONDS,
+          unified ? count(stat, "throttled_usec") / 1e6 : count(stat, "throttled_time") / 1e9);
+    }
+    return figures;
+  }
 
-private Map<GroupFigure, Double> memoryLimits(Path group) throws IOException {
-Map<String, Long> stat = table(group.resolve("memory.stat"));
-Path most = group.resolve(unified ? "memory.max" : "memory.limit_in_bytes");
-Path events = group.resolve(unified ? "memory.events" : "memory.oom_control");
-Path swap = group.resolve("memory.swap.current");
-return Map.of(GroupFigure.MEMORY_LIMIT_BYTES, (double) limit(Files.readString(most)), GroupFigure.CACHE_BYTES, count(stat, unified ? "file" : "total_cache"), GroupFigure.SWAP_BYTES, Files.exists(swap) ? (double) number(swap) : count(stat, "total_swap"), GroupFigure.OOM_KILLS, count(table(events), "oom_kill"));
-}
+  private Map<GroupFigure, Double> memoryLimits(Path group) throws IOException {
+    Map<String, Long> stat = table(group.resolve("memory.stat"));
+    Path most = group.resolve(unified ? "memory.max" : "memory.limit_in_bytes");
+    Path events = group.resolve(unified ? "memory.events" : "memory.oom_control");
+    Path swap = group.resolve("memory.swap.current");
+    return Map.of(
+        GroupFigure.MEMORY_LIMIT_BYTES,
+        (double) limit(Files.readString(most)),
+        GroupFigure.CACHE_BYTES,
+        count(stat, unified ? "file" : "total_cache"),
+        GroupFigure.SWAP_BYTES,
+        Files.exists(swap) ? (double) number(swap) : count(stat, "total_swap"),
+        GroupFigure.OOM_KILLS,
+        count(table(events), "oom_kill"));
+  }
 
-/** 0 for none. */
-private static long limit(String text) {
-long limit = text.startsWith("max") ? UNLIMITED : Long.parseLong(text.strip());
-return limit < UNLIMITED ? limit : 0;
-}
+  /** 0 for none. */
+  private static long limit(String text) {
+    long limit = text.startsWith("max") ? UNLIMITED : Long.parseLong(text.strip());
+    return limit < UNLIMITED ? limit : 0;
+  }
 
-private static double count(Map<String, Long> table, String name) {
-return table.getOrDefault(name, 0L).doubleValue();
-}
+  private static double count(Map<String, Long> table, String name) {
+    return table.getOrDefault(name, 0L).doubleValue();
+  }
 
-private long cpuNanos(String cgroup) throws IOException {
+  private long cpuNanos(String cgroup) throws IOException {
     return unified
         ? table(directory("", cgroup).resolve("cpu.stat")).getOrDefault("usage_usec", 0L) * 1000
         : number(directory("cpuacct", cgroup).resolve("cpuacct.usage"));

@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.stats;
 
-import java.util.function.Predicate;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -10,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
@@ -53,25 +53,25 @@ final class Figures {
   }
 
   /** The limits of a control group, and what came of them. */
-Map<GroupFigure, Double> limits(String cgroup) {
-return cgroups.limits(cgroup);
-}
+  Map<GroupFigure, Double> limits(String cgroup) {
+    return cgroups.limits(cgroup);
+  }
 
-Reading read() {
-return read(pod -> true);
-}
+  Reading read() {
+    return read(pod -> true);
+  }
 
-/** Without processes and networks, which take most of the time. */
-Reading brief() {
-return read(pod -> true, cgroup -> List.of());
-}
+  /** Without processes and networks, which take most of the time. */
+  Reading brief() {
+    return read(pod -> true, cgroup -> List.of());
+  }
 
-/** Of some pods only. */
-Reading read(Predicate<Pod> which) {
-return read(which, cgroups::processes);
-}
+  /** Of some pods only. */
+  Reading read(Predicate<Pod> which) {
+    return read(which, cgroups::processes);
+  }
 
-private Reading read(Predicate<Pod> which, Function<String, List<Long>> processesOf) {
+  private Reading read(Predicate<Pod> which, Function<String, List<Long>> processesOf) {
     Map<String, List<Reading.OfContainer>> containers = containers();
     Instant now = clock.instant();
     List<Reading.OfPod> readings = new ArrayList<>();

@@ -1,12 +1,12 @@
 package kontiki.node.kubelet.stats;
 
-import java.util.function.Function;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import kontiki.node.cri.pb.Container;
@@ -157,7 +157,10 @@ final class MetricsPages {
   }
 
   /** {@code /metrics/cadvisor}: the machine, control groups and networks. */
-  static byte[] groups(Reading reading, long machineMemoryBytes, Function<String, Map<GroupFigure, Double>> limitsOf) {
+  static byte[] groups(
+      Reading reading,
+      long machineMemoryBytes,
+      Function<String, Map<GroupFigure, Double>> limitsOf) {
     MetricsText text = new MetricsText();
     text.family("machine_cpu_cores", "gauge", "Number of logical CPU cores.")
         .sample(Runtime.getRuntime().availableProcessors());
@@ -178,20 +181,28 @@ final class MetricsPages {
       }
     }
     text.family("container_fs_usage_bytes", "gauge", "What it has written to its own file system");
-for (Reading.OfPod pod : reading.pods()) {
-for (Reading.OfContainer container : pod.containers()) {
-text.sample(container.written().bytes(), labels(pod, container));
-}
-}
-limits(text, reading, limitsOf);
-network(text, reading, "container_network_receive_bytes_total", NetworkInterface::rxBytes);
+    for (Reading.OfPod pod : reading.pods()) {
+      for (Reading.OfContainer container : pod.containers()) {
+        text.sample(container.written().bytes(), labels(pod, container));
+      }
+    }
+    limits(text, reading, limitsOf);
+    network(text, reading, "container_network_receive_bytes_total", NetworkInterface::rxBytes);
     network(text, reading, "container_network_receive_errors_total", NetworkInterface::rxErrors);
     network(text, reading, "container_network_transmit_bytes_total", NetworkInterface::txBytes);
     network(text, reading, "container_network_transmit_errors_total", NetworkInterface::txErrors);
-network(text, reading, "container_network_receive_packets_total", NetworkInterface::rxPackets);
-network(text, reading, "container_network_receive_packets_dropped_total", NetworkInterface::rxDropped);
-network(text, reading, "container_network_transmit_packets_total", NetworkInterface::txPackets);
-network(text, reading, "container_network_transmit_packets_dropped_total", NetworkInterface::txDropped);
+    network(text, reading, "container_network_receive_packets_total", NetworkInterface::rxPackets);
+    network(
+        text,
+        reading,
+        "container_network_receive_packets_dropped_total",
+        NetworkInterface::rxDropped);
+    network(text, reading, "container_network_transmit_packets_total", NetworkInterface::txPackets);
+    network(
+        text,
+        reading,
+        "container_network_transmit_packets_dropped_total",
+        NetworkInterface::txDropped);
     return text.bytes();
   }
 
@@ -215,26 +226,28 @@ network(text, reading, "container_network_transmit_packets_dropped_total", Netwo
     }
   }
 
-  private static void limits(MetricsText text, Reading reading, Function<String, Map<GroupFigure, Double>> limitsOf) {
-Map<List<String>, Map<GroupFigure, Double>> byLabels = new LinkedHashMap<>();
-for (Reading.OfPod pod : reading.pods()) {
-byLabels.put(List.of(labels(pod)), limitsOf.apply(pod.cgroup()));
-for (Reading.OfContainer container : pod.containers()) {
-byLabels.put(List.of(labels(pod, container)), limitsOf.apply(pod.cgroup() + "/" + container.id()));
-}
-}
-for (GroupFigure figure : GroupFigure.values()) {
-figure.begin(text);
-byLabels.forEach((labels, figures) -> {
-Double value = figures.get(figure);
-if (value != null) {
-text.sample(value, labels.toArray(String[]::new));
-}
-});
-}
-}
+  private static void limits(
+      MetricsText text, Reading reading, Function<String, Map<GroupFigure, Double>> limitsOf) {
+    Map<List<String>, Map<GroupFigure, Double>> byLabels = new LinkedHashMap<>();
+    for (Reading.OfPod pod : reading.pods()) {
+      byLabels.put(List.of(labels(pod)), limitsOf.apply(pod.cgroup()));
+      for (Reading.OfContainer container : pod.containers()) {
+        byLabels.put(
+            List.of(labels(pod, container)), limitsOf.apply(pod.cgroup() + "/" + container.id()));
+      }
+    }
+    for (GroupFigure figure : GroupFigure.values()) {
+      figure.begin(text);
+      byLabels.forEach((labels, figures) -> {
+        Double value = figures.get(figure);
+        if (value != null) {
+          text.sample(value, labels.toArray(String[]::new));
+        }
+      });
+    }
+  }
 
-private static void network(
+  private static void network(
       MetricsText text, Reading reading, String name, ToLongFunction<NetworkInterface> value) {
     text.family(name, "counter", "Cumulative count of the pod's interface");
     for (Reading.OfPod pod : reading.pods()) {

@@ -4,7 +4,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** What went through an interface since it was made. */
-record NetworkInterface(String name, long rxBytes, long rxPackets, long rxErrors, long rxDropped, long txBytes, long txPackets, long txErrors, long txDropped) {
+record NetworkInterface(
+    String name,
+    long rxBytes,
+    long rxPackets,
+    long rxErrors,
+    long rxDropped,
+    long txBytes,
+    long txPackets,
+    long txErrors,
+    long txDropped) {
   /** Those of the kernel's table {@code net/dev} that lead out of the pod or node. */
   static List<NetworkInterface> parse(List<String> table) {
     return table.stream()
@@ -21,6 +30,12 @@ record NetworkInterface(String name, long rxBytes, long rxPackets, long rxErrors
     return new NetworkInterface(
         line.substring(0, colon).strip(),
         Long.parseLong(numbers[0]),
-        Long.parseLong(numbers[1]), Long.parseLong(numbers[2]), Long.parseLong(numbers[3]), Long.parseLong(numbers[8]), Long.parseLong(numbers[9]), Long.parseLong(numbers[10]), Long.parseLong(numbers[11]));
+        Long.parseLong(numbers[1]),
+        Long.parseLong(numbers[2]),
+        Long.parseLong(numbers[3]),
+        Long.parseLong(numbers[8]),
+        Long.parseLong(numbers[9]),
+        Long.parseLong(numbers[10]),
+        Long.parseLong(numbers[11]));
   }
 }

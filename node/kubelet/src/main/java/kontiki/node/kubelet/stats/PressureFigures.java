@@ -104,7 +104,7 @@ public final class PressureFigures implements Evictor.Figures {
     Disk disk = Disk.of(config.rootDir(), reading.at());
     List<PodUse> uses = new ArrayList<>();
     for (Reading.OfPod pod : reading.pods()) {
-      if (!PodPhase.isOver(pod.pod()) ) {
+      if (!PodPhase.isOver(pod.pod())) {
         uses.add(use(pod, disk));
       }
     }

@@ -58,7 +58,8 @@ public final class StatsRoutes {
                   runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance()),
                   runtime.listContainers(ContainerFilter.getDefaultInstance()),
                   pods.get().stream().flatMap(pod -> drivers.of(pod).stream()).toList()));
-      case "/metrics/cadvisor" -> Optional.of(MetricsPages.groups(figures.read(), nodeMemory, figures::limits));
+      case "/metrics/cadvisor" ->
+          Optional.of(MetricsPages.groups(figures.read(), nodeMemory, figures::limits));
       case "/metrics/resource" -> Optional.of(MetricsPages.resource(figures.brief()));
       case "/metrics/probes" ->
           Optional.of(MetricsPages.probes(probes.counts(), probes.durations()));

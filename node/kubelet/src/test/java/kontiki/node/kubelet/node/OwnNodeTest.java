@@ -1,48 +1,66 @@
 package kontiki.node.kubelet.node;
 
-import java.util.List;
-import java.io.IOException;
-import java.util.Map;
-import kontiki.orchestrator.client.memory.MemoryApi;
-import java.nio.file.Path;
-import io.fabric8.kubernetes.api.model.NodeBuilder;
-import java.time.InstantSource;
-import org.junit.jupiter.api.Test;
-import kontiki.node.kubelet.FakeNode;
-import io.fabric8.kubernetes.api.model.PodBuilder;
-import java.util.Random;
-import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ApiClient;
-import io.fabric8.kubernetes.api.model.Pod;
-import kontiki.node.kubelet.KubeletUnderTest;
-import java.util.Optional;
-import org.junit.jupiter.api.io.TempDir;
-import io.fabric8.kubernetes.api.model.Node;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import kontiki.node.kubelet.FakeNode;
+import kontiki.node.kubelet.KubeletUnderTest;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.memory.MemoryApi;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class OwnNodeTest {
-@Test
-void aNodeThatWasTakenForLostSaysThatItIsNot(@TempDir Path directory) throws IOException {
-try (FakeNode node = FakeNode.start(directory)) {
-Resource<Node> nodes = node.kubelet().client().resource(Node.class);
-KubeletUnderTest.await(() -> "no node", () -> nodes.find(KubeletUnderTest.NODE).isPresent());
+  @Test
+  void aNodeThatWasTakenForLostSaysThatItIsNot(@TempDir Path directory) throws IOException {
+    try (FakeNode node = FakeNode.start(directory)) {
+      Resource<Node> nodes = node.kubelet().client().resource(Node.class);
+      KubeletUnderTest.await(() -> "no node", () -> nodes.find(KubeletUnderTest.NODE).isPresent());
 
-Map<String, String> lost = Map.of("type", "Ready", "status", "Unknown");
-nodes.mergePatchStatus(KubeletUnderTest.NODE, Map.of("status", Map.of("conditions", List.of(lost))));
+      Map<String, String> lost = Map.of("type", "Ready", "status", "Unknown");
+      nodes.mergePatchStatus(
+          KubeletUnderTest.NODE, Map.of("status", Map.of("conditions", List.of(lost))));
 
-KubeletUnderTest.await(() -> "still lost", () -> nodes.get(KubeletUnderTest.NODE).getStatus().getConditions().stream().anyMatch(one -> one.getType().equals("Ready") && one.getStatus().equals("True")));
-}
-}
+      KubeletUnderTest.await(
+          () -> "still lost",
+          () ->
+              nodes.get(KubeletUnderTest.NODE).getStatus().getConditions().stream()
+                  .anyMatch(
+                      one -> one.getType().equals("Ready") && one.getStatus().equals("True")));
+    }
+  }
 
-@Test
-void noPodIsRefusedBecauseTheServerIsAway() {
-MemoryApi api = new MemoryApi(InstantSource.system(), new Random(1));
-ApiClient client = new ApiClient(api);
-client.resource(Node.class).create(new NodeBuilder().withNewMetadata().withName("n").endMetadata().build());
-Pod pod = new PodBuilder().withNewMetadata().withName("a").endMetadata().withNewSpec().addToNodeSelector("disk", "ssd").endSpec().build();
-try (OwnNode own = new OwnNode("n", client, any -> Optional.empty())) {
-assertThat(own.refusal(pod)).isPresent();
-api.faults((method, path) -> MemoryApi.Fault.LOST_REQUEST);
-assertThat(own.refusal(pod)).isEmpty();
-}
-}
+  @Test
+  void noPodIsRefusedBecauseTheServerIsAway() {
+    MemoryApi api = new MemoryApi(InstantSource.system(), new Random(1));
+    ApiClient client = new ApiClient(api);
+    client
+        .resource(Node.class)
+        .create(new NodeBuilder().withNewMetadata().withName("n").endMetadata().build());
+    Pod pod =
+        new PodBuilder()
+            .withNewMetadata()
+            .withName("a")
+            .endMetadata()
+            .withNewSpec()
+            .addToNodeSelector("disk", "ssd")
+            .endSpec()
+            .build();
+    try (OwnNode own = new OwnNode("n", client, any -> Optional.empty())) {
+      assertThat(own.refusal(pod)).isPresent();
+      api.faults((method, path) -> MemoryApi.Fault.LOST_REQUEST);
+      assertThat(own.refusal(pod)).isEmpty();
+    }
+  }
 }

@@ -1,90 +1,109 @@
 package kontiki.node.kubelet.pod;
 
-import io.fabric8.kubernetes.api.model.Quantity;
-import org.junit.jupiter.api.Test;
-import kontiki.orchestrator.client.Resource;
-import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.Node;
-import kontiki.node.kubelet.plan.PodPhase;
-import io.fabric8.kubernetes.api.model.PodSpecBuilder;
-import java.io.IOException;
-import kontiki.node.kubelet.FakeNode;
-import java.util.Map;
-import io.fabric8.kubernetes.api.model.Taint;
-import kontiki.node.kubelet.KubeletUnderTest;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Taint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import kontiki.node.kubelet.FakeNode;
+import kontiki.node.kubelet.KubeletUnderTest;
+import kontiki.node.kubelet.plan.PodPhase;
+import kontiki.orchestrator.client.Resource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Pods that name their node, so that no scheduler has looked at them. */
 class AdmissionsTest {
-private static final String DONGLE = "example.com/dongle";
+  private static final String DONGLE = "example.com/dongle";
 
-@TempDir private Path directory;
-private FakeNode node;
-private KubeletUnderTest kubelet;
-private Resource<Node> nodes;
+  @TempDir private Path directory;
+  private FakeNode node;
+  private KubeletUnderTest kubelet;
+  private Resource<Node> nodes;
 
-@BeforeEach
-void start() throws IOException {
-node = FakeNode.start(directory);
-kubelet = node.kubelet();
-nodes = kubelet.client().resource(Node.class);
-KubeletUnderTest.await(() -> "no node", () -> nodes.find(KubeletUnderTest.NODE).isPresent());
-}
+  @BeforeEach
+  void start() throws IOException {
+    node = FakeNode.start(directory);
+    kubelet = node.kubelet();
+    nodes = kubelet.client().resource(Node.class);
+    KubeletUnderTest.await(() -> "no node", () -> nodes.find(KubeletUnderTest.NODE).isPresent());
+  }
 
-@AfterEach
-void stop() throws IOException {
-node.close();
-}
+  @AfterEach
+  void stop() throws IOException {
+    node.close();
+  }
 
-private static PodSpecBuilder plain() {
-return new PodSpecBuilder().addToContainers(FakeNode.container().build());
-}
+  private static PodSpecBuilder plain() {
+    return new PodSpecBuilder().addToContainers(FakeNode.container().build());
+  }
 
-private static PodSpecBuilder asking(String resource, String amount) {
-return new PodSpecBuilder().addToContainers(FakeNode.container().withNewResources().addToRequests(resource, new Quantity(amount)).endResources().build());
-}
+  private static PodSpecBuilder asking(String resource, String amount) {
+    return new PodSpecBuilder()
+        .addToContainers(
+            FakeNode.container()
+                .withNewResources()
+                .addToRequests(resource, new Quantity(amount))
+                .endResources()
+                .build());
+  }
 
-/** That it runs, or else why not. */
-private String fate(String name, PodSpecBuilder spec) {
-kubelet.create(name, spec.build());
-Pod pod = kubelet.await(name, "decided", one -> KubeletUnderTest.ready(one) || PodPhase.isOver(one));
-return KubeletUnderTest.ready(pod) ? "runs" : pod.getStatus().getReason();
-}
+  /** That it runs, or else why not. */
+  private String fate(String name, PodSpecBuilder spec) {
+    kubelet.create(name, spec.build());
+    Pod pod =
+        kubelet.await(name, "decided", one -> KubeletUnderTest.ready(one) || PodPhase.isOver(one));
+    return KubeletUnderTest.ready(pod) ? "runs" : pod.getStatus().getReason();
+  }
 
-private void label(String disk) {
-nodes.mergePatch(KubeletUnderTest.NODE, Map.of("metadata", Map.of("labels", Map.of("disk", disk))));
-}
+  private void label(String disk) {
+    nodes.mergePatch(
+        KubeletUnderTest.NODE, Map.of("metadata", Map.of("labels", Map.of("disk", disk))));
+  }
 
-@Test
-void labelsAndTaintsCountForNewPodsOnly() throws IOException {
-assertThat(fate("windows", plain().withNewOs("windows"))).isEqualTo("PodOSNotSupported");
-assertThat(fate("early", plain().addToNodeSelector("disk", "ssd"))).isEqualTo("NodeAffinity");
-label("ssd");
-assertThat(fate("old", plain().addToNodeSelector("disk", "ssd"))).isEqualTo("runs");
+  @Test
+  void labelsAndTaintsCountForNewPodsOnly() throws IOException {
+    assertThat(fate("windows", plain().withNewOs("windows"))).isEqualTo("PodOSNotSupported");
+    assertThat(fate("early", plain().addToNodeSelector("disk", "ssd"))).isEqualTo("NodeAffinity");
+    label("ssd");
+    assertThat(fate("old", plain().addToNodeSelector("disk", "ssd"))).isEqualTo("runs");
 
-kubelet.stop();
-label("tape");
-List<Taint> taints = List.of(new Taint("NoExecute", "leave", null, null), new Taint("NoSchedule", "full", null, null));
-nodes.mergePatch(KubeletUnderTest.NODE, Map.of("spec", Map.of("taints", taints)));
-String id = kubelet.pods().get("old").getStatus().getContainerStatuses().getFirst().getContainerID();
-node.engine().exit(id.replace("fake://", ""), 1);
-kubelet.startAgain();
+    kubelet.stop();
+    label("tape");
+    List<Taint> taints =
+        List.of(
+            new Taint("NoExecute", "leave", null, null),
+            new Taint("NoSchedule", "full", null, null));
+    nodes.mergePatch(KubeletUnderTest.NODE, Map.of("spec", Map.of("taints", taints)));
+    String id =
+        kubelet.pods().get("old").getStatus().getContainerStatuses().getFirst().getContainerID();
+    node.engine().exit(id.replace("fake://", ""), 1);
+    kubelet.startAgain();
 
-assertThat(fate("new", plain())).isEqualTo("TaintToleration");
-assertThat(fate("hardy", plain().addNewToleration(null, "leave", "Exists", null, null))).isEqualTo("runs");
-kubelet.await("old", "started again", pod -> pod.getStatus().getContainerStatuses().getFirst().getRestartCount() == 1);
-}
+    assertThat(fate("new", plain())).isEqualTo("TaintToleration");
+    assertThat(fate("hardy", plain().addNewToleration(null, "leave", "Exists", null, null)))
+        .isEqualTo("runs");
+    kubelet.await(
+        "old",
+        "started again",
+        pod -> pod.getStatus().getContainerStatuses().getFirst().getRestartCount() == 1);
+  }
 
-@Test
-void onlyWhatTheNodeHasIsGivenOut() {
-assertThat(fate("pages", asking("hugepages-2Mi", "2Mi"))).isEqualTo("OutOfhugepages-2Mi");
-assertThat(fate("licensed", asking("example.com/of-the-cluster", "1"))).isEqualTo("runs");
-nodes.mergePatchStatus(KubeletUnderTest.NODE, Map.of("status", Map.of("capacity", Map.of(DONGLE, "3"))));
-assertThat(fate("first", asking(DONGLE, "2"))).isEqualTo("runs");
-assertThat(fate("second", asking(DONGLE, "2"))).isEqualTo("OutOf" + DONGLE);
-}
+  @Test
+  void onlyWhatTheNodeHasIsGivenOut() {
+    assertThat(fate("pages", asking("hugepages-2Mi", "2Mi"))).isEqualTo("OutOfhugepages-2Mi");
+    assertThat(fate("licensed", asking("example.com/of-the-cluster", "1"))).isEqualTo("runs");
+    nodes.mergePatchStatus(
+        KubeletUnderTest.NODE, Map.of("status", Map.of("capacity", Map.of(DONGLE, "3"))));
+    assertThat(fate("first", asking(DONGLE, "2"))).isEqualTo("runs");
+    assertThat(fate("second", asking(DONGLE, "2"))).isEqualTo("OutOf" + DONGLE);
+  }
 }

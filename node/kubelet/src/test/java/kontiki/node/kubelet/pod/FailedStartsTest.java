@@ -1,70 +1,99 @@
 package kontiki.node.kubelet.pod;
 
-import java.util.concurrent.atomic.AtomicReference;
-import io.fabric8.kubernetes.api.model.ContainerStatus;
-import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
-import io.fabric8.kubernetes.api.model.Pod;
-import org.junit.jupiter.api.Test;
-import kontiki.node.kubelet.FakeNode;
-import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
-import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.ConfigMap;
-import java.nio.file.Path;
-import io.fabric8.kubernetes.api.model.PodSpecBuilder;
-import java.util.Map;
-import java.time.Instant;
-import kontiki.node.kubelet.KubeletUnderTest;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import kontiki.node.kubelet.FakeNode;
+import kontiki.node.kubelet.KubeletUnderTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Containers that cannot start. */
 class FailedStartsTest {
-@TempDir private Path directory;
+  @TempDir private Path directory;
 
-private static Container needingSettings() {
-return FakeNode.container().addNewEnvFrom().withNewConfigMapRef("settings", false).endEnvFrom().build();
-}
+  private static Container needingSettings() {
+    return FakeNode.container()
+        .addNewEnvFrom()
+        .withNewConfigMapRef("settings", false)
+        .endEnvFrom()
+        .build();
+  }
 
-private static ContainerStatus status(Pod pod, String name) {
-return pod.getStatus().getContainerStatuses().stream().filter(one -> one.getName().equals(name)).findFirst().orElseThrow();
-}
+  private static ContainerStatus status(Pod pod, String name) {
+    return pod.getStatus().getContainerStatuses().stream()
+        .filter(one -> one.getName().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
 
-private static boolean waits(Pod pod, String reason) {
-return pod.getStatus().getContainerStatuses().stream().map(one -> one.getState().getWaiting()).anyMatch(waiting -> waiting != null && reason.equals(waiting.getReason()));
-}
+  private static boolean waits(Pod pod, String reason) {
+    return pod.getStatus().getContainerStatuses().stream()
+        .map(one -> one.getState().getWaiting())
+        .anyMatch(waiting -> waiting != null && reason.equals(waiting.getReason()));
+  }
 
-@Test
-void aFailedStartWaitsForItsTimeAndHoldsUpNoOther() throws IOException {
-AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
-try (FakeNode node = FakeNode.startWith(now::get, directory)) {
-KubeletUnderTest kubelet = node.kubelet();
-kubelet.create("a", new PodSpecBuilder().addToContainers(needingSettings(), FakeNode.container().withName("other").build()).build());
-Pod failed = kubelet.await("a", "failed", pod -> waits(pod, "CreateContainerConfigError"));
+  @Test
+  void aFailedStartWaitsForItsTimeAndHoldsUpNoOther() throws IOException {
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+    try (FakeNode node = FakeNode.startWith(now::get, directory)) {
+      KubeletUnderTest kubelet = node.kubelet();
+      kubelet.create(
+          "a",
+          new PodSpecBuilder()
+              .addToContainers(needingSettings(), FakeNode.container().withName("other").build())
+              .build());
+      Pod failed = kubelet.await("a", "failed", pod -> waits(pod, "CreateContainerConfigError"));
 
-kubelet.client().resource(ConfigMap.class).inNamespace("default").create(new ConfigMapBuilder().withNewMetadata().withName("settings").endMetadata().build());
-node.engine().exit(status(failed, "other").getContainerID().replace("fake://", ""), 1);
-kubelet.pods().mergePatch("a", Map.of("metadata", Map.of("labels", Map.of("new", "yes"))));
-Pod woken = kubelet.await("a", "restarted", pod -> status(pod, "other").getRestartCount() == 1);
-assertThat(waits(woken, "CreateContainerConfigError")).as("no time has passed").isTrue();
+      kubelet
+          .client()
+          .resource(ConfigMap.class)
+          .inNamespace("default")
+          .create(
+              new ConfigMapBuilder().withNewMetadata().withName("settings").endMetadata().build());
+      node.engine().exit(status(failed, "other").getContainerID().replace("fake://", ""), 1);
+      kubelet.pods().mergePatch("a", Map.of("metadata", Map.of("labels", Map.of("new", "yes"))));
+      Pod woken =
+          kubelet.await("a", "restarted", pod -> status(pod, "other").getRestartCount() == 1);
+      assertThat(waits(woken, "CreateContainerConfigError")).as("no time has passed").isTrue();
 
-now.set(now.get().plusSeconds(1));
-kubelet.await("a", "ready", KubeletUnderTest::ready);
-}
-}
+      now.set(now.get().plusSeconds(1));
+      kubelet.await("a", "ready", KubeletUnderTest::ready);
+    }
+  }
 
-@Test
-void whoAsksForLogsHearsWhyThereAreNone() throws Exception {
-try (FakeNode node = FakeNode.start(directory)) {
-KubeletUnderTest kubelet = node.kubelet();
-kubelet.create("a", new PodSpecBuilder().addToContainers(needingSettings()).build());
-kubelet.create("b", new PodSpecBuilder().addToInitContainers(FakeNode.container().withName("first").withImage("absent:9").build()).addToContainers(FakeNode.container().build()).build());
+  @Test
+  void whoAsksForLogsHearsWhyThereAreNone() throws Exception {
+    try (FakeNode node = FakeNode.start(directory)) {
+      KubeletUnderTest kubelet = node.kubelet();
+      kubelet.create("a", new PodSpecBuilder().addToContainers(needingSettings()).build());
+      kubelet.create(
+          "b",
+          new PodSpecBuilder()
+              .addToInitContainers(
+                  FakeNode.container().withName("first").withImage("absent:9").build())
+              .addToContainers(FakeNode.container().build())
+              .build());
 
-awaitAnswer(kubelet, "a/c", "is waiting to start: CreateContainerConfigError");
-awaitAnswer(kubelet, "b/c", "is waiting to start: PodInitializing");
-awaitAnswer(kubelet, "b/first", "is waiting to start: trying and failing to pull image");
-}
-}
+      awaitAnswer(kubelet, "a/c", "is waiting to start: CreateContainerConfigError");
+      awaitAnswer(kubelet, "b/c", "is waiting to start: PodInitializing");
+      awaitAnswer(kubelet, "b/first", "is waiting to start: trying and failing to pull image");
+    }
+  }
 
-private static void awaitAnswer(KubeletUnderTest kubelet, String container, String words) {
-KubeletUnderTest.await(() -> container + " never " + words, () -> kubelet.text("/containerLogs/default/" + container).contains(words));
-}
+  private static void awaitAnswer(KubeletUnderTest kubelet, String container, String words) {
+    KubeletUnderTest.await(
+        () -> container + " never " + words,
+        () -> kubelet.text("/containerLogs/default/" + container).contains(words));
+  }
 }

@@ -1,23 +1,23 @@
 package kontiki.node.kubelet.pod;
 
-import kontiki.node.kubelet.settings.NodeLimits;
-import kontiki.orchestrator.client.memory.SteppingClock;
-import java.util.stream.Stream;
-import kontiki.node.cri.pb.ImageSpec;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
-import kontiki.node.cri.fake.FakeRuntime;
-import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.node.cri.pb.ContainerConfig;
-import kontiki.node.cri.pb.PodSandboxConfig;
-import kontiki.node.kubelet.settings.NodeSettings;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import kontiki.node.cri.fake.FakeRuntime;
+import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.cri.pb.Image;
+import kontiki.node.cri.pb.ImageSpec;
+import kontiki.node.cri.pb.PodSandboxConfig;
+import kontiki.node.kubelet.settings.NodeLimits;
+import kontiki.node.kubelet.settings.NodeSettings;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
 
 class ImageCollectionTest {
@@ -60,34 +60,54 @@ class ImageCollectionTest {
         .containsExactly("older", "old");
   }
 
-private static NodeLimits limits(Object... fields) {
-return NodeSettings.of(JsonObject.of(fields)).limits();
-}
+  private static NodeLimits limits(Object... fields) {
+    return NodeSettings.of(JsonObject.of(fields)).limits();
+  }
 
-@Test
-void thresholdsCanBeSet() {
-NodeLimits early = limits("imageGCHighThresholdPercent", 50L, "imageGCLowThresholdPercent", 20L);
-assertThat(ImageCollection.excess(early, 1000, 500)).isEqualTo(300);
-assertThat(ImageCollection.excess(limits("imageGCHighThresholdPercent", 100L), 1000, 0)).isZero();
-}
+  @Test
+  void thresholdsCanBeSet() {
+    NodeLimits early =
+        limits("imageGCHighThresholdPercent", 50L, "imageGCLowThresholdPercent", 20L);
+    assertThat(ImageCollection.excess(early, 1000, 500)).isEqualTo(300);
+    assertThat(ImageCollection.excess(limits("imageGCHighThresholdPercent", 100L), 1000, 0))
+        .isZero();
+  }
 
-@Test
-void theEngineKeepsWhatContainersAndVolumesHave() {
-SteppingClock clock = new SteppingClock();
-FakeRuntime engine = new FakeRuntime(clock);
-Stream.of("pause", "run", "volume", "unused").forEach(name -> engine.addImage(image(name)));
-PodSandboxConfig sandbox = PodSandboxConfig.getDefaultInstance();
-engine.createContainer(engine.runPodSandbox(sandbox, ""), ContainerConfig.newBuilder().setImage(ImageSpec.newBuilder().setImage("run")).build(), sandbox);
-Pod pod = new PodBuilder().withNewSpec().addNewVolume().withNewImage("Never", "example.com/volume:1").endVolume().endSpec().build();
-try (ImageCollection collection = new ImageCollection(engine, "example.com/pause:1", limits("imageMinimumGCAge", "1h"), () -> List.of(pod), clock)) {
-collection.removeUnused();
-clock.advance(Duration.ofMinutes(59));
-collection.removeUnused();
-assertThat(engine.listImages()).hasSize(4);
+  @Test
+  void theEngineKeepsWhatContainersAndVolumesHave() {
+    SteppingClock clock = new SteppingClock();
+    FakeRuntime engine = new FakeRuntime(clock);
+    Stream.of("pause", "run", "volume", "unused").forEach(name -> engine.addImage(image(name)));
+    PodSandboxConfig sandbox = PodSandboxConfig.getDefaultInstance();
+    engine.createContainer(
+        engine.runPodSandbox(sandbox, ""),
+        ContainerConfig.newBuilder().setImage(ImageSpec.newBuilder().setImage("run")).build(),
+        sandbox);
+    Pod pod =
+        new PodBuilder()
+            .withNewSpec()
+            .addNewVolume()
+            .withNewImage("Never", "example.com/volume:1")
+            .endVolume()
+            .endSpec()
+            .build();
+    try (ImageCollection collection =
+        new ImageCollection(
+            engine,
+            "example.com/pause:1",
+            limits("imageMinimumGCAge", "1h"),
+            () -> List.of(pod),
+            clock)) {
+      collection.removeUnused();
+      clock.advance(Duration.ofMinutes(59));
+      collection.removeUnused();
+      assertThat(engine.listImages()).hasSize(4);
 
-clock.advance(Duration.ofMinutes(2));
-collection.removeUnused();
-assertThat(engine.listImages()).extracting(Image::getId).containsExactlyInAnyOrder("pause", "run", "volume");
-}
-}
+      clock.advance(Duration.ofMinutes(2));
+      collection.removeUnused();
+      assertThat(engine.listImages())
+          .extracting(Image::getId)
+          .containsExactlyInAnyOrder("pause", "run", "volume");
+    }
+  }
 }

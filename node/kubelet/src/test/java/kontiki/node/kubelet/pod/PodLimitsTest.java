@@ -1,55 +1,70 @@
 package kontiki.node.kubelet.pod;
 
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import kontiki.node.kubelet.runtime.SandboxSpec;
-import kontiki.node.kubelet.settings.NodeSettings;
-import kontiki.node.kubelet.FakeNode;
-import org.junit.jupiter.api.Test;
+import java.util.List;
 import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.cri.pb.ContainerConfig;
-import kontiki.node.kubelet.settings.NodeLimits;
-import kontiki.orchestrator.client.memory.SteppingClock;
-import io.fabric8.kubernetes.api.model.Pod;
-import java.nio.file.Files;
 import kontiki.node.cri.pb.ImageSpec;
-import kontiki.node.kubelet.runtime.Cgroups;
-import org.junit.jupiter.api.io.TempDir;
-import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.node.cri.pb.PodSandboxConfig;
-import static org.assertj.core.api.Assertions.assertThat;
+import kontiki.node.kubelet.FakeNode;
+import kontiki.node.kubelet.runtime.Cgroups;
+import kontiki.node.kubelet.runtime.SandboxSpec;
+import kontiki.node.kubelet.settings.NodeLimits;
+import kontiki.node.kubelet.settings.NodeSettings;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.memory.SteppingClock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** What the node's settings allow a pod. */
 class PodLimitsTest {
-@TempDir private Path directory;
+  @TempDir private Path directory;
 
-@Test
-void theKernelCountsItsProcesses() throws IOException {
-try (FakeNode node = FakeNode.start(directory, "podPidsLimit", 77L)) {
-Pod pod = node.ready("a", FakeNode.container().build());
-String tree = new Cgroups(Path.of("/sys/fs/cgroup")).unified() ? "" : "pids";
-assertThat(Path.of("/sys/fs/cgroup", tree, SandboxSpec.cgroupParent(node.kubelet().config(), pod), "pids.max")).hasContent("77");
-}
-}
+  @Test
+  void theKernelCountsItsProcesses() throws IOException {
+    try (FakeNode node = FakeNode.start(directory, "podPidsLimit", 77L)) {
+      Pod pod = node.ready("a", FakeNode.container().build());
+      String tree = new Cgroups(Path.of("/sys/fs/cgroup")).unified() ? "" : "pids";
+      assertThat(
+              Path.of(
+                  "/sys/fs/cgroup",
+                  tree,
+                  SandboxSpec.cgroupParent(node.kubelet().config(), pod),
+                  "pids.max"))
+          .hasContent("77");
+    }
+  }
 
-@Test
-void itsLogsHaveASizeAndANumber() throws IOException {
-SteppingClock clock = new SteppingClock();
-FakeRuntime engine = new FakeRuntime(clock);
-engine.addImage("i");
-PodSandboxConfig pod = PodSandboxConfig.newBuilder().setLogDirectory(directory.toString()).build();
-ContainerConfig container = ContainerConfig.newBuilder().setLogPath("0.log").setImage(ImageSpec.newBuilder().setImage("i")).build();
-engine.startContainer(engine.createContainer(engine.runPodSandbox(pod, ""), container, pod));
-NodeLimits limits = NodeSettings.of(JsonObject.of("containerLogMaxSize", "4", "containerLogMaxFiles", 3L)).limits();
+  @Test
+  void itsLogsHaveASizeAndANumber() throws IOException {
+    SteppingClock clock = new SteppingClock();
+    FakeRuntime engine = new FakeRuntime(clock);
+    engine.addImage("i");
+    PodSandboxConfig pod =
+        PodSandboxConfig.newBuilder().setLogDirectory(directory.toString()).build();
+    ContainerConfig container =
+        ContainerConfig.newBuilder()
+            .setLogPath("0.log")
+            .setImage(ImageSpec.newBuilder().setImage("i"))
+            .build();
+    engine.startContainer(engine.createContainer(engine.runPodSandbox(pod, ""), container, pod));
+    NodeLimits limits =
+        NodeSettings.of(JsonObject.of("containerLogMaxSize", "4", "containerLogMaxFiles", 3L))
+            .limits();
 
-try (LogRotation rotation = new LogRotation(engine, limits, clock)) {
-for (String text : List.of("first", "second", "third", "fourth", "last")) {
-Files.writeString(directory.resolve("0.log"), text);
-clock.advance(LogRotation.PERIOD);
-rotation.rotateAll();
-}
-}
-assertThat(directory.resolve("0.log")).hasContent("last");
-assertThat(directory.toFile().list()).hasSize(3);
-}
+    try (LogRotation rotation = new LogRotation(engine, limits, clock)) {
+      for (String text : List.of("first", "second", "third", "fourth", "last")) {
+        Files.writeString(directory.resolve("0.log"), text);
+        clock.advance(LogRotation.PERIOD);
+        rotation.rotateAll();
+      }
+    }
+    assertThat(directory.resolve("0.log")).hasContent("last");
+    assertThat(directory.toFile().list()).hasSize(3);
+  }
 }

@@ -1,8 +1,5 @@
 package kontiki.node.kubelet.pod;
 
-import kontiki.orchestrator.client.DeleteOptions;
-import java.time.Instant;
-import java.time.InstantSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Container;
@@ -13,10 +10,13 @@ import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
+import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,26 +92,26 @@ class PodResizesTest {
     }
   }
 
-/** The clock stands, so that only the other pod's end can make the kubelet look again. */
-@Test
-void whatDoesNotFitBesideAnotherPodIsGivenWhenThatEnds() throws IOException {
-try (FakeNode node = FakeNode.startWith(InstantSource.fixed(Instant.now()), directory)) {
-KubeletUnderTest kubelet = node.kubelet();
-String all = Integer.toString(Runtime.getRuntime().availableProcessors());
-node.ready("a", container());
-Pod other = node.ready("b", container());
+  /** The clock stands, so that only the other pod's end can make the kubelet look again. */
+  @Test
+  void whatDoesNotFitBesideAnotherPodIsGivenWhenThatEnds() throws IOException {
+    try (FakeNode node = FakeNode.startWith(InstantSource.fixed(Instant.now()), directory)) {
+      KubeletUnderTest kubelet = node.kubelet();
+      String all = Integer.toString(Runtime.getRuntime().availableProcessors());
+      node.ready("a", container());
+      Pod other = node.ready("b", container());
 
-ask(kubelet, "cpu", all);
-Pod deferred = kubelet.await("a", "deferred", pod -> pending(pod).equals("Deferred"));
-assertThat(has(deferred, "cpu", "100m")).isTrue();
+      ask(kubelet, "cpu", all);
+      Pod deferred = kubelet.await("a", "deferred", pod -> pending(pod).equals("Deferred"));
+      assertThat(has(deferred, "cpu", "100m")).isTrue();
 
-kubelet.restart();
-Pod third = node.ready("c", container());
+      kubelet.restart();
+      Pod third = node.ready("c", container());
 
-for (Pod pod : List.of(other, third)) {
-kubelet.pods().delete(pod.getMetadata().getName(), DeleteOptions.force(null));
-}
-assertThat(pending(kubelet.await("a", "given", pod -> has(pod, "cpu", all)))).isEmpty();
-}
-}
+      for (Pod pod : List.of(other, third)) {
+        kubelet.pods().delete(pod.getMetadata().getName(), DeleteOptions.force(null));
+      }
+      assertThat(pending(kubelet.await("a", "given", pod -> has(pod, "cpu", all)))).isEmpty();
+    }
+  }
 }

@@ -1,86 +1,123 @@
 package kontiki.node.kubelet.pod;
 
-import org.junit.jupiter.api.Test;
-import io.fabric8.kubernetes.api.model.Secret;
-import java.nio.file.Path;
-import java.util.Base64;
-import kontiki.orchestrator.client.memory.MemoryApi;
-import java.time.Duration;
-import kontiki.orchestrator.client.Informer;
-import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.charset.StandardCharsets;
-import io.fabric8.kubernetes.api.model.PodBuilder;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
-import java.util.concurrent.Semaphore;
 import io.fabric8.kubernetes.api.model.Pod;
-import kontiki.orchestrator.client.memory.SteppingClock;
-import kontiki.orchestrator.client.ApiClient;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
 import java.util.Random;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.volume.NoMounts;
-import kontiki.node.cri.fake.FakeRuntime;
-import io.fabric8.kubernetes.api.model.Container;
-import java.time.InstantSource;
-import static org.assertj.core.api.Assertions.assertThat;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.memory.MemoryApi;
+import kontiki.orchestrator.client.memory.SteppingClock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class PullSecretsTest {
-private static final String IMAGE = "registry.example/team/app:1";
+  private static final String IMAGE = "registry.example/team/app:1";
 
-private final InstantSource clock = InstantSource.system();
-private final MemoryApi api = new MemoryApi(clock, new Random(1));
-private final ApiClient client = new ApiClient(api);
-@TempDir private Path directory;
+  private final InstantSource clock = InstantSource.system();
+  private final MemoryApi api = new MemoryApi(clock, new Random(1));
+  private final ApiClient client = new ApiClient(api);
+  @TempDir private Path directory;
 
-private PullSecrets secrets() {
-return new PullSecrets(new ApiObjects(client, Informer.of(client.resource(Service.class)), new Told(directory, new NoMounts()), clock));
-}
+  private PullSecrets secrets() {
+    return new PullSecrets(
+        new ApiObjects(
+            client,
+            Informer.of(client.resource(Service.class)),
+            new Told(directory, new NoMounts()),
+            clock));
+  }
 
-private static String base64(String text) {
-return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
-}
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
 
-private void create(String name, String key, String json) {
-client.resource(Secret.class).inNamespace("default").create(new SecretBuilder().withNewMetadata().withName(name).endMetadata().addToData(key, base64(json)).build());
-}
+  private void create(String name, String key, String json) {
+    client
+        .resource(Secret.class)
+        .inNamespace("default")
+        .create(
+            new SecretBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .endMetadata()
+                .addToData(key, base64(json))
+                .build());
+  }
 
-private static Pod naming(String... secrets) {
-return new PodBuilder().withNewMetadata().withNamespace("default").withName("a").withUid("u").endMetadata().withNewSpec().withImagePullSecrets(Stream.of(secrets).map(LocalObjectReference::new).toList()).endSpec().build();
-}
+  private static Pod naming(String... secrets) {
+    return new PodBuilder()
+        .withNewMetadata()
+        .withNamespace("default")
+        .withName("a")
+        .withUid("u")
+        .endMetadata()
+        .withNewSpec()
+        .withImagePullSecrets(Stream.of(secrets).map(LocalObjectReference::new).toList())
+        .endSpec()
+        .build();
+  }
 
-@Test
-void bothFormsAreReadTheMostParticularFirstAndWhatIsBrokenIsPassedOver() {
-create("new", ".dockerconfigjson",
+  @Test
+  void bothFormsAreReadTheMostParticularFirstAndWhatIsBrokenIsPassedOver() {
+    create(
+        "new",
+        ".dockerconfigjson",
         """
         {"auths": {"*.example": {"username": "any", "password": "1"},
           "other.example": {"username": "other", "password": "2"},
           "registry.example/team": {"username": "team", "password": "3"}}}
         """);
-create("old", ".dockercfg", "{\"https://registry.example/v1/\": {\"auth\": \"%s\"}}".formatted(base64("old:a:b")));
-create("broken", ".dockerconfigjson", "{");
+    create(
+        "old",
+        ".dockercfg",
+        "{\"https://registry.example/v1/\": {\"auth\": \"%s\"}}".formatted(base64("old:a:b")));
+    create("broken", ".dockerconfigjson", "{");
 
-assertThat(secrets().of(naming("absent", "broken", "old", "new"), IMAGE)).extracting(auth -> auth.getUsername() + " " + auth.getPassword()).containsExactly("team 3", "old a:b", "any 1");
-assertThat(secrets().of(naming(), IMAGE)).isEmpty();
-}
+    assertThat(secrets().of(naming("absent", "broken", "old", "new"), IMAGE))
+        .extracting(auth -> auth.getUsername() + " " + auth.getPassword())
+        .containsExactly("team 3", "old a:b", "any 1");
+    assertThat(secrets().of(naming(), IMAGE)).isEmpty();
+  }
 
-@Test
-void aPullWhoseSecretCannotBeFetchedFailsAndIsRepeated() throws InterruptedException {
-api.faults((method, path) -> MemoryApi.Fault.SERVER_ERROR);
-SteppingClock time = new SteppingClock();
-ImagePulls pulls = new ImagePulls(new FakeRuntime(time), (pod, container, kind, reason, message) -> {}, secrets(), time);
-Container container = FakeNode.container().withImage(IMAGE).build();
-Semaphore ended = new Semaphore(0);
-Supplier<ImagePulls.State> ask = () -> pulls.ensure(naming("new"), container, 0, ended::release);
+  @Test
+  void aPullWhoseSecretCannotBeFetchedFailsAndIsRepeated() throws InterruptedException {
+    api.faults((method, path) -> MemoryApi.Fault.SERVER_ERROR);
+    SteppingClock time = new SteppingClock();
+    ImagePulls pulls =
+        new ImagePulls(
+            new FakeRuntime(time), (pod, container, kind, reason, message) -> {}, secrets(), time);
+    Container container = FakeNode.container().withImage(IMAGE).build();
+    Semaphore ended = new Semaphore(0);
+    Supplier<ImagePulls.State> ask =
+        () -> pulls.ensure(naming("new"), container, 0, ended::release);
 
-assertThat(ask.get()).isInstanceOf(ImagePulls.State.Pulling.class);
-ended.acquire();
-assertThat(ask.get()).isInstanceOf(ImagePulls.State.Absent.class);
+    assertThat(ask.get()).isInstanceOf(ImagePulls.State.Pulling.class);
+    ended.acquire();
+    assertThat(ask.get()).isInstanceOf(ImagePulls.State.Absent.class);
 
-time.advance(Duration.ofMinutes(1));
-assertThat(pulls.askAt("u")).as("a time gone by would let the pod spin").isAfter(time.instant());
-assertThat(ask.get()).isInstanceOf(ImagePulls.State.Pulling.class);
-ended.acquire();
-}
+    time.advance(Duration.ofMinutes(1));
+    assertThat(pulls.askAt("u"))
+        .as("a time gone by would let the pod spin")
+        .isAfter(time.instant());
+    assertThat(ask.get()).isInstanceOf(ImagePulls.State.Pulling.class);
+    ended.acquire();
+  }
 }

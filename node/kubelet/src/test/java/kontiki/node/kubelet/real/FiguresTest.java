@@ -102,11 +102,11 @@ class FiguresTest {
                 + "\\{container=\"work\",namespace=\"default\",pod=\"busy\"\\} \\S+ \\d{13}$")
         .doesNotContain("kubelet_running_pods");
     assertThat(kubelet.text("/metrics/cadvisor"))
-.contains("\ncontainer_spec_cpu_shares{container=\"work\",")
-.contains("\ncontainer_memory_cache{container=\"work\",")
-.contains("\ncontainer_oom_events_total{container=\"work\",")
-.contains("\ncontainer_fs_usage_bytes{container=\"work\",")
-.contains("\ncontainer_network_transmit_packets_dropped_total{")
+        .contains("\ncontainer_spec_cpu_shares{container=\"work\",")
+        .contains("\ncontainer_memory_cache{container=\"work\",")
+        .contains("\ncontainer_oom_events_total{container=\"work\",")
+        .contains("\ncontainer_fs_usage_bytes{container=\"work\",")
+        .contains("\ncontainer_network_transmit_packets_dropped_total{")
         .containsPattern("(?m)^container_memory_rss\\{container=\"work\",id=\"/.*pod=\"busy\"\\} ")
         .containsPattern("(?m)^container_network_receive_bytes_total\\{.*interface=\"eth0\"\\} ");
     assertThat(kubelet.text("/metrics/probes"))

@@ -1,7 +1,5 @@
 package kontiki.node.kubelet.settings;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +14,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class SettingsFlagsTest {
@@ -109,18 +109,33 @@ class SettingsFlagsTest {
         .hasMessageContaining("belong together");
   }
 
-@Test
-void limitsHaveDefaultsFieldsAndFlags() throws IOException {
-assertThat(read().limits()).isEqualTo(new NodeLimits(-1, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
-Files.writeString(file, HEAD + "podPidsLimit: 7\nimageMinimumGCAge: 0s\n");
-assertThat(read("--config=" + file).limits()).isEqualTo(new NodeLimits(7, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
-NodeSettings said = read("--pod-max-pids=9", "--container-log-max-size=1Ki", "--container-log-max-files=2", "--image-gc-high-threshold=60", "--image-gc-low-threshold=40", "--minimum-image-ttl-duration=1h");
-assertThat(said.limits()).isEqualTo(new NodeLimits(9, 1024, 2, 60, 40, Duration.ofHours(1)));
-}
+  @Test
+  void limitsHaveDefaultsFieldsAndFlags() throws IOException {
+    assertThat(read().limits())
+        .isEqualTo(new NodeLimits(-1, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
+    Files.writeString(file, HEAD + "podPidsLimit: 7\nimageMinimumGCAge: 0s\n");
+    assertThat(read("--config=" + file).limits())
+        .isEqualTo(new NodeLimits(7, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
+    NodeSettings said =
+        read(
+            "--pod-max-pids=9",
+            "--container-log-max-size=1Ki",
+            "--container-log-max-files=2",
+            "--image-gc-high-threshold=60",
+            "--image-gc-low-threshold=40",
+            "--minimum-image-ttl-duration=1h");
+    assertThat(said.limits()).isEqualTo(new NodeLimits(9, 1024, 2, 60, 40, Duration.ofHours(1)));
+  }
 
-@ParameterizedTest
-@CsvSource({"--pod-max-pids=many, podPidsLimit: write a number", "--container-log-max-size=10MB, containerLogMaxSize: write a size", "--container-log-max-files=1, containerLogMaxFiles: write a number from 2", "--image-gc-high-threshold=70, 80 must be less than imageGCHighThresholdPercent", "--minimum-image-ttl-duration=-1s, imageMinimumGCAge: write a time"})
-void aWrongLimitIsNamed(String flag, String words) {
-assertThatThrownBy(() -> read(flag)).hasMessageContaining(words);
-}
+  @ParameterizedTest
+  @CsvSource({
+    "--pod-max-pids=many, podPidsLimit: write a number",
+    "--container-log-max-size=10MB, containerLogMaxSize: write a size",
+    "--container-log-max-files=1, containerLogMaxFiles: write a number from 2",
+    "--image-gc-high-threshold=70, 80 must be less than imageGCHighThresholdPercent",
+    "--minimum-image-ttl-duration=-1s, imageMinimumGCAge: write a time"
+  })
+  void aWrongLimitIsNamed(String flag, String words) {
+    assertThatThrownBy(() -> read(flag)).hasMessageContaining(words);
+  }
 }

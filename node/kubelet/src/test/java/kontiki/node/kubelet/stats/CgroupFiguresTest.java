@@ -87,35 +87,38 @@ class CgroupFiguresTest {
   }
 
   @Test
-void bothVersionsTellTheSameOfLimits() throws Exception {
-write(groups, "1/cpu/g/cpu.cfs_quota_us", "50000\n");
-write(groups, "1/cpu/g/cpu.cfs_period_us", "100000\n");
-write(groups, "1/cpu/g/cpu.shares", "998\n");
-write(groups, "1/cpu/g/cpu.stat", "nr_periods 9\nnr_throttled 4\nthrottled_time 1500000000\n");
-write(groups, "1/memory/g/memory.stat", "cache 1\ntotal_cache 30\ntotal_swap 5\n");
-write(groups, "1/memory/g/memory.limit_in_bytes", "9223372036854771712\n");
-write(groups, "1/memory/g/memory.oom_control", "under_oom 0\noom_kill 2\n");
-write(groups, "2/cgroup.controllers", "cpu memory\n");
-write(groups, "2/g/cpu.max", "50000 100000\n");
-write(groups, "2/g/cpu.weight", "39\n");
-write(groups, "2/g/cpu.stat", "nr_periods 9\nnr_throttled 4\nthrottled_usec 1500000\n");
-write(groups, "2/g/memory.stat", "file 30\n");
-write(groups, "2/g/memory.swap.current", "5\n");
-write(groups, "2/g/memory.max", "max\n");
-write(groups, "2/g/memory.events", "oom 3\noom_kill 2\n");
-CgroupFigures one = new CgroupFigures(groups.resolve("1"), proc);
-CgroupFigures two = new CgroupFigures(groups.resolve("2"), proc);
+  void bothVersionsTellTheSameOfLimits() throws Exception {
+    write(groups, "1/cpu/g/cpu.cfs_quota_us", "50000\n");
+    write(groups, "1/cpu/g/cpu.cfs_period_us", "100000\n");
+    write(groups, "1/cpu/g/cpu.shares", "998\n");
+    write(groups, "1/cpu/g/cpu.stat", "nr_periods 9\nnr_throttled 4\nthrottled_time 1500000000\n");
+    write(groups, "1/memory/g/memory.stat", "cache 1\ntotal_cache 30\ntotal_swap 5\n");
+    write(groups, "1/memory/g/memory.limit_in_bytes", "9223372036854771712\n");
+    write(groups, "1/memory/g/memory.oom_control", "under_oom 0\noom_kill 2\n");
+    write(groups, "2/cgroup.controllers", "cpu memory\n");
+    write(groups, "2/g/cpu.max", "50000 100000\n");
+    write(groups, "2/g/cpu.weight", "39\n");
+    write(groups, "2/g/cpu.stat", "nr_periods 9\nnr_throttled 4\nthrottled_usec 1500000\n");
+    write(groups, "2/g/memory.stat", "file 30\n");
+    write(groups, "2/g/memory.swap.current", "5\n");
+    write(groups, "2/g/memory.max", "max\n");
+    write(groups, "2/g/memory.events", "oom 3\noom_kill 2\n");
+    CgroupFigures one = new CgroupFigures(groups.resolve("1"), proc);
+    CgroupFigures two = new CgroupFigures(groups.resolve("2"), proc);
 
-assertThat(one.limits("/g")).isEqualTo(two.limits("/g"));
-assertThat(two.limits("/g").values()).containsExactly(9.0, 4.0, 1.5, 100_000.0, 50_000.0, 998.0, 0.0, 30.0, 5.0, 2.0);
-assertThat(two.limits("/gone")).isEmpty();
+    assertThat(one.limits("/g")).isEqualTo(two.limits("/g"));
+    assertThat(two.limits("/g").values())
+        .containsExactly(9.0, 4.0, 1.5, 100_000.0, 50_000.0, 998.0, 0.0, 30.0, 5.0, 2.0);
+    assertThat(two.limits("/gone")).isEmpty();
 
-write(groups, "2/g/cpu.max", "max 100000\n");
-write(groups, "2/g/memory.max", "4096\n");
-assertThat(two.limits("/g")).containsEntry(GroupFigure.MEMORY_LIMIT_BYTES, 4096.0).doesNotContainKeys(GroupFigure.QUOTA_MICROS, GroupFigure.PERIODS);
-}
+    write(groups, "2/g/cpu.max", "max 100000\n");
+    write(groups, "2/g/memory.max", "4096\n");
+    assertThat(two.limits("/g"))
+        .containsEntry(GroupFigure.MEMORY_LIMIT_BYTES, 4096.0)
+        .doesNotContainKeys(GroupFigure.QUOTA_MICROS, GroupFigure.PERIODS);
+  }
 
-private static Usage used(Instant at, long cpuNanos) {
+  private static Usage used(Instant at, long cpuNanos) {
     return new Usage(at, cpuNanos, 0, 0, 0, 0, 0);
   }
 
