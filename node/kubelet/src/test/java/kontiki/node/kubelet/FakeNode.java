@@ -19,7 +19,8 @@ public record FakeNode(Path directory, FakeRuntime engine, KubeletUnderTest kube
   /** Of the image that is there. */
   public static final String IMAGE = "docker.io/kontiki/kubia:latest";
 
-  private static final String CGROUP = "/kontiki-test";
+  /** Of this process alone: closing removes all that is below it. */
+  private static final String CGROUP = "/kontiki-test-" + ProcessHandle.current().pid();
 
   /** Starts one with these fields of a KubeletConfiguration; no disk is too full for it. */
   public static FakeNode start(Path directory, Object... fields) throws IOException {
