@@ -36,6 +36,10 @@ final class Admissions {
   /** What wakes the pods that wait for room to grow, by their uids; guarded by the decisions. */
   private final Map<String, Runnable> deferred = new LinkedHashMap<>();
 
+  /** Why no pod grows while others may be unknown; guarded by the decisions. */
+  private Optional<Waiting> counting =
+      Optional.of(new Waiting("Deferred", "The node has not yet heard of all its pods"));
+
   /**
    * @param needs what the pod takes of the node; null when it takes nothing, or nothing any more
    */
@@ -140,7 +144,8 @@ final class Admissions {
               .map(never -> new Waiting("Infeasible", never.message()))
               .or(() ->
                   PodAdmission.noRoom(needs, others, allocatable)
-                      .map(now -> new Waiting("Deferred", now.message())));
+                      .map(now -> new Waiting("Deferred", now.message())))
+              .or(() -> counting);
       if (why.isPresent()) {
         deferred.put(pod.getMetadata().getUid(), wake);
         return why;
@@ -149,6 +154,14 @@ final class Admissions {
     }
     wakeDeferred();
     return Optional.empty();
+  }
+
+  /** All pods that an earlier kubelet took are known. */
+  void allKnown() {
+    synchronized (decisions) {
+      counting = Optional.empty();
+    }
+    wakeDeferred();
   }
 
   private void wakeDeferred() {

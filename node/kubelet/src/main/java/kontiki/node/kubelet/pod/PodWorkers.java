@@ -102,6 +102,7 @@ public final class PodWorkers implements AutoCloseable {
   /** Every source has told its pods: what else the engine has is an orphan. */
   public void sourcesComplete() {
     sourcesComplete = true;
+    tools.admissions().allKnown();
   }
 
   /** The pods that are worked on. */
