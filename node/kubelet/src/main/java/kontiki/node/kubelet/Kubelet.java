@@ -24,6 +24,7 @@ import kontiki.node.kubelet.node.NodeFacts;
 import kontiki.node.kubelet.node.NodeLease;
 import kontiki.node.kubelet.node.NodeReporter;
 import kontiki.node.kubelet.node.NodeStrain;
+import kontiki.node.kubelet.node.OwnNode;
 import kontiki.node.kubelet.node.ResolvConf;
 import kontiki.node.kubelet.plan.PodOrigin;
 import kontiki.node.kubelet.plan.StatusFacts;
@@ -46,6 +47,7 @@ import kontiki.node.kubelet.server.KubeletServer;
 import kontiki.node.kubelet.server.LogRoute;
 import kontiki.node.kubelet.server.NodeAccess;
 import kontiki.node.kubelet.server.StreamRoutes;
+import kontiki.node.kubelet.settings.NodeLimits;
 import kontiki.node.kubelet.shutdown.MachineEnd;
 import kontiki.node.kubelet.shutdown.NodeShutdown;
 import kontiki.node.kubelet.stats.PressureFigures;
@@ -92,6 +94,7 @@ public final class Kubelet implements AutoCloseable {
   private final Evictor evictor;
   private final NodeShutdown shutdown;
   private final NodeReporter node;
+  private final OwnNode own;
   private final NodeLease lease;
   private final StreamRoutes streams;
   private final KubeletServer server;
@@ -133,6 +136,7 @@ public final class Kubelet implements AutoCloseable {
             config,
             new StorageDrivers.Surroundings(
                 client, objects, around.mounts(), disks, this::registered, clock));
+    own = new OwnNode(config.nodeName(), client, this::refusal);
     pods =
         new PodWorkers(
             config,
@@ -146,7 +150,7 @@ public final class Kubelet implements AutoCloseable {
                 new ResolvConf(Path.of("/etc/resolv.conf")),
                 new ApiPodEvents(events),
                 mirrors,
-                this::refusal,
+                own,
                 facts.allocatable(),
                 facts.memoryBytes(),
                 clock));
@@ -157,8 +161,9 @@ public final class Kubelet implements AutoCloseable {
                 client.resource(Pod.class),
                 ListOptions.fields("spec.nodeName=" + config.nodeName()))
             .handler(new PodSource());
-    logs = new LogRotation(around.runtime(), clock);
-    images = new ImageCollection(around.runtime(), config.pauseImage(), clock);
+    NodeLimits limits = config.settings().limits();
+    logs = new LogRotation(around.runtime(), limits, clock);
+    images = new ImageCollection(around.runtime(), config.pauseImage(), limits, pods::pods, clock);
     evictor =
         new Evictor(
             config.settings().pressure(),
@@ -206,6 +211,7 @@ public final class Kubelet implements AutoCloseable {
   private void start() {
     evictor.start();
     node.start();
+    own.start(node::seen);
     lease.start();
     serviceInformer.start();
     drivers.start();
@@ -285,6 +291,7 @@ public final class Kubelet implements AutoCloseable {
     podInformer.close();
     serviceInformer.close();
     node.close();
+    own.close();
     lease.close();
     logs.close();
     images.close();

@@ -19,11 +19,18 @@ public record FakeNode(Path directory, FakeRuntime engine, KubeletUnderTest kube
   /** Of the image that is there. */
   public static final String IMAGE = "docker.io/kontiki/kubia:latest";
 
-  private static final String CGROUP = "/kontiki-test";
+  /** Of this process alone: closing removes all that is below it. */
+  private static final String CGROUP = "/kontiki-test-" + ProcessHandle.current().pid();
 
   /** Starts one with these fields of a KubeletConfiguration; no disk is too full for it. */
   public static FakeNode start(Path directory, Object... fields) throws IOException {
-    FakeRuntime engine = new FakeRuntime(InstantSource.system());
+    return startWith(InstantSource.system(), directory, fields);
+  }
+
+  /** The same, for which time passes as this clock says. */
+  public static FakeNode startWith(InstantSource clock, Path directory, Object... fields)
+      throws IOException {
+    FakeRuntime engine = new FakeRuntime(clock);
     engine.addImage(IMAGE);
     JsonObject configuration = JsonObject.of(fields);
     if (!configuration.has("evictionHard")) {
@@ -37,7 +44,8 @@ public record FakeNode(Path directory, FakeRuntime engine, KubeletUnderTest kube
             KubeletUnderTest.certificates(directory.resolve("pki"), "127.0.0.1"),
             CGROUP,
             engine,
-            NodeSettings.of(configuration)));
+            NodeSettings.of(configuration),
+            clock));
   }
 
   /** A container that runs until it is stopped. */

@@ -82,6 +82,17 @@ public final class KubeletUnderTest implements AutoCloseable {
       CriRuntime runtime,
       NodeSettings settings)
       throws IOException {
+    this(directory, pki, cgroupRoot, runtime, settings, InstantSource.system());
+  }
+
+  KubeletUnderTest(
+      Path directory,
+      PkiDirectory pki,
+      String cgroupRoot,
+      CriRuntime runtime,
+      NodeSettings settings,
+      InstantSource clock)
+      throws IOException {
     CertificateSet set = CertificateSet.API_SERVER_NODE;
     config =
         new KubeletConfig(
@@ -106,7 +117,7 @@ public final class KubeletUnderTest implements AutoCloseable {
             TlsIdentity.trusting(pki.authority(set)),
             new LinuxMounts(),
             new Cgroups(Path.of("/sys/fs/cgroup")),
-            InstantSource.system());
+            clock);
     apiServer = identity(pki, "apiserver");
     node = identity(pki, NODE + "-client");
     https = HttpsClient.create(apiServer);

@@ -3,15 +3,19 @@ package kontiki.node.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import kontiki.node.kubelet.plan.PodAdmission;
 import kontiki.node.kubelet.plan.PodNeeds;
 import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodRuns;
+import kontiki.node.kubelet.plan.ResizePlan;
 import kontiki.node.kubelet.plan.StatusFacts.Waiting;
 import kontiki.orchestrator.api.quota.Amounts;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,13 @@ final class Admissions {
 
   /** Guarded by itself, by the pods' uids. */
   private final Map<String, Decision> decisions = new LinkedHashMap<>();
+
+  /** What wakes the pods that wait for room to grow, by their uids; guarded by the decisions. */
+  private final Map<String, Runnable> deferred = new LinkedHashMap<>();
+
+  /** Why no pod grows while others may be unknown; guarded by the decisions. */
+  private Optional<Waiting> counting =
+      Optional.of(new Waiting("Deferred", "The node has not yet heard of all its pods"));
 
   /**
    * @param needs what the pod takes of the node; null when it takes nothing, or nothing any more
@@ -47,11 +58,29 @@ final class Admissions {
     PodStatus status = pod.getStatus();
     if (status != null && status.getStartTime() != null) {
       boolean over = status.getPhase() != null && PodPhase.over(status.getPhase());
-      Decision taken = new Decision(Optional.empty(), over ? null : PodNeeds.of(pod.getSpec()));
+      Decision taken = new Decision(Optional.empty(), over ? null : given(pod));
       synchronized (decisions) {
         decisions.putIfAbsent(pod.getMetadata().getUid(), taken);
       }
     }
+  }
+
+  /** What a pod has by its status; its spec may ask for more than it was given. */
+  private static PodNeeds given(Pod pod) {
+    Map<String, ResourceRequirements> given =
+        new LinkedHashMap<>(ResizePlan.resources(pod.getSpec()));
+    Stream.concat(
+            pod.getStatus().getInitContainerStatuses().stream(),
+            pod.getStatus().getContainerStatuses().stream())
+        .filter(
+            one -> one.getAllocatedResources() != null && !one.getAllocatedResources().isEmpty())
+        .forEach(one ->
+            given.replace(
+                one.getName(),
+                new ResourceRequirementsBuilder()
+                    .withRequests(one.getAllocatedResources())
+                    .build()));
+    return PodNeeds.of(ResizePlan.with(pod, given).getSpec());
   }
 
   /** Why the node does not take the pod; null where it does. */
@@ -66,6 +95,11 @@ final class Admissions {
     PodAdmission.Abilities abilities = features.abilities();
     PodNeeds needs = PodNeeds.of(pod.getSpec());
     Optional<Waiting> closed = runs.sandboxes().isEmpty() ? gate.refusal(pod) : Optional.empty();
+    boolean extended =
+        runs.sandboxes().isEmpty()
+            && needs.amounts().names().stream().anyMatch(PodNeeds::isExtended);
+    Amounts offered =
+        needs.offered(extended ? allocatable.orElse(gate.extendedResources(pod)) : allocatable);
     Optional<Waiting> why;
     synchronized (decisions) {
       List<PodNeeds> others =
@@ -74,7 +108,7 @@ final class Admissions {
           runs.sandboxes().isEmpty()
               ? closed
                   .or(() -> PodAdmission.refusal(pod.getSpec(), abilities))
-                  .or(() -> PodAdmission.noRoom(needs, others, allocatable))
+                  .or(() -> PodAdmission.noRoom(needs, others, offered))
               : Optional.empty();
       why = why.map(one -> new Waiting(one.reason(), "Pod was rejected: " + one.message()));
       decisions.put(uid, new Decision(why, why.isEmpty() ? needs : null));
@@ -93,9 +127,10 @@ final class Admissions {
   /**
    * Gives a pod that the node has taken what it asks for now, if there is room.
    *
+   * @param wake called once when there may be room, where there is none now
    * @return why not, with the reason that its condition has; empty when it has it
    */
-  Optional<Waiting> resize(Pod pod) {
+  Optional<Waiting> resize(Pod pod, Runnable wake) {
     PodNeeds needs = PodNeeds.of(pod.getSpec());
     synchronized (decisions) {
       List<PodNeeds> others =
@@ -109,19 +144,46 @@ final class Admissions {
               .map(never -> new Waiting("Infeasible", never.message()))
               .or(() ->
                   PodAdmission.noRoom(needs, others, allocatable)
-                      .map(now -> new Waiting("Deferred", now.message())));
-      if (why.isEmpty()) {
-        decisions.put(pod.getMetadata().getUid(), new Decision(Optional.empty(), needs));
+                      .map(now -> new Waiting("Deferred", now.message())))
+              .or(() -> counting);
+      if (why.isPresent()) {
+        deferred.put(pod.getMetadata().getUid(), wake);
+        return why;
       }
-      return why;
+      decisions.put(pod.getMetadata().getUid(), new Decision(Optional.empty(), needs));
     }
+    wakeDeferred();
+    return Optional.empty();
+  }
+
+  /** All pods that an earlier kubelet took are known. */
+  void allKnown() {
+    synchronized (decisions) {
+      counting = Optional.empty();
+    }
+    wakeDeferred();
+  }
+
+  private void wakeDeferred() {
+    List<Runnable> waiting;
+    synchronized (decisions) {
+      waiting = List.copyOf(deferred.values());
+      deferred.clear();
+    }
+    waiting.forEach(Runnable::run);
   }
 
   /** The pod has ended, or is the node's no more: others can have what it took. */
   void release(String uid) {
     synchronized (decisions) {
-      decisions.computeIfPresent(uid, (same, old) -> new Decision(old.refusal, null));
+      deferred.remove(uid);
+      Decision old = decisions.get(uid);
+      if (old == null || old.needs == null) {
+        return;
+      }
+      decisions.put(uid, new Decision(old.refusal, null));
     }
+    wakeDeferred();
   }
 
   /** Nothing is left of the pod. */

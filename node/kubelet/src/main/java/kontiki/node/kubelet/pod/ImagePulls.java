@@ -21,6 +21,7 @@ import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.PodSandboxConfig;
+import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,10 +143,12 @@ public final class ImagePulls {
 
   /** When a pod with absent images should ask again; far away if it has none. */
   public Instant askAt(String uid) {
+    Instant now = clock.instant();
     return failures.entrySet().stream()
         .filter(entry -> entry.getKey().uid().equals(uid))
         .map(entry -> entry.getValue())
-        .map(failure -> failure.told() ? failure.until() : clock.instant().plusSeconds(1))
+        .map(failure ->
+            failure.told() && failure.until().isAfter(now) ? failure.until() : now.plusSeconds(1))
         .min(Comparator.naturalOrder())
         .orElse(Instant.MAX);
   }
@@ -194,7 +197,7 @@ public final class ImagePulls {
                   seconds(Duration.between(began, ended)),
                   seconds(Duration.between(asked, ended))));
       pulls.put(start, true);
-    } catch (CriException failed) {
+    } catch (CriException | ApiException failed) {
       pulls.remove(start);
       String message = String.valueOf(failed.getMessage());
       Failure before = failures.get(key);

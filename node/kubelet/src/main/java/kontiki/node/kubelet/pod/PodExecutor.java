@@ -36,6 +36,7 @@ import kontiki.node.kubelet.runtime.Fields;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.PodResources;
 import kontiki.node.kubelet.runtime.SandboxSpec;
+import kontiki.node.kubelet.settings.NodeLimits;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,14 +104,18 @@ final class PodExecutor {
   }
 
   /** Makes the cgroup, the log directory and the sandbox. */
-  void createSandbox(Pod pod, int attempt) {
+  void createSandbox(Pod pod, int attempt, NodeLimits limits) {
     try {
       cgroups.make(sandboxes.cgroupParent(pod), PodResources.ofPod(pod.getSpec()));
+      if (limits.podProcesses() > 0) {
+        cgroups.limitProcesses(sandboxes.cgroupParent(pod), limits.podProcesses());
+      }
       Files.createDirectories(paths.logs(pod.getMetadata()));
       Files.createDirectories(paths.pod(pod.getMetadata().getUid()));
     } catch (IOException unusable) {
-      throw new UncheckedIOException(
-          "cannot prepare the pod's cgroup and directories: " + unusable.getMessage(), unusable);
+      String message = "cannot prepare the pod's cgroup and directories: " + unusable.getMessage();
+      events.warning(pod, null, "FailedCreatePodContainer", message);
+      throw new UncheckedIOException(message, unusable);
     }
     sandboxes
         .resolver(pod)
@@ -125,7 +130,7 @@ final class PodExecutor {
           pod,
           null,
           "FailedCreatePodSandBox",
-          "Failed to create pod sandbox: " + failure.getMessage());
+          "Failed to create pod sandbox: " + withoutId(failure.getMessage()));
       throw failure;
     }
   }
@@ -203,9 +208,14 @@ final class PodExecutor {
 
   private StartFailure failed(Pod pod, String name, String reason, @Nullable String why) {
     checkInterrupted("starting " + name);
-    String message = String.valueOf(why);
+    String message = withoutId(why);
     events.warning(pod, name, "Failed", "Error: " + message);
     return new StartFailure(reason, message);
+  }
+
+  /** Each attempt has another id, which would make news of the same failure. */
+  static String withoutId(@Nullable String message) {
+    return String.valueOf(message).replaceAll("(container|sandbox) \"[0-9a-f]{64}\"", "$1");
   }
 
   private void postStart(Pod pod, StartRequest request, String id) {

@@ -10,6 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.ContainerRun;
 import kontiki.node.kubelet.plan.PodActions;
+import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodPlan;
 import kontiki.node.kubelet.plan.PodRuns;
 import kontiki.node.kubelet.plan.SandboxRun;
@@ -28,8 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 final class PodWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodWorker.class);
-  private static final Duration FIRST_RETRY = Duration.ofMillis(500);
-  private static final Duration LONGEST_RETRY = Duration.ofSeconds(30);
 
   private final PodTools tools;
   private final String uid;
@@ -53,7 +52,7 @@ final class PodWorker implements AutoCloseable {
   private @Nullable EarlyEnd early;
 
   // The pod thread's own.
-  private Duration retry = FIRST_RETRY;
+  private final Retries retries = new Retries();
 
   /**
    * Makes a worker.
@@ -76,7 +75,7 @@ final class PodWorker implements AutoCloseable {
             tools.probeCounts(),
             pod.getMetadata());
     this.starts = new ContainerStarts(tools, this::wake);
-    this.resizes = new PodResizes(tools, uid);
+    this.resizes = new PodResizes(tools, uid, this::wake);
     this.reports = new PodReports(tools, probes, starts, resizes);
     this.files = new PodFiles(tools);
     this.end = new PodEnd(tools, probes, reports, files, this::wake);
@@ -156,7 +155,6 @@ final class PodWorker implements AutoCloseable {
       while (awaitUntil(next)) {
         try {
           next = round();
-          retry = FIRST_RETRY;
           if (next == null) {
             gone.run();
             return;
@@ -165,6 +163,8 @@ final class PodWorker implements AutoCloseable {
           if (Thread.currentThread().isInterrupted()) {
             return;
           }
+          Instant now = tools.clock().instant();
+          Duration retry = retries.failed(now);
           LOG.atWarn()
               .setCause(Defects.in(failure))
               .log(
@@ -172,9 +172,7 @@ final class PodWorker implements AutoCloseable {
                   PodExecutor.name(pod()),
                   retry.toMillis(),
                   failure.toString());
-          next = tools.clock().instant().plus(retry);
-          Duration doubled = retry.multipliedBy(2);
-          retry = doubled.compareTo(LONGEST_RETRY) > 0 ? LONGEST_RETRY : doubled;
+          next = now.plus(retry);
         }
       }
     } finally {
@@ -218,21 +216,17 @@ final class PodWorker implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    boolean over = gone || pod.getMetadata().getDeletionTimestamp() != null || ended(pod);
+    boolean over = gone || pod.getMetadata().getDeletionTimestamp() != null || PodPhase.isOver(pod);
     StatusFacts.Waiting failure = order == null || over ? null : order.why();
     failure = over || failure != null ? failure : tools.admissions().refusal(pod, runs);
     failure = failure == null ? deadlineExceeded(pod) : failure;
     if (over || failure != null) {
-      return end.advance(pod, runs, gone, failure);
+      Instant next = end.advance(pod, runs, gone, failure);
+      retries.reset();
+      return next;
     }
     Instant next = run(resizes.allocated(pod, runs), runs);
     return earliest(deadline(pod), next);
-  }
-
-  /** Whether the pod has ended before, perhaps under an earlier kubelet: it never runs again. */
-  private static boolean ended(Pod pod) {
-    String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
-    return "Succeeded".equals(phase) || "Failed".equals(phase);
   }
 
   private Instant run(Pod pod, PodRuns runs) {
@@ -246,20 +240,29 @@ final class PodWorker implements AutoCloseable {
     PodActions actions = planned.idle() ? resizes.apply(pod, runs, planned) : planned;
     starts.backOff(actions.backingOff().keySet());
     if (actions.idle()) {
-      return idle(pod, runs, actions, now);
+      Instant next = idle(pod, runs, actions, now);
+      retries.reset();
+      return next;
     }
+    return pursue(pod, runs, retries.due(pod.getSpec(), actions, now), podIp);
+  }
+
+  /** Acts and tells what came of it; when to look again. */
+  private Instant pursue(Pod pod, PodRuns runs, PodActions actions, String podIp) {
     try {
       if (act(pod, runs, actions, podIp)) {
+        retries.progressed();
         return Instant.MIN;
       }
-    } catch (VolumeException notYet) {
-      tools.events().warning(pod, null, "FailedMount", String.valueOf(notYet.getMessage()));
-      reports.report(pod, runs, actions, false, null);
-      throw notYet;
     } catch (PodExecutor.StartFailure failure) {
+      retries.hold(starts.failed());
       reports.report(pod, tools.reader().read(uid), actions, false, null);
       throw failure;
     } catch (RuntimeException failure) {
+      if (failure instanceof VolumeException) {
+        tools.events().warning(pod, null, "FailedMount", String.valueOf(failure.getMessage()));
+      }
+      retries.hold(Retries.startsOf(actions));
       reports.report(pod, runs, actions, false, null);
       throw failure;
     }
@@ -335,7 +338,9 @@ final class PodWorker implements AutoCloseable {
     }
     if (actions.sandboxAttempt() != null) {
       files.prepare(pod, null);
-      tools.executor().createSandbox(pod, actions.sandboxAttempt());
+      tools
+          .executor()
+          .createSandbox(pod, actions.sandboxAttempt(), tools.config().settings().limits());
     }
     for (PodActions.Kill kill : actions.kills()) {
       ContainerRun run =
@@ -351,8 +356,7 @@ final class PodWorker implements AutoCloseable {
         actions.stopPod() || actions.sandboxAttempt() != null || !actions.kills().isEmpty();
     SandboxRun sandbox = runs.newestSandbox();
     if (!actions.starts().isEmpty() && sandbox != null) {
-      files.prepare(pod, sandbox);
-      files.writeHosts(pod, sandbox);
+      files.prepareStart(pod, sandbox);
       progress |=
           starts.start(
               actions,
@@ -366,7 +370,10 @@ final class PodWorker implements AutoCloseable {
   private @Nullable Instant deadline(Pod pod) {
     Long seconds = pod.getSpec().getActiveDeadlineSeconds();
     PodStatus status = reports.newest(pod);
-    return seconds == null || status == null || status.getStartTime() == null || ended(pod)
+    return seconds == null
+            || status == null
+            || status.getStartTime() == null
+            || PodPhase.isOver(pod)
         ? null
         : Instant.parse(status.getStartTime()).plusSeconds(seconds);
   }

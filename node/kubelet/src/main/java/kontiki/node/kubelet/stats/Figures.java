@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
@@ -51,13 +52,32 @@ final class Figures {
     return cgroups.interfaces(ProcessHandle.current().pid());
   }
 
+  /** The limits of a control group, and what came of them. */
+  Map<GroupFigure, Double> limits(String cgroup) {
+    return cgroups.limits(cgroup);
+  }
+
   Reading read() {
+    return read(pod -> true);
+  }
+
+  /** Without processes and networks, which take most of the time. */
+  Reading brief() {
+    return read(pod -> true, cgroup -> List.of());
+  }
+
+  /** Of some pods only. */
+  Reading read(Predicate<Pod> which) {
+    return read(which, cgroups::processes);
+  }
+
+  private Reading read(Predicate<Pod> which, Function<String, List<Long>> processesOf) {
     Map<String, List<Reading.OfContainer>> containers = containers();
     Instant now = clock.instant();
     List<Reading.OfPod> readings = new ArrayList<>();
-    for (Pod pod : pods.get()) {
+    for (Pod pod : pods.get().stream().filter(which).toList()) {
       String cgroup = cgroupOf.apply(pod);
-      List<Long> processes = cgroups.processes(cgroup);
+      List<Long> processes = processesOf.apply(cgroup);
       readings.add(
           new Reading.OfPod(
               pod,

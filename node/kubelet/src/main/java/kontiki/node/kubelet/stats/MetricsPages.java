@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import kontiki.node.cri.pb.Container;
@@ -156,7 +157,10 @@ final class MetricsPages {
   }
 
   /** {@code /metrics/cadvisor}: the machine, control groups and networks. */
-  static byte[] groups(Reading reading, long machineMemoryBytes) {
+  static byte[] groups(
+      Reading reading,
+      long machineMemoryBytes,
+      Function<String, Map<GroupFigure, Double>> limitsOf) {
     MetricsText text = new MetricsText();
     text.family("machine_cpu_cores", "gauge", "Number of logical CPU cores.")
         .sample(Runtime.getRuntime().availableProcessors());
@@ -176,10 +180,29 @@ final class MetricsPages {
         text.sample(container.startedAt().getEpochSecond(), labels(pod, container));
       }
     }
+    text.family("container_fs_usage_bytes", "gauge", "What it has written to its own file system");
+    for (Reading.OfPod pod : reading.pods()) {
+      for (Reading.OfContainer container : pod.containers()) {
+        text.sample(container.written().bytes(), labels(pod, container));
+      }
+    }
+    limits(text, reading, limitsOf);
     network(text, reading, "container_network_receive_bytes_total", NetworkInterface::rxBytes);
     network(text, reading, "container_network_receive_errors_total", NetworkInterface::rxErrors);
     network(text, reading, "container_network_transmit_bytes_total", NetworkInterface::txBytes);
     network(text, reading, "container_network_transmit_errors_total", NetworkInterface::txErrors);
+    network(text, reading, "container_network_receive_packets_total", NetworkInterface::rxPackets);
+    network(
+        text,
+        reading,
+        "container_network_receive_packets_dropped_total",
+        NetworkInterface::rxDropped);
+    network(text, reading, "container_network_transmit_packets_total", NetworkInterface::txPackets);
+    network(
+        text,
+        reading,
+        "container_network_transmit_packets_dropped_total",
+        NetworkInterface::txDropped);
     return text.bytes();
   }
 
@@ -200,6 +223,27 @@ final class MetricsPages {
             value.applyAsDouble(container.usage()),
             and(labels(pod, container), more));
       }
+    }
+  }
+
+  private static void limits(
+      MetricsText text, Reading reading, Function<String, Map<GroupFigure, Double>> limitsOf) {
+    Map<List<String>, Map<GroupFigure, Double>> byLabels = new LinkedHashMap<>();
+    for (Reading.OfPod pod : reading.pods()) {
+      byLabels.put(List.of(labels(pod)), limitsOf.apply(pod.cgroup()));
+      for (Reading.OfContainer container : pod.containers()) {
+        byLabels.put(
+            List.of(labels(pod, container)), limitsOf.apply(pod.cgroup() + "/" + container.id()));
+      }
+    }
+    for (GroupFigure figure : GroupFigure.values()) {
+      figure.begin(text);
+      byLabels.forEach((labels, figures) -> {
+        Double value = figures.get(figure);
+        if (value != null) {
+          text.sample(value, labels.toArray(String[]::new));
+        }
+      });
     }
   }
 

@@ -10,10 +10,13 @@ import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
+import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +89,29 @@ class PodResizesTest {
       Pod fifth = kubelet.await("a", "less again", pod -> has(pod, "cpu", "100m"));
       assertThat(pending(fifth)).isEmpty();
       assertThat(shares(node, fifth)).isEqualTo(102);
+    }
+  }
+
+  /** The clock stands, so that only the other pod's end can make the kubelet look again. */
+  @Test
+  void whatDoesNotFitBesideAnotherPodIsGivenWhenThatEnds() throws IOException {
+    try (FakeNode node = FakeNode.startWith(InstantSource.fixed(Instant.now()), directory)) {
+      KubeletUnderTest kubelet = node.kubelet();
+      String all = Integer.toString(Runtime.getRuntime().availableProcessors());
+      node.ready("a", container());
+      Pod other = node.ready("b", container());
+
+      ask(kubelet, "cpu", all);
+      Pod deferred = kubelet.await("a", "deferred", pod -> pending(pod).equals("Deferred"));
+      assertThat(has(deferred, "cpu", "100m")).isTrue();
+
+      kubelet.restart();
+      Pod third = node.ready("c", container());
+
+      for (Pod pod : List.of(other, third)) {
+        kubelet.pods().delete(pod.getMetadata().getName(), DeleteOptions.force(null));
+      }
+      assertThat(pending(kubelet.await("a", "given", pod -> has(pod, "cpu", all)))).isEmpty();
     }
   }
 }
