@@ -19,6 +19,7 @@ import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
 import kontiki.node.kubelet.volume.Mounts;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.volume.Attaching;
+import kontiki.orchestrator.client.volume.NodeDisk;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,9 @@ public final class DriverVolumes {
 
   private final Parts parts;
   private final Turns turns = new Turns();
+
+  /** Not among {@link #turns}, nor held with one: a pod that is waited for needs one to leave. */
+  private final Turns arrivals = new Turns();
 
   /**
    * What it works with.
@@ -105,14 +109,18 @@ public final class DriverVolumes {
     if (volume.isEphemeral() && !rules.ephemeral()) {
       throw new IOException("volume mode \"Ephemeral\" not supported by driver " + volume.driver());
     }
-    parts.predecessors.await(volume, task.pod.getMetadata().getUid());
     String attachment =
         rules.attach() && !volume.isEphemeral()
             ? Attaching.name(volume.driver(), volume.handle(), parts.node)
             : "";
     VolumeData data =
         volume.data(parts.node, attachment).with(VolumeData.REPUBLISH, "" + rules.republish());
-    data.write(place.data());
+    arrivals.take(
+        volume.unique(),
+        () -> {
+          parts.predecessors.await(volume, task.pod.getMetadata().getUid());
+          data.write(place.data());
+        });
     Map<String, String> attached =
         attachment.isEmpty() ? Map.of() : parts.attachments.await(volume, attachment);
     turns.take(
@@ -228,9 +236,11 @@ public final class DriverVolumes {
   private void grow(Driver driver, Task task, Place place) throws IOException {
     Source volume = task.volume;
     String namespace = task.pod.getMetadata().getNamespace();
+    // The node's own disk learns each size so, also the first; a controller tells its claims.
+    boolean own = volume.driver().equals(NodeDisk.DRIVER);
     if (!volume.isEphemeral()
         && driver.service().capabilities().contains(Type.EXPAND_VOLUME)
-        && parts.objects.isToGrow(namespace, volume.claim(), volume.bytes())) {
+        && (own || parts.objects.isToGrow(namespace, volume.claim(), volume.bytes()))) {
       Set<Type> can = driver.service().capabilities();
       turns.take(
           volume.unique(),
@@ -247,8 +257,10 @@ public final class DriverVolumes {
                           .setVolumeCapability(Requests.capability(volume, can, null))
                           .putAllSecrets(parts.objects.secret(volume.secrets().expand()))
                           .build()));
-      parts.objects.grown(namespace, volume.claim(), volume.capacity());
-      LOG.info("volume={} event=grown capacity={}", volume.name(), volume.capacity());
+      if (!own) {
+        parts.objects.grown(namespace, volume.claim(), volume.capacity());
+        LOG.info("volume={} event=grown capacity={}", volume.name(), volume.capacity());
+      }
     }
     VolumeData now = VolumeData.read(place.data()).orElseThrow();
     now.with(VolumeData.CAPACITY, volume.capacity()).write(place.data());

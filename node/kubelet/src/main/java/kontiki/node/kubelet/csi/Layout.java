@@ -3,6 +3,7 @@ package kontiki.node.kubelet.csi;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,6 +91,9 @@ record Layout(Path directory) {
     if (Files.isDirectory(directory)) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
         entries.forEach(children::add);
+      } catch (NoSuchFileException gone) {
+        // Its pod has ended just now.
+        return List.of();
       }
     }
     return children;

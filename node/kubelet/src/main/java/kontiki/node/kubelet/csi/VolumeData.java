@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
@@ -52,11 +53,13 @@ record VolumeData(Map<String, String> entries) {
 
   /** What is kept in a directory; empty where nothing was begun. */
   static Optional<VolumeData> read(Path directory) throws IOException {
-    Path file = directory.resolve(FILE);
-    if (Files.notExists(file)) {
+    Map<?, ?> all;
+    try {
+      all = Json.read(Files.readAllBytes(directory.resolve(FILE)), Map.class);
+    } catch (NoSuchFileException none) {
+      // Not asked before: another pod's may go at any moment.
       return Optional.empty();
     }
-    Map<?, ?> all = Json.read(Files.readAllBytes(file), Map.class);
     return Optional.of(
         new VolumeData(
             all.entrySet().stream()

@@ -97,13 +97,33 @@ public final class KubeletServer implements AutoCloseable {
     exchange.respond(200, Headers.of("content-type", "application/json"), Json.write(list));
   }
 
-  /** Deletes a volume on this node's disk; asked by the controller that made it. */
-  private void disk(HttpExchange exchange, String[] path) throws IOException {
-    if (path.length != 2 || !NodeDisk.isHandle(path[1])) {
+  /**
+   * {@code DELETE /disks/HANDLE} and {@code PUT /disks/HANDLE/from/HANDLE}: asked by the controller
+   * that makes volumes on this node's disk.
+   */
+  private void disk(HttpExchange exchange, String[] path) throws IOException, InterruptedException {
+    boolean copies = exchange.method().equals("PUT");
+    if (path.length != (copies ? 4 : 2) || !NodeDisk.isHandle(path[1])) {
       throw notFound(exchange);
     }
-    routes.disks().delete(path[1]);
+    if (!copies) {
+      routes.disks().delete(path[1]);
+    } else if (path[2].equals("from") && NodeDisk.isHandle(path[3])) {
+      copy(path[3], path[1]);
+    } else {
+      throw notFound(exchange);
+    }
     exchange.respond(200, "ok");
+  }
+
+  private void copy(String source, String handle) throws InterruptedException {
+    try {
+      if (!routes.disks().copy(source, handle)) {
+        throw new Refusal(409, "the copy is not complete yet: ask again");
+      }
+    } catch (IOException failed) {
+      throw new Refusal(422, String.valueOf(failed.getMessage()));
+    }
   }
 
   private void summary(HttpExchange exchange) {

@@ -72,10 +72,13 @@ public final class NodeAccess {
         switch (method) {
           case "GET" -> "get";
           case "POST" -> "create";
+          case "PUT" -> "update";
           case "DELETE" -> "delete";
           default -> "";
         };
-    if (verb.isEmpty() || verb.equals("delete") != endpoint.equals("disks")) {
+    // The controllers have these two verbs, which must reach nothing else.
+    boolean forDisks = verb.equals("delete") || verb.equals("update");
+    if (verb.isEmpty() || forDisks != endpoint.equals("disks")) {
       throw new Refusal(405, "405: Method Not Allowed");
     }
     List<String> subresources =

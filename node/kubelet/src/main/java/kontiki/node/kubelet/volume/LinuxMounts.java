@@ -149,7 +149,7 @@ public final class LinuxMounts implements Mounts {
                   arena.allocateFrom(type),
                   flags,
                   arena.allocateFrom(options));
-      return result == 0 ? 0 : (int) ERRNO.get(state, 0L);
+      return result == 0 ? 0 : errno(state);
     } catch (Throwable impossible) {
       throw new IllegalStateException(impossible);
     }
@@ -201,7 +201,11 @@ public final class LinuxMounts implements Mounts {
 
   static void check(int result, MemorySegment state, String what) throws IOException {
     if (result != 0) {
-      throw new IOException("cannot " + what + ": errno " + (int) ERRNO.get(state, 0L));
+      throw new IOException("cannot " + what + ": errno " + errno(state));
     }
+  }
+
+  static int errno(MemorySegment state) {
+    return (int) ERRNO.get(state, 0L);
   }
 }

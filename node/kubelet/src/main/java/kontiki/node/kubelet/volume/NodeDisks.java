@@ -24,25 +24,30 @@ import kontiki.orchestrator.client.volume.NodeDisk;
 
 /**
  * The volumes on this node's own disk, a directory each, given to pods as those of other drivers.
- * What is deleted first gets another name, so that a half of it is never mounted, and is deleted
- * whole at the next start at the latest.
+ * What is being made or deleted has another name, so that a half of it is never mounted, and is
+ * deleted whole at the next start at the latest.
  */
 public final class NodeDisks implements NodeService {
   private static final String GONE = ".gone-";
-  private static final int EVERYBODY = 0777;
+  private static final String NEW = ".new-";
+
+  /** Any user of any container may write into it. */
+  private static final String EVERYBODY = "0777";
 
   private final Path root;
   private final Mounts mounts;
+  private final Copies copies = new Copies();
 
   private NodeDisks(Path root, Mounts mounts) {
     this.root = root;
     this.mounts = mounts;
   }
 
-  /** Opens those below a directory, and ends the deletions that were interrupted. */
+  /** Opens those below a directory, and deletes what was half made or half deleted. */
   public static NodeDisks open(Path root, Mounts mounts) throws IOException {
     if (Files.isDirectory(root)) {
-      try (DirectoryStream<Path> left = Files.newDirectoryStream(root, GONE + "*")) {
+      try (DirectoryStream<Path> left =
+          Files.newDirectoryStream(root, "{" + GONE + "," + NEW + "}*")) {
         for (Path each : left) {
           AtomicFiles.deleteTree(each);
         }
@@ -52,14 +57,65 @@ public final class NodeDisks implements NodeService {
   }
 
   /** The directory of a volume, which is made when it is asked for first. */
-  private Path place(String handle) throws IOException {
+  private Path place(String handle, String mode) throws IOException {
+    if (!NodeDisk.isMode(mode)) {
+      throw new IOException("the volume's mode \"" + mode + "\" is not octal, as 0770 is");
+    }
+    return make(
+        handle,
+        fresh -> {
+          Files.createDirectory(fresh);
+          ProjectQuotas.begin(fresh, handle);
+          Ownership.mode(fresh, Integer.parseInt(mode, 8));
+        });
+  }
+
+  private interface Maker {
+    void make(Path fresh) throws IOException;
+  }
+
+  /** Makes a volume that is not there, out of everybody's reach, and names it when it is whole. */
+  private Path make(String handle, Maker maker) throws IOException {
     Path place = root.resolve(checked(handle));
     if (Files.notExists(place)) {
-      Files.createDirectories(place);
-      // Any user of any container may write into it.
-      Ownership.mode(place, EVERYBODY);
+      Path hidden = Files.createTempDirectory(Files.createDirectories(root), NEW);
+      try {
+        maker.make(hidden.resolve(handle));
+        Files.move(hidden.resolve(handle), place, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        AtomicFiles.deleteTree(hidden);
+      }
     }
+    TreeCopy.sync(root);
     return place;
+  }
+
+  /**
+   * Makes a volume as a copy of another, in the background; one that is there stays as it is.
+   *
+   * @return whether it is whole and on the disk; if not, the caller asks again
+   * @throws IOException why the copy failed, of which nothing is left
+   */
+  public boolean copy(String source, String handle) throws IOException, InterruptedException {
+    Path from = root.resolve(checked(source));
+    Maker copy =
+        fresh -> {
+          requireSource(from);
+          Files.copy(from, fresh, StandardCopyOption.COPY_ATTRIBUTES);
+          ProjectQuotas.begin(fresh, handle);
+          TreeCopy.fill(from, fresh);
+          // A source loses its name before it loses any file.
+          requireSource(from);
+        };
+    return copies.advance(checked(handle), () -> make(handle, copy));
+  }
+
+  private static void requireSource(Path source) throws IOException {
+    if (!Files.isDirectory(source)) {
+      throw new IOException(
+          source.getFileName()
+              + " is not on this node's disk: it was deleted, or no pod has used it yet");
+    }
   }
 
   @Override
@@ -69,7 +125,7 @@ public final class NodeDisks implements NodeService {
 
   @Override
   public Set<Type> capabilities() {
-    return Set.of(Type.GET_VOLUME_STATS);
+    return Set.of(Type.GET_VOLUME_STATS, Type.EXPAND_VOLUME);
   }
 
   @Override
@@ -84,7 +140,9 @@ public final class NodeDisks implements NodeService {
 
   @Override
   public void expand(NodeExpandVolumeRequest request) throws CsiException {
-    throw unable("expand");
+    String handle = checked(request.getVolumeId());
+    long bytes = request.getCapacityRange().getRequiredBytes();
+    done(() -> ProjectQuotas.limit(root.resolve(handle), handle, bytes));
   }
 
   private static CsiException unable(String what) {
@@ -97,7 +155,8 @@ public final class NodeDisks implements NodeService {
     done(() -> {
       if (!mounts.isMounted(target)) {
         Files.createDirectories(target);
-        mounts.bind(place(request.getVolumeId()), target);
+        String mode = request.getVolumeContextOrDefault(NodeDisk.MODE, EVERYBODY);
+        mounts.bind(place(request.getVolumeId(), mode), target);
       }
     });
   }
@@ -107,7 +166,7 @@ public final class NodeDisks implements NodeService {
     done(() -> mounts.unmountBelow(Path.of(request.getTargetPath())));
   }
 
-  /** The room on the whole disk: a directory has no size of its own. */
+  /** The kernel tells the room within a directory's quota, else that on the whole disk. */
   @Override
   public NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) throws CsiException {
     var answer = NodeGetVolumeStatsResponse.newBuilder();
@@ -138,7 +197,9 @@ public final class NodeDisks implements NodeService {
   /** Deletes a volume with all that is in it; one that is not there is deleted already. */
   public void delete(String handle) throws IOException {
     Path place = root.resolve(checked(handle));
+    copies.cancel(handle);
     if (Files.exists(place)) {
+      ProjectQuotas.limit(place, handle, 0);
       Path gone = root.resolve(GONE + handle);
       Files.move(place, gone, StandardCopyOption.ATOMIC_MOVE);
       AtomicFiles.deleteTree(gone);

@@ -5,10 +5,12 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 
 /** Permission bits and groups as numbers, also set-group-id, which the portable calls lack. */
 final class Ownership {
   private static final int SET_GROUP_ID = 02000;
+  private static final int MAX_DEPTH = 256;
 
   private Ownership() {}
 
@@ -38,20 +40,29 @@ final class Ownership {
 
   /** Gives a whole tree to a group, which may read and write it; new files inherit the group. */
   static void giveTreeToGroup(Path root, long group) throws IOException {
-    if (Files.isSymbolicLink(root)) {
-      group(root, group);
-    } else if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
-      try (DirectoryStream<Path> entries = Files.newDirectoryStream(root)) {
+    OpenPath.visit(root, held -> give(held, group, 0));
+  }
+
+  /** Another pod may change the tree meanwhile: what is held open cannot become a link. */
+  private static void give(Path held, long group, int depth) throws IOException {
+    if (depth > MAX_DEPTH) {
+      throw new IOException(
+          "directories more than "
+              + MAX_DEPTH
+              + " deep are given to no group: remove them, or fsGroup");
+    }
+    BasicFileAttributes found = Files.readAttributes(held, BasicFileAttributes.class);
+    if (found.isDirectory()) {
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(held)) {
         for (Path entry : entries) {
-          giveTreeToGroup(entry, group);
+          OpenPath.visit(entry, below -> give(below, group, depth + 1));
         }
       }
-      // Last, because it tells that all below was given.
-      group(root, group);
-      mode(root, mode(root) | SET_GROUP_ID | 0770);
-    } else {
-      group(root, group);
-      mode(root, mode(root) | 0660);
+    }
+    // A directory last, because it tells that all below was given.
+    Files.setAttribute(held, "unix:gid", (int) group);
+    if (!found.isSymbolicLink()) {
+      mode(held, mode(held) | (found.isDirectory() ? SET_GROUP_ID | 0770 : 0660));
     }
   }
 }

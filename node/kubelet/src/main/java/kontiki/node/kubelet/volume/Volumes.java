@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.volume;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EmptyDirVolumeSource;
 import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
 import io.fabric8.kubernetes.api.model.NFSVolumeSource;
@@ -7,6 +8,8 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceFieldSelector;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,10 +27,12 @@ import kontiki.node.kubelet.csi.Source;
 import kontiki.node.kubelet.runtime.ClusterObjects;
 import kontiki.node.kubelet.runtime.Fields;
 import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.runtime.PodResources;
 import kontiki.node.kubelet.volume.AtomicFiles.Content;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.NodeDisk;
 import org.jspecify.annotations.Nullable;
 
 /** Makes, refreshes and removes the volumes of pods. Called by each pod's own thread. */
@@ -44,6 +49,7 @@ public final class Volumes {
   private final DriverVolumes drivers;
   private final ImageVolumes images;
   private final Home home;
+  private final LocalVolumes locals;
 
   public Volumes(
       PodPaths paths,
@@ -56,6 +62,7 @@ public final class Volumes {
     this.mounts = mounts;
     this.drivers = drivers;
     this.images = images;
+    this.locals = new LocalVolumes(paths);
     this.home = new Home(paths.rootDir());
   }
 
@@ -75,7 +82,7 @@ public final class Volumes {
         continue;
       }
       try {
-        places.put(volume.getName(), prepare(pod, volume, contents));
+        places.put(volume.getName(), prepare(pod, volume, contents, fields));
       } catch (IOException unusable) {
         throw new VolumeException(volume.getName(), unusable.toString());
       }
@@ -112,6 +119,7 @@ public final class Volumes {
    * for it. Idempotent.
    */
   public void release(String uid) throws IOException {
+    locals.release(uid);
     if (drivers.has(uid)) {
       // Parts of volumes that are shown at places of their own keep these in use.
       mounts.unmountBelow(paths.subPaths(uid));
@@ -119,7 +127,8 @@ public final class Volumes {
     }
   }
 
-  private Path prepare(Pod pod, Volume volume, VolumeContents contents) throws IOException {
+  private Path prepare(Pod pod, Volume volume, VolumeContents contents, Fields fields)
+      throws IOException {
     String uid = pod.getMetadata().getUid();
     if (volume.getHostPath() != null) {
       return hostPath(volume.getName(), volume.getHostPath());
@@ -137,7 +146,7 @@ public final class Volumes {
     }
     if (volume.getEmptyDir() != null) {
       Path place = paths.volume(uid, EMPTY_DIR, volume.getName());
-      emptyDir(place, volume.getEmptyDir(), group);
+      emptyDir(place, volume.getEmptyDir(), pod, fields);
       return place;
     }
     Map<String, Content> files = contents.of(volume);
@@ -182,14 +191,15 @@ public final class Volumes {
       List<String> options = Objects.requireNonNullElse(spec.getMountOptions(), List.<String>of());
       return shared(pod, inPod, spec.getNfs(), options);
     }
-    if (spec.getLocal() == null || "Block".equals(spec.getVolumeMode())) {
+    if (spec.getLocal() == null) {
       throw unable(name, spec);
     }
-    Path place = Path.of(spec.getLocal().getPath());
-    if (!Files.isDirectory(place)) {
-      throw new VolumeException(name, "path \"" + place + "\" does not exist on this node");
-    }
-    return ofGroup(place, group);
+    return locals.prepare(pod, name, volume, isClaimedToRead(inPod) ? null : group);
+  }
+
+  private static boolean isClaimedToRead(Volume inPod) {
+    var claim = inPod.getPersistentVolumeClaim();
+    return claim != null && Boolean.TRUE.equals(claim.getReadOnly());
   }
 
   /**
@@ -216,10 +226,7 @@ public final class Volumes {
     Path place = paths.volume(pod.getMetadata().getUid(), NFS, inPod.getName());
     if (!mounts.isMounted(place)) {
       Files.createDirectories(place);
-      var claim = inPod.getPersistentVolumeClaim();
-      boolean readOnly =
-          Boolean.TRUE.equals(source.getReadOnly())
-              || (claim != null && Boolean.TRUE.equals(claim.getReadOnly()));
+      boolean readOnly = Boolean.TRUE.equals(source.getReadOnly()) || isClaimedToRead(inPod);
       String server = source.getServer();
       mounts.nfs(
           IpAddresses.inUrl(server) + ":" + source.getPath(),
@@ -230,14 +237,14 @@ public final class Volumes {
   }
 
   private Path driven(Pod pod, Source source, @Nullable Long group) throws IOException {
-    return drivers.mount(pod, source, group, place -> ofGroup(place, group));
-  }
-
-  private static Path ofGroup(Path place, @Nullable Long group) throws IOException {
-    if (group != null && !Ownership.isOf(place, group)) {
-      Ownership.giveTreeToGroup(place, group);
-    }
-    return place;
+    // Databases on the node's own disk rely on their private directories staying so.
+    GroupPolicy policy =
+        GroupPolicy.of(
+            pod,
+            source.driver().equals(NodeDisk.DRIVER)
+                ? GroupPolicy.ON_ROOT_MISMATCH
+                : GroupPolicy.ALWAYS);
+    return drivers.mount(pod, source, group, place -> policy.give(place, group));
   }
 
   private static Map<String, Content> readableBy(@Nullable Long group, Map<String, Content> files) {
@@ -250,27 +257,35 @@ public final class Volumes {
     return readable;
   }
 
-  private void emptyDir(Path place, EmptyDirVolumeSource source, @Nullable Long group)
+  private void emptyDir(Path place, EmptyDirVolumeSource source, Pod pod, Fields fields)
       throws IOException {
     boolean memory = "Memory".equals(source.getMedium());
     boolean fresh = Files.notExists(place);
     Files.createDirectories(place);
     if (memory) {
       // Also empty after a restart of the machine, when its directory is there already.
-      fresh |=
-          mounts.memory(
-              place,
-              source.getSizeLimit() == null
-                  ? null
-                  : source.getSizeLimit().getNumericalAmount().longValue());
+      fresh |= mounts.memory(place, memoryBytes(source, pod, fields));
     }
     if (fresh) {
       // Any user of any container may write into it.
       Ownership.mode(place, 0777);
-      if (group != null) {
-        Ownership.giveTreeToGroup(place, group);
-      }
+      GroupPolicy.ALWAYS.give(place, fsGroup(pod));
     }
+  }
+
+  /** The least of its own limit, the pod's, and what the node has for pods (KEP-1967). */
+  private static @Nullable Long memoryBytes(EmptyDirVolumeSource source, Pod pod, Fields fields) {
+    // A container without a limit is told the node's.
+    String node =
+        fields.resource(pod, new Container(), new ResourceFieldSelector("", null, "limits.memory"));
+    Quantity own = source.getSizeLimit();
+    return Stream.of(
+            own == null ? 0L : own.getNumericalAmount().longValue(),
+            Objects.requireNonNullElse(PodResources.ofPod(pod.getSpec()).memoryBytes(), 0L),
+            Long.parseLong(node))
+        .filter(bytes -> bytes > 0)
+        .min(Long::compare)
+        .orElse(null);
   }
 
   /** Checks or makes the path as the type asks (docs: "hostPath volume types"). */
@@ -301,7 +316,7 @@ public final class Volumes {
     return path;
   }
 
-  private static boolean is(Path path, String type) throws IOException {
+  static boolean is(Path path, String type) throws IOException {
     int kind = (int) Files.getAttribute(path, "unix:mode") & 0170000;
     return switch (type) {
       case "Socket" -> kind == 0140000;

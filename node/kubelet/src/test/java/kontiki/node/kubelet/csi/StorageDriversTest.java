@@ -190,7 +190,9 @@ class StorageDriversTest {
     kubelet.startAgain();
     KubeletUnderTest.await(
         () -> "still mounted: " + driver.calls("left"),
-        () -> driver.calls("left").contains("unstage"));
+        // Not the driver's call, which is noted before it is carried out.
+        () -> Files.notExists(pods.place(goes, "left").getParent()));
+    assertThat(driver.calls("left")).endsWith("unpublish", "unstage");
     assertThat(new LinuxMounts().isMounted(pods.place(goes, "left"))).isFalse();
     assertThat(new LinuxMounts().isMounted(pods.place(stays, "lasting"))).isTrue();
     pods.end("stays");

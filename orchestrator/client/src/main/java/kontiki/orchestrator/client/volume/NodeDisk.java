@@ -12,6 +12,10 @@ import java.util.regex.Pattern;
 public final class NodeDisk {
   public static final String DRIVER = "node-disk.kontiki.io";
 
+  /** The parameter of a class, and attribute of a volume, with the mode of a new directory. */
+  public static final String MODE = "mode";
+
+  private static final Pattern OCTAL = Pattern.compile("0?[0-7]{3,4}");
   private static final Pattern HANDLE = Pattern.compile("pvc-[0-9a-f][0-9a-f-]{7,62}");
 
   private NodeDisk() {}
@@ -32,5 +36,10 @@ public final class NodeDisk {
   /** Whether a text is a handle, and so a safe name for a directory. */
   public static boolean isHandle(String text) {
     return HANDLE.matcher(text).matches();
+  }
+
+  /** Whether a text is a mode, as {@code 0770}. */
+  public static boolean isMode(String text) {
+    return OCTAL.matcher(text).matches();
   }
 }

@@ -1,0 +1,79 @@
+package kontiki.node.kubelet.volume;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import kontiki.node.kubelet.runtime.PodPaths;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Persistent volumes of the kind {@code local}: directories and devices that people have made. An
+ * empty file among a pod's says that it has got a directory, so that owners change once for it.
+ */
+record LocalVolumes(PodPaths paths) {
+  private static final String TAKEN = "local-volumes";
+
+  /**
+   * The directory or device for a pod's containers.
+   *
+   * @param group that is to own it; null for none
+   */
+  Path prepare(Pod pod, String name, PersistentVolume volume, @Nullable Long group)
+      throws IOException {
+    Path place = Path.of(volume.getSpec().getLocal().getPath());
+    boolean block = "Block".equals(volume.getSpec().getVolumeMode());
+    String problem = problem(place, block);
+    if (!problem.isEmpty()) {
+      throw new VolumeException(name, "path \"" + place + "\" " + problem);
+    }
+    if (block) {
+      return place.toRealPath();
+    }
+    Path own = paths.pod(pod.getMetadata().getUid());
+    Path mark = Path.of(TAKEN, volume.getMetadata().getName());
+    if (Files.notExists(own.resolve(mark))) {
+      Files.createDirectories(own.resolve(TAKEN));
+      boolean inUse = hasStarted(pod) || anyPodHas(mark);
+      GroupPolicy policy =
+          inUse ? GroupPolicy.ON_ROOT_MISMATCH : GroupPolicy.of(pod, GroupPolicy.ALWAYS);
+      policy.give(place, group);
+      Files.createFile(own.resolve(mark));
+    }
+    return place;
+  }
+
+  private static String problem(Path place, boolean block) throws IOException {
+    if (!Files.exists(place)) {
+      return "does not exist on this node";
+    }
+    if (Volumes.is(place, "BlockDevice")) {
+      return block
+          ? ""
+          : "is a block device, which this node neither formats nor mounts: mount it and name the"
+                + " directory, or say volumeMode Block";
+    }
+    if (block) {
+      return "is no block device: name one, or say volumeMode Filesystem";
+    }
+    return Files.isDirectory(place) ? "" : "is no directory: name one";
+  }
+
+  /** As under an older kubelet, which left no marks. */
+  private static boolean hasStarted(Pod pod) {
+    return pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase());
+  }
+
+  private boolean anyPodHas(Path mark) throws IOException {
+    try (Stream<Path> pods = Files.list(paths.pods())) {
+      return pods.anyMatch(pod -> Files.exists(pod.resolve(mark)));
+    }
+  }
+
+  /** Forgets what a pod had whose containers have ended. Idempotent. */
+  void release(String uid) throws IOException {
+    AtomicFiles.deleteTree(paths.pod(uid).resolve(TAKEN));
+  }
+}

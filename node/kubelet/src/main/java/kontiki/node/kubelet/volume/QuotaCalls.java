@@ -1,0 +1,145 @@
+package kontiki.node.kubelet.volume;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
+
+/**
+ * The kernel's calls for project quotas on one open directory: quotactl_fd(2), of Linux 5.14, and
+ * ioctl_xfs_fsgetxattr(2), which ext4 has too. For the thread that made it.
+ */
+final class QuotaCalls implements AutoCloseable {
+  private static final long QUOTACTL_FD = 443;
+
+  /** Q_GETQUOTA and Q_SETQUOTA, each for PRJQUOTA. */
+  private static final long GET_QUOTA = 0x80000702L;
+
+  private static final long SET_QUOTA = 0x80000802L;
+
+  /** Of {@code struct if_dqblk}: its size, places in it, and QIF_BLIMITS. */
+  private static final long QUOTA_BYTES = 72;
+
+  private static final long LIMIT_KIBIBYTES = 0;
+  private static final long INODES = 40;
+  private static final long VALID = 64;
+  private static final int LIMITS = 1;
+
+  private static final long GET_ATTRIBUTES = 0x801c581fL;
+  private static final long SET_ATTRIBUTES = 0x401c5820L;
+
+  /** Of {@code struct fsxattr}: its size, places in it, and FS_XFLAG_PROJINHERIT. */
+  private static final long ATTRIBUTES_BYTES = 28;
+
+  private static final long FLAGS = 0;
+  private static final long PROJECT = 12;
+  private static final int INHERIT = 0x200;
+
+  /** ENOENT: XFS has never heard of this project. */
+  private static final int UNKNOWN = 2;
+
+  private static final MethodHandle SYSCALL =
+      function(
+          "syscall",
+          1,
+          FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS));
+  private static final MethodHandle IOCTL =
+      function("ioctl", 2, FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS));
+
+  private final Path directory;
+  private final OpenPath open;
+  private final Arena arena;
+  private final MemorySegment state;
+
+  QuotaCalls(Path directory) throws IOException {
+    this.directory = directory;
+    this.open = OpenPath.toRead(directory);
+    this.arena = Arena.ofConfined();
+    this.state = arena.allocate(LinuxMounts.STATE);
+  }
+
+  private static MethodHandle function(String name, int fixed, FunctionDescriptor form) {
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(
+        linker.defaultLookup().findOrThrow(name),
+        form,
+        Linker.Option.captureCallState("errno"),
+        Linker.Option.firstVariadicArg(fixed));
+  }
+
+  /** Kernels, file systems and filters of calls each say no with a number of their own. */
+  boolean hasQuotas() {
+    return quotactl(GET_QUOTA, 0, arena.allocate(QUOTA_BYTES, Long.BYTES)) == 0
+        || LinuxMounts.errno(state) == UNKNOWN;
+  }
+
+  /** Whether a project has neither files nor a limit. */
+  boolean isFree(int project) throws IOException {
+    MemorySegment quota = arena.allocate(QUOTA_BYTES, Long.BYTES);
+    int result = quotactl(GET_QUOTA, project, quota);
+    if (result != 0 && LinuxMounts.errno(state) == UNKNOWN) {
+      return true;
+    }
+    LinuxMounts.check(result, state, "read a quota at " + directory);
+    return quota.get(JAVA_LONG, INODES) == 0 && quota.get(JAVA_LONG, LIMIT_KIBIBYTES) == 0;
+  }
+
+  /** Sets the limit of a project; 0 is none. */
+  void limit(int project, long bytes) throws IOException {
+    MemorySegment quota = arena.allocate(QUOTA_BYTES, Long.BYTES);
+    quota.set(JAVA_LONG, LIMIT_KIBIBYTES, Math.ceilDiv(bytes, 1024));
+    quota.set(JAVA_INT, VALID, LIMITS);
+    LinuxMounts.check(quotactl(SET_QUOTA, project, quota), state, "set the quota of " + directory);
+  }
+
+  /** The directory's; 0 for none. */
+  int project() throws IOException {
+    return attributes().get(JAVA_INT, PROJECT);
+  }
+
+  /** Counts the directory to a project, with all that is made in it from now on. */
+  void join(int project) throws IOException {
+    MemorySegment attributes = attributes();
+    attributes.set(JAVA_INT, FLAGS, attributes.get(JAVA_INT, FLAGS) | INHERIT);
+    attributes.set(JAVA_INT, PROJECT, project);
+    LinuxMounts.check(ioctl(SET_ATTRIBUTES, attributes), state, "set the project of " + directory);
+  }
+
+  private MemorySegment attributes() throws IOException {
+    MemorySegment attributes = arena.allocate(ATTRIBUTES_BYTES, Integer.BYTES);
+    LinuxMounts.check(ioctl(GET_ATTRIBUTES, attributes), state, "read the project of " + directory);
+    return attributes;
+  }
+
+  private int quotactl(long command, long project, MemorySegment quota) {
+    try {
+      return (int)
+          (long)
+              SYSCALL.invokeExact(
+                  state, QUOTACTL_FD, (long) open.descriptor(), command, project, quota);
+    } catch (Throwable impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  private int ioctl(long request, MemorySegment attributes) {
+    try {
+      return (int) IOCTL.invokeExact(state, open.descriptor(), request, attributes);
+    } catch (Throwable impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  @Override
+  public void close() {
+    arena.close();
+    open.close();
+  }
+}

@@ -1,0 +1,54 @@
+package kontiki.node.kubelet.csi;
+
+import io.fabric8.kubernetes.api.model.authentication.TokenRequest;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Map;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.memory.MemoryApi;
+
+/** A server in memory that also gives tokens, as in 1970: each names its pod and audience. */
+record TokenApi(MemoryApi others) implements ApiTransport {
+  @Override
+  public ApiTransport.Answer send(ApiRequest request) throws IOException, InterruptedException {
+    if (!request.path().contains("/serviceaccounts/default/token")) {
+      return others.send(request);
+    }
+    var spec = Json.read(request.body(), TokenRequest.class).getSpec();
+    long end = spec.getExpirationSeconds();
+    String token =
+        "%s-to-%s.%s.unsigned"
+            .formatted(
+                spec.getBoundObjectRef().getName(),
+                spec.getAudiences().getFirst(),
+                Base64.getUrlEncoder().encodeToString(Json.write(Map.of("exp", end))));
+    var status =
+        Map.of("token", token, "expirationTimestamp", Instant.ofEpochSecond(end).toString());
+    return new Given(201, new ByteArrayInputStream(Json.write(Map.of("status", status))));
+  }
+
+  private record Given(int status, InputStream body) implements ApiTransport.Answer {
+    @Override
+    public String header(String name) {
+      return null;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Override
+  public String server() {
+    return others.server();
+  }
+
+  @Override
+  public void close() {
+    others.close();
+  }
+}

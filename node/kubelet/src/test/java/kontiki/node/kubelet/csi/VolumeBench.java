@@ -1,0 +1,165 @@
+package kontiki.node.kubelet.csi;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.storage.CSIDriver;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import kontiki.node.cri.fake.FakeRuntime;
+import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.KubeletUnderTest;
+import kontiki.node.kubelet.pod.ApiObjects;
+import kontiki.node.kubelet.pod.Told;
+import kontiki.node.kubelet.runtime.Fields;
+import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.volume.ImageVolumes;
+import kontiki.node.kubelet.volume.LinuxMounts;
+import kontiki.node.kubelet.volume.NoMounts;
+import kontiki.node.kubelet.volume.NodeDisks;
+import kontiki.node.kubelet.volume.Volumes;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.memory.MemoryApi;
+
+/**
+ * The volumes of a node without the rest of a kubelet, so that nothing happens unless a test does
+ * it. Its clock runs so fast that nobody waits, and no answer is kept. It really mounts.
+ */
+public final class VolumeBench implements AutoCloseable {
+  private final AtomicLong minutes = new AtomicLong();
+  private final InstantSource clock = () -> Instant.ofEpochSecond(60 * minutes.incrementAndGet());
+  private final ApiClient client = new ApiClient(new TokenApi(new MemoryApi(clock, new Random(1))));
+  private final LinuxMounts mounts = new LinuxMounts();
+  private final List<TestDriver> started = new ArrayList<>();
+  private final Path directory;
+  private final NodeDisks disks;
+  private final StorageDrivers drivers;
+  private final Volumes volumes;
+
+  public VolumeBench(Path directory) throws IOException {
+    assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount");
+    this.directory = directory;
+    Node node = client.resource(Node.class).create(read("{'metadata':{'name':'n1'}}", Node.class));
+    var objects =
+        new ApiObjects(
+            client,
+            Informer.of(client.resource(Service.class)),
+            new Told(directory.resolve("told"), new NoMounts()),
+            clock);
+    var config =
+        new KubeletConfig(
+            "n1", "10.0.0.1", directory, directory, 0, List.of(), "cluster.local", "pause", "/");
+    disks = NodeDisks.open(directory.resolve("disks"), mounts);
+    drivers =
+        new StorageDrivers(
+            config,
+            new StorageDrivers.Surroundings(
+                client, objects, mounts, disks, () -> Optional.of(node), clock));
+    PodPaths paths = new PodPaths(directory, directory);
+    volumes =
+        new Volumes(
+            paths,
+            objects,
+            mounts,
+            drivers.volumes(),
+            new ImageVolumes(paths, mounts, new FakeRuntime(clock)));
+  }
+
+  /** Here and in the other methods JSON has single quotes. */
+  private static <T> T read(String json, Class<T> type) {
+    return Json.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
+  }
+
+  /** The node's one driver, once it is registered; its CSIDriver has these fields. */
+  TestDriver driver(String name, String spec, Type... can) throws IOException {
+    new VolumeObjects(client, name).describe(false);
+    client.resource(CSIDriver.class).mergePatch(name, Map.of("spec", read(spec, Map.class)));
+    TestDriver driver = new TestDriver(name, directory, directory.resolve("driver"), can);
+    started.add(driver);
+    drivers.start();
+    KubeletUnderTest.await(() -> "not registered", () -> driver.calls(name).contains("registered"));
+    return driver;
+  }
+
+  /** A claim with its volume, both of this name; the volume has these fields. */
+  public void bound(String driver, String name, String spec) {
+    new VolumeObjects(client, driver).bound(name, "Filesystem");
+    change(name, spec);
+  }
+
+  public void change(String volume, String spec) {
+    client
+        .resource(PersistentVolume.class)
+        .mergePatch(volume, Map.of("spec", read(spec, Map.class)));
+  }
+
+  /** A pod of this node. */
+  public Pod pod(String name, String spec) {
+    Pod pod =
+        read(
+            "{'metadata':{'namespace':'default','name':'%s'},'spec':%s}".formatted(name, spec),
+            Pod.class);
+    pod.getSpec().setNodeName("n1");
+    return client.resource(Pod.class).inNamespace("default").create(pod);
+  }
+
+  public Pod pod(String name, String claim, String securityContext) {
+    return pod(
+        name,
+        "{'securityContext':%s,'volumes':[{'name':'data','persistentVolumeClaim':{'claimName':'%s'}}]}"
+            .formatted(securityContext, claim));
+  }
+
+  /** Where a pod has its volume "data", on a node that has 64 MiB of memory for pods. */
+  public Path prepare(Pod pod) {
+    var fields = new Fields(List.of(), List.of("10.0.0.1"), Map.of("memory", new Quantity("64Mi")));
+    return volumes.prepare(pod, fields).get("data");
+  }
+
+  public void end(Pod pod) throws IOException {
+    volumes.remove(pod.getMetadata().getUid());
+  }
+
+  public Map<String, Object> figures(Pod pod) {
+    return drivers.figures().of(pod).getFirst();
+  }
+
+  public NodeDisks disks() {
+    return disks;
+  }
+
+  ApiClient client() {
+    return client;
+  }
+
+  /** As {@code 0:7 2770}; of a link itself. */
+  public static String ownership(Path path) throws IOException {
+    var all = Files.readAttributes(path, "unix:uid,gid,mode", LinkOption.NOFOLLOW_LINKS);
+    return "%s:%s %o".formatted(all.get("uid"), all.get("gid"), (int) all.get("mode") & 07777);
+  }
+
+  @Override
+  public void close() throws IOException {
+    drivers.close();
+    started.forEach(TestDriver::close);
+    mounts.unmountBelow(directory);
+  }
+}

@@ -1,0 +1,91 @@
+package kontiki.node.kubelet.volume;
+
+import static kontiki.node.kubelet.csi.VolumeBench.ownership;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import kontiki.node.kubelet.csi.VolumeBench;
+import kontiki.orchestrator.client.volume.NodeDisk;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Volumes in memory, devices, and directories of the node, with real mounts. */
+class BuiltInVolumesTest {
+  @TempDir private Path directory;
+  private VolumeBench node;
+
+  @BeforeEach
+  void begin() throws IOException {
+    node = new VolumeBench(directory);
+  }
+
+  @AfterEach
+  void end() throws IOException {
+    if (node != null) {
+      node.close();
+    }
+  }
+
+  private Pod inMemory(String sizeLimit, String memory) {
+    return node.pod(
+        "p",
+        """
+        {'containers':[{'name':'c','resources':{'limits':{%s}}}],'securityContext':{'fsGroup':7},
+         'volumes':[{'name':'data','emptyDir':{'medium':'Memory'%s}}]}\
+        """
+            .formatted(
+                memory == null ? "" : "'memory':'" + memory + "'",
+                sizeLimit == null ? "" : ",'sizeLimit':'" + sizeLimit + "'"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({",,64", ",16Mi,16", "1Mi,16Mi,1", "32Mi,16Mi,16", "1Gi,,64", "0,16Mi,16"})
+  void aVolumeInMemoryHasTheSmallestOfItsLimits(String sizeLimit, String memory, long mebibytes) {
+    assertThat(node.prepare(inMemory(sizeLimit, memory)).toFile().getTotalSpace())
+        .isEqualTo(mebibytes << 20);
+  }
+
+  @Test
+  void itHasItsModeAndLimitAgainAfterARestartOfTheMachine() throws IOException {
+    Pod pod = inMemory("1Mi", null);
+    Path place = node.prepare(pod);
+    Ownership.mode(place, 0750);
+    assertThat(ownership(node.prepare(pod))).as("what the pod has chosen").isEqualTo("0:7 750");
+    new LinuxMounts().unmountBelow(place);
+    assertThat(ownership(node.prepare(pod))).isEqualTo("0:7 2777");
+    assertThatThrownBy(() -> Files.write(place.resolve("large"), new byte[2 << 20]))
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aLocalDeviceIsGivenAsADeviceOnly() throws Exception {
+    Shell.run(directory, "mknod device b 0 0; ln -s device by-id");
+    node.bound(
+        "",
+        "v",
+        "{'csi':null,'volumeMode':'Block','local':{'path':'%s/by-id'}}".formatted(directory));
+    Pod pod = node.pod("p", "v", "{'fsGroup':7}");
+    assertThat(node.prepare(pod)).isEqualTo(directory.resolve("device").toRealPath());
+    assertThat(ownership(directory.resolve("device"))).startsWith("0:0");
+    node.change("v", "{'volumeMode':'Filesystem'}");
+    assertThatThrownBy(() -> node.prepare(pod)).hasMessageContaining("is a block device");
+    node.change("v", "{'volumeMode':'Block','local':{'path':'%s'}}".formatted(directory));
+    assertThatThrownBy(() -> node.prepare(pod)).hasMessageContaining("is no block device");
+  }
+
+  @Test
+  void aDirectoryOfTheNodeHasTheModeOfItsClass() throws IOException {
+    node.bound(NodeDisk.DRIVER, "pvc-00000001", "{'csi':{'volumeAttributes':{'mode':'0750'}}}");
+    assertThat(ownership(node.prepare(node.pod("p", "pvc-00000001", "{}")))).isEqualTo("0:0 750");
+    node.bound(NodeDisk.DRIVER, "pvc-00000002", "{}");
+    assertThat(ownership(node.prepare(node.pod("q", "pvc-00000002", "{}")))).isEqualTo("0:0 777");
+  }
+}

@@ -1,0 +1,137 @@
+package kontiki.node.kubelet.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import kontiki.node.kubelet.FakeNode;
+import kontiki.node.kubelet.KubeletUnderTest;
+import kontiki.pki.transport.HttpsClient;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies of volumes on a node's own disk. */
+class ClonesTest {
+  private static final String SOURCE = "pvc-00000001";
+  private static final String CLONE = "pvc-00000002";
+
+  @TempDir private Path root;
+
+  @BeforeEach
+  void begin() {
+    assumeTrue("root".equals(System.getProperty("user.name")), "only root gives files away");
+  }
+
+  private NodeDisks disks() throws IOException {
+    return NodeDisks.open(root, new NoMounts());
+  }
+
+  private void copy() throws IOException, InterruptedException {
+    NodeDisks disks = disks();
+    boolean whole;
+    do {
+      whole = disks.copy(SOURCE, CLONE);
+    } while (!whole);
+  }
+
+  @Test
+  void aCloneIsLikeItsSourceAndOutlivesIt() throws Exception {
+    Path source = Files.createDirectory(root.resolve(SOURCE));
+    Shell.run(
+        source,
+        """
+        mkdir base ../outside; echo secret >../outside/file; echo row >base/table
+        ln base/table again; ln -s ../outside out; ln -s nowhere dangling; mkfifo pipe
+        touch "$(printf 'a+%%41 \\377')"; ln -s ../outside "$(printf '\\303\\244')"
+        chown -hR 5:7 .; chmod 4751 again; chmod 700 base; chmod 666 pipe; chmod 2770 .
+        touch -d 2001-02-03 again base .
+        """);
+    String list = "find . -printf '%p %y %U:%G %m %n %l\\n' -type f,d -printf '%p %Ts\\n' | sort";
+    String before = Shell.run(source, list);
+    copy();
+    Files.writeString(source.resolve("again"), "later");
+    disks().delete(SOURCE);
+    // As by a controller that has missed the answer.
+    copy();
+    assertThat(Shell.run(root.resolve(CLONE), list)).isEqualTo(before);
+    assertThat(root.resolve(CLONE).resolve("again")).hasContent("row");
+    disks().delete(CLONE);
+    assertThat(Shell.run(root, "find . -type f")).isEqualTo("./outside/file");
+  }
+
+  @Test
+  void nothingIsLeftOfACopyThatFailedOrWasCutOff() throws Exception {
+    LinuxMounts mounts = new LinuxMounts();
+    mounts.memory(root, 1L << 20);
+    try {
+      Files.createDirectories(root.resolve(".new-1").resolve(CLONE));
+      Files.write(Files.createDirectory(root.resolve(SOURCE)).resolve("large"), new byte[600_000]);
+      assertThatThrownBy(this::copy).hasMessageContaining("no room for the 600000 bytes of large");
+      assertThat(root.toFile().list()).containsExactly(SOURCE);
+    } finally {
+      mounts.unmountBelow(root);
+    }
+  }
+
+  @Test
+  void whatBecomesALinkWhileItIsHeldDoesNotLeadOut() throws IOException {
+    Path outside = Files.writeString(root.resolve("outside"), "secret");
+    Path entry = Files.writeString(root.resolve("entry"), "own");
+    List<String> read = new ArrayList<>();
+    OpenPath.visit(root.resolve("vanished"), _ -> read.add("vanished"));
+    OpenPath.visit(
+        entry,
+        held -> {
+          Files.delete(entry);
+          Files.createSymbolicLink(entry, outside);
+          read.add(Files.readString(held));
+        });
+    assertThat(read).containsExactly("own");
+  }
+
+  @Test
+  void aLongCopyGoesOnUntilItIsCancelled() throws Exception {
+    Copies copies = new Copies();
+    assertThat(copies.advance(CLONE, new CompletableFuture<Path>()::get)).isFalse();
+    copies.cancel(CLONE);
+    KubeletUnderTest.await(() -> "the first still runs", () -> copies.advance(CLONE, () -> root));
+  }
+
+  @Test
+  void aKubeletTakesPutForCopiesOnly() throws Exception {
+    try (FakeNode node = FakeNode.start(root);
+        HttpsClient client = HttpsClient.create(node.kubelet().apiServer())) {
+      Path disks = node.kubelet().config().rootDir().resolve("disks");
+      URI copy = node.kubelet().address("/disks/" + CLONE + "/from/" + SOURCE);
+      assertThat(put(client, copy)).startsWith("422").contains("is not on this node's disk");
+      Files.writeString(Files.createDirectories(disks.resolve(SOURCE)).resolve("file"), "kept");
+      assertThat(put(client, copy)).startsWith("200");
+      assertThat(put(client, copy.resolve("pods"))).startsWith("404");
+      assertThat(put(client, copy.resolve("/disks/" + CLONE))).startsWith("404");
+      assertThat(put(client, copy.resolve("/run/default/p/c"))).startsWith("405");
+      assertThat(disks.resolve(CLONE).resolve("file")).hasContent("kept");
+    }
+  }
+
+  private static String put(HttpsClient client, URI address) throws Exception {
+    var answer =
+        client.send(
+            HttpRequest.newBuilder(address).PUT(HttpRequest.BodyPublishers.ofString("{}")).build());
+    try (InputStream body = answer.body()) {
+      return answer.statusCode() == 409
+          ? put(client, address)
+          : answer.statusCode() + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+}
