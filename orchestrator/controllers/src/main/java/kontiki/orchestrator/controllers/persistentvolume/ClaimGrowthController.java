@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks after claims that ask for more than their volumes have. A directory on the disk of a node
- * has no size, so that it is enough to say so; other volumes are made larger by their drivers.
- * Level-triggered by claim.
+ * gets its limit from its volume, so that it is enough to say so; other volumes are made larger by
+ * their drivers. Level-triggered by claim.
  */
 public final class ClaimGrowthController implements Controller {
   private final Resource<PersistentVolume> volumes;

@@ -24,6 +24,15 @@ record ClaimPlan(Collection<PersistentVolume> volumes, Collection<StorageClass> 
   private static final String NOBODY = "kubernetes.io/no-provisioner";
 
   ClaimStep decide(PersistentVolumeClaim claim) {
+    ClaimStep step = choose(claim);
+    return step instanceof ClaimStep.Bind(PersistentVolume volume)
+            && !DiskStep.source(volume).isEmpty()
+        ? ClaimStep.pending(
+            "Provisioning", "waiting for the node to copy the volume " + DiskStep.source(volume))
+        : step;
+  }
+
+  private ClaimStep choose(PersistentVolumeClaim claim) {
     boolean wasBound = !Claims.annotation(claim.getMetadata(), Claims.COMPLETED).isEmpty();
     String name = Claims.volumeName(claim);
     if (name.isEmpty()) {
@@ -77,16 +86,18 @@ record ClaimPlan(Collection<PersistentVolume> volumes, Collection<StorageClass> 
     Optional<StorageClass> found =
         classes.stream().filter(each -> each.getMetadata().getName().equals(wanted)).findFirst();
     boolean waits =
-        found.filter(each -> "WaitForFirstConsumer".equals(each.getVolumeBindingMode())).isPresent()
-            && Claims.annotation(claim.getMetadata(), Claims.SELECTED_NODE).isEmpty();
+        found
+            .filter(each -> "WaitForFirstConsumer".equals(each.getVolumeBindingMode()))
+            .isPresent();
     Optional<PersistentVolume> volume = VolumeMatch.reserved(claim, volumes);
+    // Only the scheduler knows which free volume the pod would reach.
     if (volume.isEmpty() && !waits) {
       volume = VolumeMatch.free(claim, volumes, null);
     }
     if (volume.isPresent()) {
       return new ClaimStep.Bind(volume.get());
     }
-    if (waits) {
+    if (waits && Claims.annotation(claim.getMetadata(), Claims.SELECTED_NODE).isEmpty()) {
       return ClaimStep.pending(
           "WaitForFirstConsumer", "waiting for first consumer to be created before binding");
     }

@@ -1,9 +1,11 @@
 package kontiki.orchestrator.controllers.persistentvolume;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import java.time.Duration;
@@ -13,7 +15,6 @@ import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
@@ -21,23 +22,26 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes volumes on nodes' own disks, and a class by default whose claims get them. A node makes the
- * directory when the first pod comes, and deletes it when it is asked to: after the claim is gone,
- * and before the volume is, which a finalizer holds until then, whoever deletes it. Nothing is ever
- * deleted because something else was not found.
+ * directory when the first pod comes, that of a clone before its claim is bound, and deletes it
+ * when it is asked to: after the claim is gone, and before the volume is, which a finalizer holds
+ * until then, whoever deletes it. Nothing is ever deleted because something else was not found.
  */
 public final class NodeDiskController implements Controller {
-  private static final String HOSTNAME = "kubernetes.io/hostname";
+  private static final String FAILED = "ProvisioningFailed";
 
-  /** On each volume: it has, or may have, a directory on its node. */
-  private static final String HELD = NodeDisk.DRIVER + "/directory";
+  /** What hinders a claim or holds a volume may go without a change to them. */
+  private static final Duration LOOK_AGAIN = Duration.ofSeconds(15);
 
+  private static final Duration STILL_COPYING = Duration.ofSeconds(1);
+  private static final Duration COPY_AGAIN = Duration.ofSeconds(30);
+
+  private final Resource<PersistentVolumeClaim> claims;
   private final Resource<PersistentVolume> volumes;
   private final Resource<StorageClass> classes;
   private final Resource<Node> nodes;
@@ -54,6 +58,7 @@ public final class NodeDiskController implements Controller {
    */
   public NodeDiskController(ControllerContext context, String className) {
     this.volumes = context.client().resource(PersistentVolume.class);
+    this.claims = context.client().resource(PersistentVolumeClaim.class);
     this.classes = context.client().resource(StorageClass.class);
     this.nodes = context.client().resource(Node.class);
     this.claimStore = context.cluster().volumeClaims.store();
@@ -82,7 +87,7 @@ public final class NodeDiskController implements Controller {
         .volumes
         .handler(
             ResourceHandler.each(volume -> {
-              if (next(volume) != Step.NOTHING) {
+              if (DiskStep.of(volume, List::of) != DiskStep.NOTHING) {
                 volumeQueue.add(Store.key(volume));
               }
             }));
@@ -142,127 +147,113 @@ public final class NodeDiskController implements Controller {
     PersistentVolumeClaim claim = found.get();
     Optional<StorageClass> of = classStore.get(Claims.storageClass(claim));
     String node = Claims.annotation(claim.getMetadata(), Claims.SELECTED_NODE);
-    String problem =
-        node.isEmpty()
-            ? "a disk of a node is chosen with its pod: the class needs volumeBindingMode"
-                + " WaitForFirstConsumer"
-            : "Block".equals(claim.getSpec().getVolumeMode())
-                ? "a directory on a node's disk is no block device"
-                : "";
-    if (!problem.isEmpty()) {
-      events.warning(claim, "ProvisioningFailed", problem);
+    if (of.isEmpty()) {
+      return LOOK_AGAIN;
+    }
+    if (node.isEmpty() && "WaitForFirstConsumer".equals(of.get().getVolumeBindingMode())) {
       return null;
     }
-    Optional<Node> there = nodes.find(node);
-    if (there.isEmpty() || of.isEmpty()) {
-      return null;
+    Optional<Node> there = node.isEmpty() ? Optional.empty() : nodes.find(node);
+    switch (new DiskPlan(claimStore::get, volumeStore::get).decide(claim, of.get(), there)) {
+      case DiskPlan.Make(PersistentVolume volume) -> {
+        unlessThere(() -> volumes.create(volume));
+        if (DiskStep.source(volume).isEmpty()) {
+          succeeded(claim, volume);
+        }
+      }
+      case DiskPlan.Refuse(String why) -> {
+        events.warning(claim, FAILED, why);
+        return LOOK_AGAIN;
+      }
+      case DiskPlan.Elsewhere(String why) -> {
+        events.warning(claim, FAILED, why + ": the scheduler chooses again");
+        var open =
+            new PersistentVolumeClaimBuilder(claim)
+                .editMetadata()
+                .removeFromAnnotations(Claims.SELECTED_NODE);
+        var _ =
+            claims
+                .inNamespace(claim.getMetadata().getNamespace())
+                .update(open.endMetadata().build());
+      }
     }
-    PersistentVolume volume = volume(claim, of.get(), there.get());
-    unlessThere(() -> volumes.create(volume));
-    events.normal(
-        claim,
-        "ProvisioningSucceeded",
-        "Successfully provisioned volume " + volume.getMetadata().getName());
     return null;
   }
 
-  private static PersistentVolume volume(PersistentVolumeClaim claim, StorageClass of, Node node) {
-    String name = NodeDisk.handle(claim);
-    String host = LabelSelectors.labels(node).getOrDefault(HOSTNAME, node.getMetadata().getName());
-    return new PersistentVolumeBuilder()
-        .withNewMetadata()
-        .withName(name)
-        .addToAnnotations(PersistentVolumeController.PROVISIONED_BY, NodeDisk.DRIVER)
-        .addToAnnotations(Claims.SELECTED_NODE, node.getMetadata().getName())
-        .withFinalizers(HELD)
-        .endMetadata()
-        .withNewSpec()
-        .withCapacity(claim.getSpec().getResources().getRequests())
-        .withAccessModes(claim.getSpec().getAccessModes())
-        .withVolumeMode("Filesystem")
-        .withStorageClassName(of.getMetadata().getName())
-        .withPersistentVolumeReclaimPolicy(of.getReclaimPolicy())
-        .withClaimRef(VolumeMatch.reference(claim))
-        .withNewCsi()
-        .withDriver(NodeDisk.DRIVER)
-        .withVolumeHandle(name)
-        .endCsi()
-        .withNewNodeAffinity()
-        .withNewRequired()
-        .addNewNodeSelectorTerm()
-        .addNewMatchExpression()
-        .withKey(HOSTNAME)
-        .withOperator("In")
-        .withValues(host)
-        .endMatchExpression()
-        .endNodeSelectorTerm()
-        .endRequired()
-        .endNodeAffinity()
-        .endSpec()
-        .build();
-  }
-
-  /** What is to be done next for a volume; each step brings the volume here again. */
-  private enum Step {
-    /** Holds it, so that it never goes before its directory. */
-    HOLD,
-    DELETE,
-    /** Deletes the directory, unless it is to be retained, and lets the volume go. */
-    LET_GO,
-    NOTHING
-  }
-
-  private static Step next(PersistentVolume volume) {
-    if (NodeDisk.handle(volume).isEmpty()) {
-      return Step.NOTHING;
-    }
-    boolean isHeld = volume.getMetadata().getFinalizers().contains(HELD);
-    if (volume.getMetadata().getDeletionTimestamp() != null) {
-      // Somebody may have deleted it while a claim has it: then its data stays until that is gone.
-      return isHeld && !VolumeMatch.phase(volume).equals("Bound") ? Step.LET_GO : Step.NOTHING;
-    }
-    if (!isHeld) {
-      return Step.HOLD;
-    }
-    return VolumeMatch.phase(volume).equals("Released") && isDeleted(volume)
-        ? Step.DELETE
-        : Step.NOTHING;
-  }
-
-  private static boolean isDeleted(PersistentVolume volume) {
-    return "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy());
+  private void succeeded(HasMetadata about, PersistentVolume volume) {
+    events.normal(
+        about,
+        "ProvisioningSucceeded",
+        "Successfully provisioned volume " + volume.getMetadata().getName());
   }
 
   private @Nullable Duration lookAfter(String name) {
     Optional<PersistentVolume> found = volumeStore.get(name);
-    switch (found.map(NodeDiskController::next).orElse(Step.NOTHING)) {
+    if (found.isEmpty()) {
+      return null;
+    }
+    PersistentVolume volume = found.get();
+    var changed = new PersistentVolumeBuilder(volume).editMetadata();
+    switch (DiskStep.of(volume, volumeStore::list)) {
       case HOLD -> {
-        var held = new PersistentVolumeBuilder(found.get()).editMetadata().addToFinalizers(HELD);
-        var _ = volumes.update(held.endMetadata().build());
+        var _ = volumes.update(changed.addToFinalizers(DiskStep.HELD).endMetadata().build());
+      }
+      case COPY -> {
+        return copy(volume);
       }
       case DELETE -> {
         var _ = volumes.deleteIfPresent(name, DeleteOptions.DEFAULT);
       }
+      case WAIT -> {
+        return LOOK_AGAIN;
+      }
       case LET_GO -> {
-        if (isDeleted(found.get())) {
-          deleteDirectory(found.get());
+        if (!DiskStep.isRetained(volume)) {
+          deleteDirectory(volume);
         }
-        var free =
-            new PersistentVolumeBuilder(found.get()).editMetadata().removeFromFinalizers(HELD);
-        var _ = volumes.update(free.endMetadata().build());
+        var _ = volumes.update(changed.removeFromFinalizers(DiskStep.HELD).endMetadata().build());
       }
       case NOTHING -> {}
     }
     return null;
   }
 
+  /** The node answers 409 until the copy is whole and on its disk. */
+  private @Nullable Duration copy(PersistentVolume volume) {
+    String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
+    String source = DiskStep.source(volume);
+    HasMetadata about =
+        Optional.ofNullable(volume.getSpec().getClaimRef())
+            .<HasMetadata>flatMap(claim -> claimStore.get(claim.getNamespace(), claim.getName()))
+            .orElse(volume);
+    try {
+      var _ = nodes.subresource("PUT", node, path(volume) + "/from/" + source, Map.of());
+    } catch (ApiException notYet) {
+      if (notYet.code() == 409) {
+        return STILL_COPYING;
+      }
+      events.warning(
+          about,
+          FAILED,
+          "node %s has not copied the volume %s, and is asked again: %s"
+              .formatted(node, source, notYet.getMessage()));
+      return COPY_AGAIN;
+    }
+    var whole =
+        new PersistentVolumeBuilder(volume).editMetadata().removeFromAnnotations(DiskStep.COPY_OF);
+    succeeded(about, volumes.update(whole.endMetadata().build()));
+    return null;
+  }
+
+  private static String path(PersistentVolume volume) {
+    return "proxy/disks/" + NodeDisk.handle(volume).orElseThrow();
+  }
+
   private void deleteDirectory(PersistentVolume volume) {
     String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
     // The disk of a node that is gone for good is gone with it; one that people made may name none.
     if (!node.isEmpty() && nodes.find(node).isPresent()) {
-      var _ =
-          nodes.subresource(
-              "DELETE", node, "proxy/disks/" + NodeDisk.handle(volume).orElseThrow(), Map.of());
+      var _ = nodes.subresource("DELETE", node, path(volume), Map.of());
     }
   }
 }

@@ -259,6 +259,12 @@ public final class PersistentVolumeController implements Controller {
 
   /** Its claim has taken another one. A reservation by its author stays. */
   private void giveBack(PersistentVolume volume) {
+    if (!Claims.annotation(volume.getMetadata(), PROVISIONED_BY).isEmpty()
+        && "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())) {
+      // It was made for this claim alone; who made it deletes it.
+      release(volume);
+      return;
+    }
     boolean isChosen = !Claims.annotation(volume.getMetadata(), Claims.CHOSEN).isEmpty();
     PersistentVolumeBuilder free = new PersistentVolumeBuilder(volume);
     if (isChosen) {

@@ -1,0 +1,53 @@
+package kontiki.orchestrator.controllers.persistentvolume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import java.util.List;
+import java.util.Map;
+import kontiki.orchestrator.client.volume.NodeDisk;
+import org.junit.jupiter.api.Test;
+
+/** Clones whose claims, or whose sources' claims, go in the middle of the copy. */
+class DiskStepTest {
+  private final PersistentVolume source = released("pvc-00000001");
+  private final PersistentVolume clone = released("pvc-00000002");
+
+  private static PersistentVolume released(String handle) {
+    return new PersistentVolumeBuilder()
+        .withNewMetadata()
+        .withFinalizers(DiskStep.HELD)
+        .endMetadata()
+        .withNewSpec()
+        .withPersistentVolumeReclaimPolicy("Retain")
+        .withNewCsi()
+        .withDriver(NodeDisk.DRIVER)
+        .withVolumeHandle(handle)
+        .endCsi()
+        .endSpec()
+        .withNewStatus()
+        .withPhase("Released")
+        .endStatus()
+        .build();
+  }
+
+  private DiskStep next(PersistentVolume volume) {
+    return DiskStep.of(volume, () -> List.of(source, clone));
+  }
+
+  @Test
+  void aSourceStaysWhileItIsCopied() {
+    source.getMetadata().setDeletionTimestamp("2026-01-01T00:00:00Z");
+    assertThat(next(source)).isEqualTo(DiskStep.LET_GO);
+    clone.getMetadata().setAnnotations(Map.of(DiskStep.COPY_OF, "pvc-00000001"));
+    assertThat(next(source)).isEqualTo(DiskStep.WAIT);
+  }
+
+  @Test
+  void halfACloneIsNotRetained() {
+    assertThat(next(clone)).isEqualTo(DiskStep.NOTHING);
+    clone.getMetadata().setAnnotations(Map.of(DiskStep.COPY_OF, "pvc-00000001"));
+    assertThat(next(clone)).isEqualTo(DiskStep.DELETE);
+  }
+}
