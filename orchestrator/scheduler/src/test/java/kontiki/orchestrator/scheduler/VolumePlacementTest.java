@@ -11,6 +11,8 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.TopologySelectorTermBuilder;
+import io.fabric8.kubernetes.api.model.TypedLocalObjectReference;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import java.util.ArrayList;
@@ -20,10 +22,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where a pod may go, and what is said, for what its claims are. */
 class VolumePlacementTest {
@@ -240,5 +246,52 @@ class VolumePlacementTest {
     assertThat(new Placement().decide(important, snapshot, new Random(1)))
         .isInstanceOfSatisfying(
             Decision.Displacing.class, made -> assertThat(made.node()).isEqualTo("b"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, b", "b, a"})
+  void aCloneOfANodesDirectoryIsMadeOnThatNode(String node, String other) {
+    classes.add(
+        new StorageClassBuilder(Storages.waiting("made")).withProvisioner(NodeDisk.DRIVER).build());
+    PersistentVolumeClaim clone = Storages.claim("data", "made");
+    clone
+        .getSpec()
+        .setDataSource(new TypedLocalObjectReference(null, "PersistentVolumeClaim", "source"));
+    claims.add(clone);
+    volumes.add(Storages.volume("free", "made", other));
+    assertThat(decide()).contains("is a clone of \"source\", which is not there or not bound");
+    claims.add(Storages.bound("source", "v"));
+    volumes.add(
+        new PersistentVolumeBuilder(Storages.volume("v", "", node))
+            .editSpec()
+            .withNewCsi()
+            .withDriver(NodeDisk.DRIVER)
+            .withVolumeHandle("pvc-00000001")
+            .endCsi()
+            .endSpec()
+            .build());
+    assertThat(decide()).isEqualTo(node);
+    claims.removeLast();
+    volumes.add(Storages.volume("begun", "made", node));
+    volumes.getLast().getSpec().setClaimRef(VolumeMatch.reference(clone));
+    assertThat(decide()).as("a copy that has begun needs no source").isEqualTo(node);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"east, a", "west, b", "north, .*find available persistent volumes to bind."})
+  void aVolumeIsMadeOnlyWhereItsClassAllows(String zone, String decision) {
+    classes.add(
+        new StorageClassBuilder(Storages.waiting("made"))
+            .withProvisioner(Storages.DRIVER)
+            .withAllowedTopologies(
+                new TopologySelectorTermBuilder()
+                    .addNewMatchLabelExpression()
+                    .withKey("topology.kubernetes.io/zone")
+                    .withValues(zone)
+                    .endMatchLabelExpression()
+                    .build())
+            .build());
+    claims.add(Storages.claim("data", "made"));
+    assertThat(decide()).matches(decision);
   }
 }

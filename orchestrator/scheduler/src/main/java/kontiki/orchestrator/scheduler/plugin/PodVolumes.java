@@ -15,6 +15,8 @@ import java.util.function.Predicate;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.DataSource;
+import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
@@ -22,6 +24,7 @@ import kontiki.orchestrator.scheduler.model.Snapshot;
 /**
  * The claims of a pod: those that have their volumes, and those that get them where the pod goes.
  *
+ * @param bound what the node must reach: their volumes, and those that it is to clone
  * @param open waits for the choice of a node
  * @param problem why the pod can run nowhere now; empty for none
  */
@@ -90,17 +93,50 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
       if (of.isEmpty() || !Claims.volumeName(claim).isEmpty()) {
         return hindered("pod has unbound immediate PersistentVolumeClaims");
       }
-      StorageClass its = of.get();
-      open.add(
-          new Open(
-              claim,
-              its,
-              candidates(claim, storage.volumes()),
-              node -> storage.hasRoom(its, Claims.bytes(claim), node)));
+      open.add(waiting(claim, of.get(), storage));
     }
     // The smallest first, so that it does not take what another one needs.
     open.sort(Comparator.comparingLong(each -> Claims.bytes(each.claim())));
-    return new PodVolumes(List.copyOf(bound), List.copyOf(open), "");
+    return withSources(bound, open, storage);
+  }
+
+  private static Open waiting(
+      PersistentVolumeClaim claim, StorageClass of, Snapshot.Storage storage) {
+    // A free volume does not have what a clone is to begin with.
+    List<PersistentVolume> suiting =
+        cloned(claim, of).isPresent()
+            ? VolumeMatch.reserved(claim, storage.volumes()).stream().toList()
+            : candidates(claim, storage.volumes());
+    return new Open(claim, of, suiting, node -> storage.hasRoom(of, Claims.bytes(claim), node));
+  }
+
+  /** The claim of which a node is to make a copy on its own disk. */
+  private static Optional<DataSource> cloned(PersistentVolumeClaim claim, StorageClass of) {
+    return DataSource.of(claim)
+        .filter(
+            source -> NodeDisk.DRIVER.equals(of.getProvisioner()) && source.isClaimBeside(claim));
+  }
+
+  private static PodVolumes withSources(
+      List<PersistentVolume> bound, List<Open> open, Snapshot.Storage storage) {
+    List<PersistentVolume> reached = new ArrayList<>(bound);
+    for (Open each : open) {
+      Optional<DataSource> source = cloned(each.claim(), each.storageClass());
+      if (source.isPresent() && each.volumes().isEmpty()) {
+        Optional<PersistentVolume> volume =
+            storage
+                .claim(source.get().namespace(), source.get().name())
+                .filter(Claims::isBound)
+                .flatMap(claim -> storage.volume(Claims.volumeName(claim)));
+        if (volume.isEmpty()) {
+          return hindered(
+              "persistentvolumeclaim \"%s\" is a clone of \"%s\", which is not there or not bound"
+                  .formatted(each.claim().getMetadata().getName(), source.get().name()));
+        }
+        reached.add(volume.get());
+      }
+    }
+    return new PodVolumes(List.copyOf(reached), List.copyOf(open), "");
   }
 
   private static PodVolumes hindered(String problem) {
