@@ -53,7 +53,7 @@ record LocalVolumes(PodPaths paths) {
       return block
           ? ""
           : "is a block device, which this node neither formats nor mounts: mount it and name the"
-                + " directory, or say volumeMode Block";
+              + " directory, or say volumeMode Block";
     }
     if (block) {
       return "is no block device: name one, or say volumeMode Filesystem";
