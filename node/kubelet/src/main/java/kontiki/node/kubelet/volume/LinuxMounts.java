@@ -62,12 +62,17 @@ public final class LinuxMounts implements Mounts {
 
   @Override
   public boolean memory(Path directory, @Nullable Long maxBytes) throws IOException {
-    if (isMounted(directory)) {
+    // Asked at each look at each pod's token, and the table of mounts grows with the pods.
+    if (!device(directory).equals(device(Objects.requireNonNull(directory.getParent())))) {
       return false;
     }
     String options = maxBytes == null ? "mode=0755" : "mode=0755,size=" + maxBytes;
     mount("tmpfs", "tmpfs", directory, NOSUID_NODEV, options);
     return true;
+  }
+
+  private static Object device(Path directory) throws IOException {
+    return Files.getAttribute(directory, "unix:dev");
   }
 
   @Override
