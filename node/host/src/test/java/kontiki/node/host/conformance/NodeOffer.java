@@ -46,9 +46,7 @@ final class NodeOffer implements AutoCloseable {
   }
 
   private void offer(String amount) {
-    String status =
-        "{\"status\":{\"capacity\":{\"%1$s\":%2$s},\"allocatable\":{\"%1$s\":%2$s}}}"
-            .formatted(resource, amount);
+    String status = "{\"status\":{\"capacity\":{\"%1$s\":%2$s}}}".formatted(resource, amount);
     assertThat(Workloads.patch(space, Node.class, node, status, "status")).isNotNull();
   }
 

@@ -58,6 +58,7 @@ public final class NodeReporter implements AutoCloseable {
   private Instant writtenAt = Instant.MIN;
   private String toldProblem = "";
   private volatile @Nullable Node node;
+  private volatile NodeStatus shown = new NodeStatus();
 
   /** What the server has in place of the conditions written, since it took the node for lost. */
   private final AtomicReference<List<NodeCondition>> overwritten = new AtomicReference<>(List.of());
@@ -88,8 +89,8 @@ public final class NodeReporter implements AutoCloseable {
 
   /** The server has the node so. Where it counts as lost, its status is sent at the next look. */
   public void seen(Node there) {
-    List<NodeCondition> its =
-        there.getStatus() == null ? List.of() : there.getStatus().getConditions();
+    shown = Objects.requireNonNullElseGet(there.getStatus(), NodeStatus::new);
+    List<NodeCondition> its = shown.getConditions();
     if (its.stream()
         .anyMatch(one -> "Ready".equals(one.getType()) && "Unknown".equals(one.getStatus()))) {
       overwritten.set(its);
@@ -126,6 +127,7 @@ public final class NodeReporter implements AutoCloseable {
           || writtenAt.plus(KubeletConfig.STATUS_HEARTBEAT).isBefore(clock.instant())) {
         write(health, images);
       }
+      offerExtended();
       toldProblem = "";
     } catch (ApiException | CriException failure) {
       if (Thread.currentThread().isInterrupted()) {
@@ -139,6 +141,13 @@ public final class NodeReporter implements AutoCloseable {
       return RETRY;
     }
     return health.good() ? POLL_READY : POLL_NOT_READY;
+  }
+
+  private void offerExtended() {
+    var changes = NodeStatusPlan.extendedChanges(shown);
+    if (!changes.isEmpty()) {
+      nodes.mergePatchStatus(config.nodeName(), Map.of("status", Map.of("allocatable", changes)));
+    }
   }
 
   private RuntimeHealth health() {

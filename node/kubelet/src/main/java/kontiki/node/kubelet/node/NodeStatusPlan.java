@@ -10,18 +10,21 @@ import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.NodeStatusBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.RuntimeCondition;
 import kontiki.node.cri.pb.StatusResponse;
 import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.plan.PodNeeds;
 import kontiki.node.kubelet.pressure.Pressure;
 import org.jspecify.annotations.Nullable;
 
@@ -131,6 +134,24 @@ public final class NodeStatusPlan {
                     before, now, "Ready", true, "KubeletReady", "kubelet is posting ready status")
                 : condition(before, now, "Ready", false, "KubeletNotReady", health.problem()))
         .build();
+  }
+
+  /**
+   * Operators give a node extended resources by its capacity, and schedulers read what is
+   * allocatable.
+   *
+   * @return what must change there; null for a resource that is gone
+   */
+  static Map<String, @Nullable Quantity> extendedChanges(NodeStatus status) {
+    Map<String, @Nullable Quantity> changes = new LinkedHashMap<>();
+    status.getAllocatable().keySet().forEach(name -> changes.put(name, null));
+    changes.putAll(status.getCapacity());
+    changes
+        .entrySet()
+        .removeIf(one ->
+            !PodNeeds.isExtended(one.getKey())
+                || Objects.equals(one.getValue(), status.getAllocatable().get(one.getKey())));
+    return changes;
   }
 
   private static List<ContainerImage> images(List<Image> images) {

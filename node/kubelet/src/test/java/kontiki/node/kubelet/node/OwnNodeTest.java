@@ -6,11 +6,15 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import kontiki.node.kubelet.FakeNode;
@@ -38,6 +42,27 @@ class OwnNodeTest {
               nodes.get(KubeletUnderTest.NODE).getStatus().getConditions().stream()
                   .anyMatch(
                       one -> one.getType().equals("Ready") && one.getStatus().equals("True")));
+    }
+  }
+
+  @Test
+  void whatAnOperatorAddsToTheCapacityIsAllocatableUntilItIsTaken(@TempDir Path directory)
+      throws IOException {
+    String dongle = "example.com/dongle";
+    try (FakeNode node = FakeNode.start(directory)) {
+      Resource<Node> nodes = node.kubelet().client().resource(Node.class);
+      KubeletUnderTest.await(() -> "no node", () -> nodes.find(KubeletUnderTest.NODE).isPresent());
+      for (Quantity amount : Arrays.asList(new Quantity("4"), null)) {
+        nodes.mergePatchStatus(
+            KubeletUnderTest.NODE,
+            Map.of("status", Map.of("capacity", Collections.singletonMap(dongle, amount))));
+        KubeletUnderTest.await(
+            () -> "not allocatable: " + amount,
+            () ->
+                Objects.equals(
+                    amount,
+                    nodes.get(KubeletUnderTest.NODE).getStatus().getAllocatable().get(dongle)));
+      }
     }
   }
 
