@@ -113,8 +113,17 @@ public final class StatusPlan {
     if (facts.failure() != null) {
       status.withReason(facts.failure().reason()).withMessage(facts.failure().message());
     }
+    if (phase.equals(PodPhase.FAILED) && status.hasReason() && neverRan(inits) && neverRan(mains)) {
+      // kubectl would show ContainerCreating for ever, and not why the node has refused the pod.
+      status.withInitContainerStatuses(List.of()).withContainerStatuses(List.of());
+    }
     addresses(status);
     return status.build();
+  }
+
+  private static boolean neverRan(List<ContainerStatus> containers) {
+    return containers.stream()
+        .allMatch(one -> one.getContainerID() == null && one.getState().getWaiting() != null);
   }
 
   private void addresses(PodStatusBuilder status) {

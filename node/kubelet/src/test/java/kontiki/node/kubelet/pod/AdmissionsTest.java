@@ -61,6 +61,9 @@ class AdmissionsTest {
     kubelet.create(name, spec.build());
     Pod pod =
         kubelet.await(name, "decided", one -> KubeletUnderTest.ready(one) || PodPhase.isOver(one));
+    // kubectl would show a waiting container's reason instead of the pod's.
+    assertThat(pod.getStatus().getContainerStatuses())
+        .allMatch(one -> one.getState().getWaiting() == null);
     return KubeletUnderTest.ready(pod) ? "runs" : pod.getStatus().getReason();
   }
 
