@@ -203,6 +203,9 @@ final class Workloads {
                 return new Outcome.Read(0, new Observation.Present(Integer.toString(wanted), 0));
               }
               pods = describe(items);
+              items.stream()
+                  .filter(Workloads::wasRefused)
+                  .forEach(pod -> delete("pods/" + pod.stringAt("metadata", "name")));
             } catch (ApiException e) {
               pods = "not known: " + e.getMessage();
             }
@@ -222,6 +225,12 @@ final class Workloads {
                 + (isReady(pod) ? "" : ", not ready"))
         .toList()
         .toString();
+  }
+
+  /** It came to a node whose disk had just got full, and stays until somebody deletes it. */
+  private static boolean wasRefused(JsonObject pod) {
+    return "Evicted".equals(pod.stringAt("status", "reason"))
+        && pod.at("status", "containerStatuses") == null;
   }
 
   private static boolean isReady(JsonObject pod) {
