@@ -1,6 +1,7 @@
 package kontiki.orchestrator.scheduler;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSchedulingGate;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.Pods;
@@ -73,7 +75,8 @@ public final class Explainer {
                 + scheduler
                 + " are not known here, so the default ones are shown: give its file with"
                 + " --scheduler-config";
-    PodInfo info = PodInfo.of(pod);
+    // With the name that its binding gave it, every other node would refuse it for that alone.
+    PodInfo info = PodInfo.of(new PodBuilder(pod).editSpec().withNodeName(null).endSpec().build());
     Placement placement = named.map(Placement::new).orElseGet(Placement::new);
     List<Explanation.Group> refusing = placement.refusals(info, snapshot);
     return new Explanation(
@@ -91,7 +94,7 @@ public final class Explainer {
       return "has ended: " + Pods.phase(pod);
     }
     if (!Pods.nodeName(pod).isEmpty()) {
-      return "is on " + Pods.nodeName(pod);
+      return "is on " + Pods.nodeName(pod) + waiting(pod);
     }
     if (!gates.isEmpty()) {
       return "is held back by its scheduling gates " + gates + ": whoever set them removes them";
@@ -100,6 +103,22 @@ public final class Explainer {
     return Pods.condition(pod, "PodScheduled").isPresent()
         ? "waits for a node"
         : "was not looked at yet: its scheduler is " + scheduler;
+  }
+
+  /** The first container that does not run yet, and why; empty for none. */
+  private static String waiting(Pod pod) {
+    return Stream.ofNullable(pod.getStatus())
+        .flatMap(status ->
+            Stream.concat(
+                status.getInitContainerStatuses().stream(), status.getContainerStatuses().stream()))
+        .filter(one -> one.getState() != null && one.getState().getWaiting() != null)
+        .map(one ->
+            "; its container "
+                + one.getName()
+                + " waits: "
+                + one.getState().getWaiting().getReason())
+        .findFirst()
+        .orElse("");
   }
 
   /** For each plug-in that refuses a node, what would change its mind. */
@@ -141,7 +160,6 @@ public final class Explainer {
       case "InterPodAffinity" ->
           "look at the (anti-)affinity of this pod and of those on the nodes; prefer instead of"
               + " require";
-      case "NodeName" -> "let the pod choose: leave spec.nodeName out";
       default -> "see its reasons";
     };
   }

@@ -102,6 +102,28 @@ class ExplainerTest {
   }
 
   @Test
+  void aPlacedPodIsJudgedAsBeforeItsBindingAndSaysWhatItWaitsFor() {
+    Pod placed =
+        new PodBuilder(pod("500m"))
+            .editSpec()
+            .withNodeName("d")
+            .endSpec()
+            .editStatus()
+            .addNewContainerStatus()
+            .withName("c")
+            .withNewState()
+            .withNewWaiting(null, "ImagePullBackOff")
+            .endState()
+            .endContainerStatus()
+            .endStatus()
+            .build();
+    Explanation why = explain(placed);
+    assertThat(why.fitting()).extracting(Explanation.Place::node).containsExactly("d", "a", "b");
+    assertThat(why.help()).noneMatch(help -> help.startsWith("NodeName"));
+    assertThat(why.state()).isEqualTo("is on d; its container c waits: ImagePullBackOff");
+  }
+
+  @Test
   void aGateIsNamed() {
     Pod gated =
         new PodBuilder(pod("1"))
