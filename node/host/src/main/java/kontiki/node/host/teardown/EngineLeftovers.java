@@ -1,16 +1,21 @@
 package kontiki.node.host.teardown;
 
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.NodePlace;
-import kontiki.orchestrator.api.value.Sha256;
 
 /** What engines and network plugins leave outside of the data directory when they are killed. */
 final class EngineLeftovers {
@@ -33,10 +38,11 @@ final class EngineLeftovers {
   }
 
   static void remove(ClusterSpec spec, Collection<String> sandboxes) throws IOException {
-    for (String sandbox : sandboxes) {
-      for (NodePlace place : spec.places()) {
-        Path socket = spec.layout().engineSocket(place.name());
-        Files.deleteIfExists(shimSocket(socket, sandbox));
+    for (NodePlace place : spec.places()) {
+      Path engine = spec.layout().engine(place.name());
+      if (Files.isDirectory(engine)) {
+        removeDeadSockets(
+            SHIM_SOCKETS, Files.readAttributes(engine, BasicFileAttributes.class).creationTime());
       }
     }
     removeCniResults(sandboxes);
@@ -48,9 +54,38 @@ final class EngineLeftovers {
     }
   }
 
-  /** Shims name their sockets by a hash, whatever the engine's own folders are. */
-  static Path shimSocket(Path engineSocket, String sandbox) {
-    return SHIM_SOCKETS.resolve(Sha256.hex(engineSocket + "/k8s.io/" + sandbox));
+  /**
+   * The shims of all engines of a machine have their sockets in one folder, named by a hash of the
+   * sandbox. One that is killed leaves its socket, and the engine then forgets the sandbox: nothing
+   * says any more whose socket it was. So those go that were made since a time and have no
+   * listener, which are of use to nobody.
+   */
+  static void removeDeadSockets(Path folder, FileTime since) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return;
+    }
+    try (DirectoryStream<Path> sockets = Files.newDirectoryStream(folder)) {
+      for (Path socket : sockets) {
+        if (isDead(socket, since)) {
+          Files.deleteIfExists(socket);
+        }
+      }
+    }
+  }
+
+  private static boolean isDead(Path socket, FileTime since) {
+    try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      BasicFileAttributes file = Files.readAttributes(socket, BasicFileAttributes.class);
+      if (file.isOther() && file.lastModifiedTime().compareTo(since) >= 0) {
+        channel.configureBlocking(false);
+        channel.connect(UnixDomainSocketAddress.of(socket));
+      }
+      return false;
+    } catch (ConnectException refused) {
+      return true;
+    } catch (IOException busyOrGone) {
+      return false;
+    }
   }
 
   /** One folder for all engines of the machine: only files of these sandboxes are touched. */
