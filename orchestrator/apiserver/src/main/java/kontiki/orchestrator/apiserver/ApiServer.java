@@ -46,6 +46,7 @@ import kontiki.orchestrator.apiserver.http.DiscoveryRoutes;
 import kontiki.orchestrator.apiserver.http.Dispatcher;
 import kontiki.orchestrator.apiserver.http.Entrance;
 import kontiki.orchestrator.apiserver.http.OpenApiRoutes;
+import kontiki.orchestrator.apiserver.http.Opening;
 import kontiki.orchestrator.apiserver.http.PathRoutes;
 import kontiki.orchestrator.apiserver.http.RequestChain;
 import kontiki.orchestrator.apiserver.http.RequestMetrics;
@@ -220,6 +221,7 @@ public final class ApiServer implements AutoCloseable {
         new ResourceRoutes(registry, special.subresources(), answers, tables, random);
     RequestChain chain =
         new RequestChain(
+            new Opening(definitions.served(), settings.requestTimeout()),
             authenticators.authentication(),
             audit,
             authorizer,

@@ -80,7 +80,21 @@ public final class TestApiServer implements AutoCloseable {
       AccessConfiguration access)
       throws IOException {
     Reloadable<EncryptionSettings> encryption = Reloadable.fixed(EncryptionSettings.NONE);
-    return start(folder, pki, storage, SERVICES, encryption, authorization, access);
+    return starting(folder, pki, storage, SERVICES, encryption, authorization, access).ready();
+  }
+
+  /** One that listens, and need not be ready. */
+  static TestApiServer starting(
+      Path folder, PkiDirectory pki, Storage storage, AccessConfiguration access)
+      throws IOException {
+    return starting(
+        folder,
+        pki,
+        storage,
+        SERVICES,
+        Reloadable.fixed(EncryptionSettings.NONE),
+        Reloadable.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
+        access);
   }
 
   /**
@@ -91,14 +105,15 @@ public final class TestApiServer implements AutoCloseable {
   public static TestApiServer withServices(
       Path folder, PkiDirectory pki, Storage storage, String services) throws IOException {
     List<Decider> authorization = List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC);
-    return start(
-        folder,
-        pki,
-        storage,
-        services,
-        Reloadable.fixed(EncryptionSettings.NONE),
-        Reloadable.fixed(authorization),
-        AccessConfiguration.DEFAULT);
+    return starting(
+            folder,
+            pki,
+            storage,
+            services,
+            Reloadable.fixed(EncryptionSettings.NONE),
+            Reloadable.fixed(authorization),
+            AccessConfiguration.DEFAULT)
+        .ready();
   }
 
   /** One that encrypts what lies in its store. */
@@ -106,17 +121,18 @@ public final class TestApiServer implements AutoCloseable {
       Path folder, PkiDirectory pki, Storage storage, Reloadable<EncryptionSettings> encryption)
       throws IOException {
     List<Decider> authorization = List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC);
-    return start(
-        folder,
-        pki,
-        storage,
-        SERVICES,
-        encryption,
-        Reloadable.fixed(authorization),
-        AccessConfiguration.DEFAULT);
+    return starting(
+            folder,
+            pki,
+            storage,
+            SERVICES,
+            encryption,
+            Reloadable.fixed(authorization),
+            AccessConfiguration.DEFAULT)
+        .ready();
   }
 
-  private static TestApiServer start(
+  private static TestApiServer starting(
       Path folder,
       PkiDirectory pki,
       Storage storage,
@@ -152,9 +168,7 @@ public final class TestApiServer implements AutoCloseable {
                 pki.key(CertificateSet.API_SERVER, "front-proxy")),
             authorization,
             access);
-    TestApiServer started = new TestApiServer(ApiServer.start(configuration, storage), pki, folder);
-    started.awaitReady();
-    return started;
+    return new TestApiServer(ApiServer.start(configuration, storage), pki, folder);
   }
 
   static ApiServerConfiguration.Store store(PkiDirectory pki, List<URI> endpoints) {
@@ -165,7 +179,7 @@ public final class TestApiServer implements AutoCloseable {
         pki.key(CertificateSet.STORE_CLIENT, "apiserver"));
   }
 
-  private void awaitReady() {
+  private TestApiServer ready() {
     boolean ready;
     try {
       ready = server.awaitReady(READY_WITHIN);
@@ -178,6 +192,7 @@ public final class TestApiServer implements AutoCloseable {
       close();
       throw new AssertionError("the API server did not become ready: " + problems);
     }
+    return this;
   }
 
   ApiServer server() {

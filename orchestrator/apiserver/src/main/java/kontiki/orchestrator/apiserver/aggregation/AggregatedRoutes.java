@@ -35,7 +35,11 @@ public final class AggregatedRoutes implements Dispatcher.PathRoute {
     if (parts.length < 4 || !parts[1].equals("apis")) {
       return false;
     }
-    Backend backend = aggregation.backend(new GroupVersion(parts[2], parts[3]));
+    GroupVersion version = new GroupVersion(parts[2], parts[3]);
+    if (aggregation.isUnasked(version)) {
+      throw Failures.unavailable("service unavailable: the API server has only just started");
+    }
+    Backend backend = aggregation.backend(version);
     if (backend == null) {
       return false;
     }

@@ -47,6 +47,7 @@ public final class AggregationLoop implements AutoCloseable {
   private final Probe probe;
   private final Thread thread;
   private volatile View view;
+  private volatile boolean hasAsked;
 
   /** What is served by others at one time, and all together for discovery. */
   private record View(
@@ -97,6 +98,18 @@ public final class AggregationLoop implements AutoCloseable {
       view = now;
     }
     return now.all();
+  }
+
+  /** Whether somebody else serves a version, and was not asked since this server started. */
+  boolean isUnasked(GroupVersion version) {
+    CachedObject record =
+        hasAsked ? null : resource.cache().named(version.version() + "." + version.group());
+    return record != null && isOfOthers(version, record.tree().ensureObject("spec"));
+  }
+
+  private boolean isOfOthers(GroupVersion version, JsonObject spec) {
+    return spec.object("service") != null
+        && !registry.catalog().versions(version.group()).contains(version.version());
   }
 
   /** Who serves a version of a group, where it is not this server. */
@@ -158,8 +171,7 @@ public final class AggregationLoop implements AutoCloseable {
         JsonObject spec = each.tree().ensureObject("spec");
         GroupVersion version =
             new GroupVersion(spec.string("group", ""), spec.string("version", ""));
-        boolean served = own.versions(version.group()).contains(version.version());
-        if (spec.object("service") != null && !served) {
+        if (isOfOthers(version, spec)) {
           Backend last = before.get(version);
           names.put(version, each.name());
           asked.put(version, threads.submit(() -> probe.probe(version, spec, last)));
@@ -171,6 +183,7 @@ public final class AggregationLoop implements AutoCloseable {
       found.put(each.getKey(), result(each.getValue()));
     }
     view = view(own, found);
+    hasAsked = true;
     names.forEach((version, name) -> {
       Backend backend = found.get(version);
       if (backend != null) {

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.Definition;
 import kontiki.orchestrator.api.custom.DefinitionNames;
@@ -61,7 +62,7 @@ public final class DefinitionLoop implements AutoCloseable {
   /** Why a definition could not be written when it was last tried: said once, not each time. */
   private final Map<String, String> refused = new HashMap<>();
 
-  private volatile boolean following;
+  private final CountDownLatch served = new CountDownLatch(1);
 
   /** A custom resource as it is served. */
   private record Resource(Definition definition, StoredResource stored) {}
@@ -84,9 +85,13 @@ public final class DefinitionLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Whether the definitions that there were at the start are served. */
+  /** Opens when the caches are filled, and the definitions that there were then are served. */
+  public CountDownLatch served() {
+    return served;
+  }
+
   public boolean isFollowing() {
-    return following;
+    return served.getCount() == 0;
   }
 
   private void run() {
@@ -99,7 +104,6 @@ public final class DefinitionLoop implements AutoCloseable {
         boolean settled;
         try {
           settled = settle(state);
-          following = true;
         } catch (StorageException e) {
           LOG.warn("definitions interrupted, retry_ms={} cause={}", RETRY_MILLIS, e.getMessage());
           settled = false;
@@ -124,6 +128,7 @@ public final class DefinitionLoop implements AutoCloseable {
     ended.retainAll(trees.values().stream().map(ObjectMeta::uid).toList());
     Map<String, DefinitionNames> names = DefinitionNames.decide(trees.values());
     serve(trees, names);
+    served.countDown();
     boolean settled = true;
     for (Map.Entry<String, JsonObject> each : trees.entrySet()) {
       settled &= settle(each.getKey(), each.getValue(), names.get(each.getKey()));

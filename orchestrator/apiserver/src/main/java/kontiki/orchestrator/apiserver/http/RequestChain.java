@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class RequestChain implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(RequestChain.class);
 
+  private final Opening opening;
   private final Authentication authentication;
   private final Audit audit;
   private final Impersonation impersonation;
@@ -43,6 +44,7 @@ public final class RequestChain implements HttpHandler {
   private final Answers answers;
 
   public RequestChain(
+      Opening opening,
       Authentication authentication,
       Audit audit,
       Authorizer authorizer,
@@ -50,6 +52,7 @@ public final class RequestChain implements HttpHandler {
       Entrance entrance,
       Dispatcher dispatcher,
       Answers answers) {
+    this.opening = opening;
     this.authentication = authentication;
     this.audit = audit;
     this.impersonation = new Impersonation(authorizer);
@@ -74,6 +77,8 @@ public final class RequestChain implements HttpHandler {
     HttpExchange exchange = request.exchange();
     try {
       // 1. TLS identity: the listener has verified the chain that the client showed.
+      // All that follows needs what is in the store: after a start, requests wait for that.
+      opening.await(request.info().path());
       // 2. Authentication: certificate, bearer token, or anonymous.
       request.identify(authentication.authenticate(exchange));
       // 3. Audit: the policy says what is written down; a log line comes at the end in any case.
