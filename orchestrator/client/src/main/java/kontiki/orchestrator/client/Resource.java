@@ -2,6 +2,7 @@ package kontiki.orchestrator.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,10 +171,14 @@ public final class Resource<T extends HasMetadata> {
     }
   }
 
-  /** Deletes every object that the list options select. */
+  /** Deletes every object that the list options select, in chunks: no request takes long. */
   public void deleteCollection(DeleteOptions options, ListOptions which) {
-    String path = ref.path(namespace, null, null) + which.query(false);
-    request("DELETE", path, JSON_TYPE, options.json());
+    String token = null;
+    do {
+      String path = ref.path(namespace, null, null) + which.page(CHUNK, token).query(false);
+      byte[] deleted = request("DELETE", path, JSON_TYPE, options.json());
+      token = ListReader.read(deleted, PartialObjectMetadata.class, false).continueToken();
+    } while (token != null);
   }
 
   /** POSTs or PUTs a body to a subresource such as binding, eviction or finalize. */

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.apiserver.cache;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -228,6 +229,23 @@ public final class WatchCache {
     lock.lock();
     try {
       return objects.get(key);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The key of the object so many places after a key; empty where there are fewer. */
+  public String keyAfter(String key, int places) {
+    lock.lock();
+    try {
+      Iterator<String> keys = objects.tailMap(key, false).keySet().iterator();
+      for (int place = 1; keys.hasNext(); place++) {
+        String next = keys.next();
+        if (place == places) {
+          return next;
+        }
+      }
+      return "";
     } finally {
       lock.unlock();
     }

@@ -85,8 +85,8 @@ public final class EncryptedStorage implements Storage {
   }
 
   @Override
-  public Page list(String prefix, String startAfter, int limit, long revision) {
-    Page page = storage.list(prefix, startAfter, limit, revision);
+  public Page list(String prefix, String startAfter, String last, int limit, long revision) {
+    Page page = storage.list(prefix, startAfter, last, limit, revision);
     List<Entry> entries = page.entries().stream().map(this::decrypted).toList();
     return new Page(entries, page.revision(), page.remaining());
   }

@@ -6,16 +6,21 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.apiserver.status.Failures;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a chunked list goes on.
  *
  * @param revision at which the list is read, 0 for the newest
  * @param start key of the last object that was returned, without the resource's prefix
+ * @param left how many objects come after it; null where they are not counted
  */
-record ContinueToken(long revision, String start) {
-  static String encode(long revision, String start) {
+record ContinueToken(long revision, String start, @Nullable Long left) {
+  String encode() {
     JsonObject token = JsonObject.of("v", "meta.k8s.io/v1", "rv", revision, "start", start);
+    if (left != null) {
+      token.put("left", left);
+    }
     return Base64.getUrlEncoder().withoutPadding().encodeToString(Json.write(token));
   }
 
@@ -25,7 +30,8 @@ record ContinueToken(long revision, String start) {
       JsonObject token = Json.parseObject(bytes);
       String start = token.string("start", "");
       if (token.string("v", "").equals("meta.k8s.io/v1") && !start.isEmpty()) {
-        return new ContinueToken(token.integer("rv", 0), start);
+        long left = token.integer("left", 0);
+        return new ContinueToken(token.integer("rv", 0), start, left > 0 ? left : null);
       }
     } catch (IllegalArgumentException | TreeSyntaxException e) {
       // Told below, like a token of the wrong form.

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.apiserver.registry;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
@@ -24,6 +23,9 @@ public final class ObjectReader {
 
   /** How long the newest state is awaited from the caches before it is read from the store. */
   static final long CACHE_PATIENCE_MILLIS = 100;
+
+  /** With many objects it is awaited for as long as reading them would take, at this pace. */
+  private static final int READ_IN_A_MILLISECOND = 5;
 
   private final Storage storage;
   private final StoreFeed feed;
@@ -58,10 +60,7 @@ public final class ObjectReader {
     if (entry == null) {
       throw call.resource().notFound(call.name());
     }
-    CachedObject cached = call.resource().cache().get(key);
-    return cached != null && cached.revision() == entry.revision()
-        ? cached
-        : CachedObject.of(entry, call.resource().cache().index());
+    return parse(call.resource(), entry);
   }
 
   /** The newest state of a resource, or of one namespace of it. */
@@ -69,7 +68,9 @@ public final class ObjectReader {
       throws InterruptedException {
     long revision = storage.currentRevision();
     String below = namespace.isEmpty() ? "" : namespace + "/";
-    if (feed.await(revision, CACHE_PATIENCE_MILLIS)) {
+    long reading = resource.cache().size() / READ_IN_A_MILLISECOND;
+    if (feed.await(
+        revision, Math.clamp(reading, CACHE_PATIENCE_MILLIS, FRESHNESS_TIMEOUT_MILLIS))) {
       return resource.cache().snapshot(below);
     }
     // The store moved on with keys that are none of ours, or the feed is behind.
@@ -91,7 +92,8 @@ public final class ObjectReader {
       throws InterruptedException {
     options.validate();
     if (!options.continueToken().isEmpty()) {
-      return continued(call, options, filter);
+      String prefix = call.resource().prefix() + below(call);
+      return new NextChunk(storage, call.resource(), prefix, options).read(filter);
     }
     WatchCache.Snapshot snapshot = snapshot(call, options);
     List<CachedObject> matching = matching(snapshot.objects(), filter, options);
@@ -101,9 +103,9 @@ public final class ObjectReader {
       return new ObjectList(matching, snapshot.revision(), "", null);
     }
     List<CachedObject> page = List.copyOf(matching.subList(0, limit));
-    String token =
-        ContinueToken.encode(snapshot.revision(), relative(call.resource(), page.getLast().key()));
     Long remaining = options.hasSelector() ? null : Long.valueOf(matching.size() - (long) limit);
+    String start = relative(call.resource(), page.getLast().key());
+    String token = new ContinueToken(snapshot.revision(), start, remaining).encode();
     return new ObjectList(page, snapshot.revision(), token, remaining);
   }
 
@@ -135,41 +137,6 @@ public final class ObjectReader {
     }
   }
 
-  /** The next chunk of a list, read at the revision at which the list began. */
-  private ObjectList continued(Call call, ListOptions options, Predicate<CachedObject> filter) {
-    ContinueToken token = ContinueToken.parse(options.continueToken());
-    StoredResource resource = call.resource();
-    String prefix = resource.prefix() + below(call);
-    String after = resource.prefix() + token.start();
-    if (!after.startsWith(prefix)) {
-      throw Failures.badRequest("continue key is not valid: it belongs to another list");
-    }
-    List<CachedObject> found = new ArrayList<>();
-    long at = token.revision();
-    long remaining;
-    try {
-      do {
-        int chunk = options.limit() == 0 ? 0 : options.limit() - found.size();
-        Storage.Page page = storage.list(prefix, after, chunk, at);
-        at = page.revision();
-        remaining = page.remaining();
-        if (!page.entries().isEmpty()) {
-          after = page.entries().getLast().key();
-        }
-        for (CachedObject each : parse(resource, page.entries())) {
-          if (filter.test(each)) {
-            found.add(each);
-          }
-        }
-      } while (remaining > 0 && found.size() < options.limit());
-    } catch (RevisionCompactedException e) {
-      throw Failures.expiredContinue(ContinueToken.encode(0, token.start()));
-    }
-    String next = remaining > 0 ? ContinueToken.encode(at, relative(resource, after)) : "";
-    Long left = remaining > 0 && !options.hasSelector() ? Long.valueOf(remaining) : null;
-    return new ObjectList(found, at, next, left);
-  }
-
   private static List<CachedObject> matching(
       List<CachedObject> all, Predicate<CachedObject> filter, ListOptions options) {
     return options.hasSelector() ? all.stream().filter(filter).toList() : all;
@@ -184,14 +151,14 @@ public final class ObjectReader {
   }
 
   private static List<CachedObject> parse(StoredResource resource, List<Storage.Entry> entries) {
-    List<CachedObject> objects = new ArrayList<>(entries.size());
-    for (Storage.Entry entry : entries) {
-      CachedObject cached = resource.cache().get(entry.key());
-      objects.add(
-          cached != null && cached.revision() == entry.revision()
-              ? cached
-              : CachedObject.of(entry, resource.cache().index()));
-    }
-    return objects;
+    return entries.stream().map(entry -> parse(resource, entry)).toList();
+  }
+
+  /** The cache's own object, where that is of the same revision. */
+  static CachedObject parse(StoredResource resource, Storage.Entry entry) {
+    CachedObject cached = resource.cache().get(entry.key());
+    return cached != null && cached.revision() == entry.revision()
+        ? cached
+        : CachedObject.of(entry, resource.cache().index());
   }
 }

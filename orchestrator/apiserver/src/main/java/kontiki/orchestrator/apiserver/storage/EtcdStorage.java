@@ -105,13 +105,13 @@ public final class EtcdStorage implements Storage {
   }
 
   @Override
-  public Page list(String prefix, String startAfter, int limit, long revision) {
+  public Page list(String prefix, String startAfter, String last, int limit, long revision) {
     List<Entry> entries = new ArrayList<>();
     long at = revision;
     String after = startAfter;
     while (true) {
       int chunk = limit == 0 ? LIST_CHUNK : Math.min(LIST_CHUNK, limit - entries.size());
-      RangeResponse response = range(prefix, after, chunk, at);
+      RangeResponse response = range(prefix, after, last, chunk, at);
       for (KeyValue each : response.getKvsList()) {
         entries.add(entry(each));
       }
@@ -158,11 +158,11 @@ public final class EtcdStorage implements Storage {
     }
   }
 
-  private RangeResponse range(String prefix, String after, int limit, long revision) {
+  private RangeResponse range(String prefix, String after, String last, int limit, long revision) {
     RangeRequest request =
         RangeRequest.newBuilder()
             .setKey(bytes(after.isEmpty() ? prefix : after + "\0"))
-            .setRangeEnd(KeyRange.prefixEnd(bytes(prefix)))
+            .setRangeEnd(last.isEmpty() ? KeyRange.prefixEnd(bytes(prefix)) : bytes(last + "\0"))
             .setLimit(limit)
             .setRevision(revision)
             .build();

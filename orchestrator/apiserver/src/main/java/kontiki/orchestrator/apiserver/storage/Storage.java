@@ -97,7 +97,17 @@ public interface Storage extends AutoCloseable {
    * @throws RevisionCompactedException when the revision is no longer kept
    * @throws FutureRevisionException when the store has not reached the revision
    */
-  Page list(String prefix, String startAfter, int limit, long revision);
+  default Page list(String prefix, String startAfter, int limit, long revision) {
+    return list(prefix, startAfter, "", limit, revision);
+  }
+
+  /**
+   * The same for a part of them. What remains is counted, so that it costs as much as the part has
+   * keys, whatever the limit.
+   *
+   * @param last no key greater than this one; empty for the end
+   */
+  Page list(String prefix, String startAfter, String last, int limit, long revision);
 
   /**
    * Hands over every key that starts with {@code prefix}, in key order and as they are at one

@@ -100,9 +100,9 @@ final class CachedStorage implements Storage {
   }
 
   @Override
-  public Page list(String below, String startAfter, int limit, long revision) {
+  public Page list(String below, String startAfter, String last, int limit, long revision) {
     if (revision != 0) {
-      Page page = store.list(below, startAfter, limit, revision);
+      Page page = store.list(below, startAfter, last, limit, revision);
       List<Entry> entries = page.entries().stream().map(CachedStorage::unwrap).toList();
       return new Page(entries, page.revision(), page.remaining());
     }
@@ -110,6 +110,7 @@ final class CachedStorage implements Storage {
     List<Entry> all =
         now.objects().stream()
             .filter(object -> object.key().compareTo(startAfter) > 0)
+            .filter(object -> last.isEmpty() || object.key().compareTo(last) <= 0)
             .map(CachedStorage::entry)
             .toList();
     int count = limit == 0 ? all.size() : Math.min(limit, all.size());

@@ -86,7 +86,7 @@ public final class MemoryStorage implements Storage {
   }
 
   @Override
-  public synchronized Page list(String prefix, String startAfter, int limit, long at) {
+  public synchronized Page list(String prefix, String startAfter, String last, int limit, long at) {
     if (at > revision) {
       throw new FutureRevisionException(at);
     }
@@ -100,6 +100,7 @@ public final class MemoryStorage implements Storage {
             .values()
             .stream()
             .filter(entry -> entry.key().startsWith(prefix))
+            .filter(entry -> last.isEmpty() || entry.key().compareTo(last) <= 0)
             .toList();
     List<Entry> page = limit == 0 || all.size() <= limit ? all : all.subList(0, limit);
     return new Page(List.copyOf(page), readAt, all.size() - page.size());

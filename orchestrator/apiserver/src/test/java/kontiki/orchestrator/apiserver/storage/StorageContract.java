@@ -125,6 +125,16 @@ public abstract class StorageContract {
   }
 
   @Test
+  void aPartOfAListEndsWithItsLastKeyAndCountsNoOther() {
+    for (int i = 0; i < 7; i++) {
+      create("k" + i, "v" + i);
+    }
+    Page part = storage().list(prefix(), prefix() + "k0", prefix() + "k4", 3, 0);
+    assertThat(part.entries().getLast().key()).isEqualTo(prefix() + "k3");
+    assertThat(part.remaining()).isEqualTo(1);
+  }
+
+  @Test
   void aRevisionAheadIsRefused() {
     long ahead = storage().currentRevision() + 1_000_000;
     assertThatThrownBy(() -> storage().list(prefix(), "", 0, ahead))

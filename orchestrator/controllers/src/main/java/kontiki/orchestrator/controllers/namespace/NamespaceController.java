@@ -19,6 +19,7 @@ import kontiki.orchestrator.client.Discovery;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.ResourceList;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
@@ -115,12 +116,12 @@ public final class NamespaceController implements Controller {
       return;
     }
     try {
-      List<PartialObjectMetadata> items = resource.listAll(ListOptions.ALL).items();
-      if (items.isEmpty()) {
+      ResourceList<PartialObjectMetadata> first = resource.list(ListOptions.ALL.page(1, null));
+      if (first.items().isEmpty() && first.continueToken() == null) {
         return;
       }
-      deleteAll(served, resource, items);
-      items = resource.listAll(ListOptions.ALL).items();
+      deleteAll(served, resource);
+      List<PartialObjectMetadata> items = resource.listAll(ListOptions.ALL).items();
       if (!items.isEmpty()) {
         left.merge(served.ref().qualifiedName(), items.size(), Integer::sum);
       }
@@ -135,16 +136,13 @@ public final class NamespaceController implements Controller {
     }
   }
 
-  private static void deleteAll(
-      Discovery.Served served,
-      Resource<PartialObjectMetadata> resource,
-      List<PartialObjectMetadata> items) {
+  private static void deleteAll(Discovery.Served served, Resource<PartialObjectMetadata> resource) {
     DeleteOptions options = DeleteOptions.DEFAULT.propagating("Background");
     if (served.verbs().contains("deletecollection")) {
       resource.deleteCollection(options, ListOptions.ALL);
       return;
     }
-    for (PartialObjectMetadata item : items) {
+    for (PartialObjectMetadata item : resource.listAll(ListOptions.ALL).items()) {
       if (item.getMetadata().getDeletionTimestamp() == null) {
         resource.deleteIfPresent(item.getMetadata().getName(), options);
       }

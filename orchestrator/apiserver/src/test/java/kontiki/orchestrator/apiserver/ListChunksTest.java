@@ -1,0 +1,139 @@
+package kontiki.orchestrator.apiserver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.storage.MemoryStorage;
+import kontiki.orchestrator.apiserver.storage.Storage;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Lists in chunks: what they hold while objects come and go, and what they cost the store. */
+class ListChunksTest {
+  /** The keys that the store has read or counted for lists. */
+  private static final AtomicLong LOOKED_AT = new AtomicLong();
+
+  @TempDir static Path folder;
+
+  private static TestApiServer server;
+  private static TestClient client;
+
+  /** The objects that there are, and whether each has the label. */
+  private final SortedMap<String, Boolean> there = new TreeMap<>();
+
+  private String path = "";
+
+  @BeforeAll
+  static void start() throws Exception {
+    Storage store = new MemoryStorage();
+    Storage counting =
+        (Storage)
+            Proxy.newProxyInstance(
+                Storage.class.getClassLoader(),
+                new Class<?>[] {Storage.class},
+                (_, method, arguments) -> {
+                  Object answer = method.invoke(store, arguments);
+                  if (answer instanceof Storage.Page page) {
+                    LOOKED_AT.addAndGet(page.entries().size() + page.remaining());
+                  }
+                  return answer;
+                });
+    server = TestApiServer.start(folder, RealEtcd.makePki(folder), counting);
+    client = new TestClient(server);
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    server.close();
+  }
+
+  private void inNamespace(String name) throws Exception {
+    client.post("/api/v1/namespaces", "{'metadata':{'name':'" + name + "'}}").ok();
+    path = "/api/v1/namespaces/" + name + "/configmaps";
+  }
+
+  /** Makes it where it is not, and deletes it where it is. */
+  private void turn(int number, boolean chosen) throws Exception {
+    String name = "m%04d".formatted(number);
+    if (there.remove(name) != null) {
+      client.delete(path + "/" + name).ok();
+    } else {
+      String map = "{'metadata':{'name':'%s','labels':{'chosen':'%s'}}}";
+      client.post(path, map.formatted(name, chosen)).ok();
+      there.put(name, chosen);
+    }
+  }
+
+  private interface Meanwhile {
+    void run() throws Exception;
+  }
+
+  private void assertWhole(int limit, boolean selects, Meanwhile meanwhile) throws Exception {
+    List<String> wanted =
+        there.keySet().stream()
+            .filter(name -> !selects || Boolean.TRUE.equals(there.get(name)))
+            .toList();
+    String query = path + "?limit=" + limit + (selects ? "&labelSelector=chosen%3Dtrue" : "");
+    List<String> names = new ArrayList<>();
+    String token = "";
+    while (token != null) {
+      JsonObject list = client.get(query + "&continue=" + token).ok();
+      list.objects("items").forEach(item -> names.add(item.stringAt("metadata", "name")));
+      token = list.stringAt("metadata", "continue");
+      if (token != null) {
+        assertThat(list.objects("items")).hasSize(limit);
+        assertThat(list.integerAt("metadata", "remainingItemCount"))
+            .isEqualTo(selects ? null : Long.valueOf(wanted.size() - (long) names.size()));
+        meanwhile.run();
+      }
+    }
+    assertThat(names).isEqualTo(wanted);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void allChunksTogetherAreTheListAsItWasAtFirst(int seed) throws Exception {
+    Random random = new Random(seed);
+    inNamespace("changing-" + seed);
+    Meanwhile changes =
+        () -> {
+          for (int i = 0; i < 8; i++) {
+            turn(random.nextInt(60), random.nextBoolean());
+          }
+        };
+    for (int i = 0; i < 6; i++) {
+      changes.run();
+    }
+    assertWhole(1 + seed, false, changes);
+    assertWhole(1 + seed, true, changes);
+  }
+
+  @Test
+  void theStoreLooksAtEachKeyAboutOnceHoweverManyChunksThereAre() throws Exception {
+    int count = 1_200;
+    inNamespace("long");
+    for (int number = 0; number < count; number++) {
+      turn(number, number % 550 < 2);
+    }
+    for (boolean selects : List.of(false, true)) {
+      long before = LOOKED_AT.get();
+      assertWhole(selects ? 2 : 20, selects, () -> {});
+      assertThat(LOOKED_AT.get() - before)
+          .as("with a selector: %s", selects)
+          .isLessThan(3L * count);
+    }
+  }
+}
