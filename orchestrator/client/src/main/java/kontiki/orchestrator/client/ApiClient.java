@@ -123,7 +123,9 @@ public final class ApiClient implements AutoCloseable {
   public ApiTransport.Answer raw(ApiRequest request) {
     try {
       limiter.acquire();
-      return transport.send(request);
+      ApiTransport.Answer answer = transport.send(request);
+      Headway.answered();
+      return answer;
     } catch (IOException e) {
       throw ApiException.unreachable(transport.server(), e);
     } catch (InterruptedException e) {

@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
  * instead.
  */
 public final class WorkLoop<K> implements AutoCloseable {
-  /** Every request has a deadline, so a worker that is at one key for so long hangs. */
+  /**
+   * Every request has a deadline, so a worker that is at a key and gets no answer for so long
+   * hangs.
+   */
   static final Duration HANGS_AFTER = Duration.ofMinutes(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkLoop.class);
@@ -36,7 +39,7 @@ public final class WorkLoop<K> implements AutoCloseable {
   private final WorkQueue<K> queue;
   private final Reconcile<K> reconcile;
   private final List<Thread> workers = new CopyOnWriteArrayList<>();
-  private final Map<K, Long> begunNanos = new ConcurrentHashMap<>();
+  private final Map<K, Headway> working = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   public WorkLoop(String name, WorkQueue<K> queue, Reconcile<K> reconcile) {
@@ -75,8 +78,8 @@ public final class WorkLoop<K> implements AutoCloseable {
   }
 
   private void work(K key) throws InterruptedException {
-    begunNanos.put(key, System.nanoTime());
-    try {
+    try (Headway headway = Headway.begin()) {
+      working.put(key, headway);
       Duration later = reconcile.reconcile(key);
       queue.forget(key);
       if (later != null) {
@@ -93,7 +96,7 @@ public final class WorkLoop<K> implements AutoCloseable {
       LOG.error("loop={} key={} event=defect", name, key, e);
       queue.addRateLimited(key);
     } finally {
-      begunNanos.remove(key);
+      working.remove(key);
       queue.done(key);
     }
   }
@@ -105,18 +108,19 @@ public final class WorkLoop<K> implements AutoCloseable {
         return Optional.of("worker " + worker.getName() + " has ended");
       }
     }
-    long now = System.nanoTime();
-    return begunNanos.entrySet().stream()
-        .filter(begun -> now - begun.getValue() > HANGS_AFTER.toNanos())
-        .findFirst()
-        .map(begun ->
-            "loop "
-                + name
-                + " has been at "
-                + begun.getKey()
-                + " for "
-                + Duration.ofNanos(now - begun.getValue()).toSeconds()
-                + " s");
+    return stuckAt(System.nanoTime());
+  }
+
+  Optional<String> stuckAt(long nanos) {
+    for (Map.Entry<K, Headway> each : working.entrySet()) {
+      Duration silence = Duration.ofNanos(nanos - each.getValue().lastNanos());
+      if (silence.compareTo(HANGS_AFTER) >= 0) {
+        return Optional.of(
+            "loop %s has been at %s without an answer for %d min"
+                .formatted(name, each.getKey(), silence.toMinutes()));
+      }
+    }
+    return Optional.empty();
   }
 
   @Override

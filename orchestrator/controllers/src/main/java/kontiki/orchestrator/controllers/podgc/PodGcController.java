@@ -6,11 +6,11 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeMap;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Pods;
@@ -83,21 +83,33 @@ public final class PodGcController implements Controller {
     plan.abandoned().forEach(this::fail);
     plan.abandoned().forEach(this::remove);
     plan.finished().forEach(this::remove);
-    Set<String> gone = new HashSet<>();
+    Map<String, List<Pod>> orphans = new TreeMap<>();
     for (Pod pod : plan.orphaned()) {
-      gone.add(Pods.nodeName(pod));
+      orphans.computeIfAbsent(Pods.nodeName(pod), _ -> new ArrayList<>()).add(pod);
     }
-    missing.keySet().retainAll(gone);
+    missing.keySet().retainAll(orphans.keySet());
     Instant now = clock.instant();
-    for (Pod pod : plan.orphaned()) {
-      String node = Pods.nodeName(pod);
-      Instant since = missing.computeIfAbsent(node, n -> now);
-      if (!now.isBefore(since.plus(QUARANTINE)) && nodes.find(node).isEmpty()) {
-        fail(DisruptionTarget.mark(pod, "DeletionByPodGC", "PodGC: node no longer exists", now));
-        remove(pod);
+    orphans.keySet().forEach(node -> missing.putIfAbsent(node, now));
+    orphans.forEach((node, its) -> {
+      if (!now.isBefore(missing.getOrDefault(node, now).plus(QUARANTINE))) {
+        removeOrphans(node, its);
       }
-    }
+    });
     return PERIOD;
+  }
+
+  /** With many nodes the plan is minutes old by now: others may have removed its pods. */
+  private void removeOrphans(String node, List<Pod> planned) {
+    List<Pod> left =
+        planned.stream().filter(pod -> podStore.get(Store.key(pod)).isPresent()).toList();
+    if (left.isEmpty() || nodes.find(node).isPresent()) {
+      return;
+    }
+    for (Pod pod : left) {
+      String why = "PodGC: node no longer exists";
+      fail(DisruptionTarget.mark(pod, "DeletionByPodGC", why, clock.instant()));
+      remove(pod);
+    }
   }
 
   /** Lets the pod's controller see that it ended, not just vanished. */

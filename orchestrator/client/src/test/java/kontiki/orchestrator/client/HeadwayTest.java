@@ -1,0 +1,56 @@
+package kontiki.orchestrator.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Node;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
+import kontiki.orchestrator.client.memory.MemoryApi;
+import org.junit.jupiter.api.Test;
+
+/** A loop that is at one key for long hangs only if it gets no answers. */
+class HeadwayTest {
+  private final ApiClient client =
+      new ApiClient(new MemoryApi(InstantSource.system(), new Random(1)));
+
+  private void ask() {
+    assertThat(client.resource(Node.class).find("gone")).isEmpty();
+  }
+
+  /** Just when what has happened up to now is too long ago. */
+  private static long tooLate() {
+    return System.nanoTime() + WorkLoop.HANGS_AFTER.toNanos();
+  }
+
+  @Test
+  void eachAnswerCountsAlsoOneToAThreadThatHelps() throws InterruptedException {
+    List<Optional<String>> seen = new ArrayList<>();
+    AtomicReference<WorkLoop<String>> loop = new AtomicReference<>();
+    WorkQueue<String> queue = new WorkQueue<>(InstantSource.system());
+    loop.set(
+        new WorkLoop<>(
+            "sweep",
+            queue,
+            _ -> {
+              long later = tooLate();
+              seen.add(loop.get().stuckAt(later));
+              ask();
+              seen.add(loop.get().stuckAt(later));
+              later = tooLate();
+              Thread.ofVirtual().start(this::ask).join();
+              seen.add(loop.get().stuckAt(later));
+              return null;
+            }));
+    queue.add("all");
+    assertThat(loop.get().step()).isTrue();
+    assertThat(seen)
+        .containsExactly(
+            Optional.of("loop sweep has been at all without an answer for 5 min"),
+            Optional.empty(),
+            Optional.empty());
+  }
+}
