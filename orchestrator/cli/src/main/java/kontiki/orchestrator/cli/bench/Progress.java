@@ -6,14 +6,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One line about what runs, written again and again where standard error is a terminal. And Ctrl-C:
- * it asks the benchmark to end, and the process waits, for a bounded time, until the benchmark has
- * deleted what it made. Any thread may ask whether it was pressed; the rest is the command's
- * thread's.
+ * One line about what runs, written again and again where standard error is a terminal, and twice a
+ * minute elsewhere. And Ctrl-C: it asks the benchmark to end, and the process waits, for a bounded
+ * time, until the benchmark has deleted what it made. Any thread may ask whether it was pressed;
+ * the rest is the command's thread's.
  */
 public final class Progress implements AutoCloseable {
   private static final String ERASE = "\r\u001b[K";
   private static final long CLEAN_UP_SECONDS = 60;
+  private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final PrintStream err;
   private final boolean shown;
@@ -21,9 +22,10 @@ public final class Progress implements AutoCloseable {
   private final Thread hook = Thread.ofPlatform().name("bench-interrupt").unstarted(this::ask);
   private volatile boolean interrupted;
   private String what = "";
+  private long loggedNanos = System.nanoTime();
 
   /**
-   * @param shown whether the line is written
+   * @param shown whether the line is written in place
    */
   public Progress(PrintStream err, boolean shown) {
     this.err = err;
@@ -56,6 +58,9 @@ public final class Progress implements AutoCloseable {
     if (shown) {
       err.print(ERASE + line);
       err.flush();
+    } else if (!line.isEmpty() && System.nanoTime() - loggedNanos > LOG_NANOS) {
+      loggedNanos = System.nanoTime();
+      err.println(line);
     }
   }
 

@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -33,6 +35,7 @@ final class SimulatedPods {
       "&sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
 
   private static final Duration AGAIN = Duration.ofMillis(500);
+  private static final Duration RETRY = Duration.ofSeconds(10);
   private static final String RUNNING =
       """
       {"metadata": {"uid": "%1$s"},
@@ -175,7 +178,10 @@ final class SimulatedPods {
         "100." + (64 + (number >> 16 & 63)) + "." + (number >> 8 & 255) + "." + (number & 255);
     JsonObject status = Json.parseObject(RUNNING.formatted(uid, now, address));
     boolean told =
-        calls.attempt("say that a pod runs", "PATCH", path + "/status", status).isPresent();
+        insist(
+            uid,
+            Stage.BOUND,
+            () -> calls.attempt("say that a pod runs", "PATCH", path + "/status", status));
     if (told && stages.replace(uid, Stage.BOUND, Stage.RUNNING)) {
       running.incrementAndGet();
     }
@@ -184,6 +190,23 @@ final class SimulatedPods {
   private void remove(String uid, String path) {
     JsonObject options =
         JsonObject.of("gracePeriodSeconds", 0L, "preconditions", JsonObject.of("uid", uid));
-    var _ = calls.attempt("remove a pod", "DELETE", path, options);
+    var _ = insist(uid, Stage.ENDING, () -> calls.attempt("remove a pod", "DELETE", path, options));
+  }
+
+  /**
+   * As a kubelet whose server is away: asks again while the pod is as it was. Whether it was done.
+   */
+  private boolean insist(String uid, Stage stage, Supplier<Optional<JsonObject>> request) {
+    try {
+      while (stages.get(uid) == stage) {
+        if (request.get().isPresent()) {
+          return true;
+        }
+        Thread.sleep(RETRY);
+      }
+    } catch (InterruptedException ended) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
   }
 }

@@ -239,11 +239,12 @@ final class Simulation implements AutoCloseable {
   /** Deletes the namespace and all marked nodes, and waits for the namespace to be gone. */
   private void clear(String what) throws InterruptedException {
     progress.begin("removing " + what);
-    JsonObject options = new JsonObject();
-    var _ = calls.attempt("remove", "DELETE", SimulatedNodes.NODES + MARKED, options);
-    var _ = calls.attempt("remove", "DELETE", SimulatedNodes.LEASES + MARKED, options);
-    var _ = calls.attempt("remove", "DELETE", PODS + "?gracePeriodSeconds=0", options);
-    var _ = calls.attempt("remove", "DELETE", NAMESPACES + "/" + NAMESPACE, options);
+    var _ = calls.attempt("remove", "DELETE", SimulatedNodes.NODES + MARKED, new JsonObject());
+    var _ = calls.attempt("remove", "DELETE", SimulatedNodes.LEASES + MARKED, new JsonObject());
+    if (isThere()) {
+      var _ = calls.attempt("remove", "DELETE", PODS + "?gracePeriodSeconds=0", new JsonObject());
+      var _ = calls.attempt("remove", "DELETE", NAMESPACES + "/" + NAMESPACE, new JsonObject());
+    }
     while (isThere()) {
       Thread.sleep(TICK);
     }
