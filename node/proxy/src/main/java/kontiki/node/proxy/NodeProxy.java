@@ -1,5 +1,6 @@
 package kontiki.node.proxy;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.io.IOException;
@@ -49,6 +50,7 @@ public final class NodeProxy implements AutoCloseable {
    * @param node where programs run
    * @param mode that of the proxy
    * @param plugins finds who makes the network instead, where anybody may
+   * @param condition tells the cluster when policies fail
    */
   public record Executors(
       Surroundings node,
@@ -56,7 +58,8 @@ public final class NodeProxy implements AutoCloseable {
       ServiceProxy proxy,
       PodNetwork network,
       Optional<OtherPlugins> plugins,
-      Optional<ClusterDns> dns) {}
+      Optional<ClusterDns> dns,
+      NetworkCondition condition) {}
 
   private final Own own;
   private final Executors executors;
@@ -70,6 +73,7 @@ public final class NodeProxy implements AutoCloseable {
   private final ClusterWatch cluster;
   private final Policies policies;
   private List<ServicePlan> led = List.of();
+  private boolean policiesMayExist;
   private @Nullable PodNetworkPlan network;
   private Optional<OtherPlugin> plugin = Optional.empty();
   private @Nullable SortedSet<String> announced;
@@ -144,7 +148,7 @@ public final class NodeProxy implements AutoCloseable {
     switch (part) {
       case RULES -> applyRules(verifies);
       case DNS -> applyNames();
-      case POLICIES -> applyPolicies();
+      case POLICIES -> applyPoliciesAndTell();
       case NETWORK -> applyNetwork();
       case BALANCERS -> applyBalancers(verifies);
     }
@@ -154,6 +158,11 @@ public final class NodeProxy implements AutoCloseable {
     long start = System.nanoTime();
     view.inZone(cluster.own().map(ClusterView::zone).orElse(""));
     List<ServicePlan> plans = view.plans(cluster.services(), cluster.slices());
+    policiesMayExist = policies.mayExist();
+    if (executors.proxy().showClients(policiesMayExist)) {
+      // No flow is to keep the way that it had.
+      led = List.of();
+    }
     executors.proxy().apply(plans);
     Difference<ServicePlan> change = Difference.between(led, plans);
     for (List<String> call : ConntrackPlan.between(ports(change.gone()), ports(change.come()))) {
@@ -182,6 +191,23 @@ public final class NodeProxy implements AutoCloseable {
   private void applyNames() throws IOException {
     if (executors.dns().isPresent()) {
       executors.dns().get().apply(names.of(cluster.services(), cluster.slices()));
+    }
+  }
+
+  private void applyPoliciesAndTell() throws IOException {
+    Optional<Node> node = cluster.own();
+    try {
+      applyPolicies();
+    } catch (IOException failed) {
+      node.ifPresent(one -> executors.condition().failed(one, String.valueOf(failed.getMessage())));
+      throw failed;
+    } finally {
+      if (policiesMayExist != policies.mayExist()) {
+        loop.changed(Part.RULES);
+      }
+    }
+    if (node.isPresent()) {
+      executors.condition().mended(node.get());
     }
   }
 

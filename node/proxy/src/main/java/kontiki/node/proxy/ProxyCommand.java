@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import kontiki.node.proxy.NetworkCondition.AsNode;
 import kontiki.node.proxy.NodeProxy.Executors;
 import kontiki.node.proxy.dns.ClusterDns;
 import kontiki.node.proxy.dns.DnsFlags;
@@ -165,23 +166,20 @@ public final class ProxyCommand implements Callable<Integer> {
       return 0;
     }
     checkAddress();
-    if (proxyMode == ProxyMode.USERSPACE) {
-      LOG.warn(
-          "network policies do not hold for connections to services, which this mode makes as the"
-              + " node: use --proxy-mode=nftables where policies matter");
-    }
     try (ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kube-proxy")) {
       api.awaitServer();
       List<Ranges> ranges = Ranges.all(clusterCidr, serviceRange, dnsFlags.address());
+      AsNode asNode = tunnelFlags.asNode(api);
       Executors executors =
           new Executors(
               Surroundings.HERE,
               proxyMode,
               proxyMode.proxy(Surroundings.HERE, ranges, SelectorProvider.provider()),
               new PodNetwork(
-                  Surroundings.HERE, cniConfiguration, cniData, tunnelFlags.keys(nodeName)),
+                  Surroundings.HERE, cniConfiguration, cniData, tunnelFlags.keys(nodeName, asNode)),
               plugins(),
-              dns);
+              dns,
+              new NetworkCondition(asNode, InstantSource.system()));
       Own node = new Own(nodeName, nodeIp, List.of(clusterCidr.split(",")));
       try (NodeProxy proxy = new NodeProxy(api, node, network, executors)) {
         dns.ifPresent(server -> server.follow(api));

@@ -128,6 +128,11 @@ public enum ProxyMode {
     }
 
     @Override
+    public boolean showClients(boolean needed) {
+      return chosen.showClients(needed);
+    }
+
+    @Override
     public void verify() throws IOException {
       chosen.verify();
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.node.proxy.NetworkCondition.AsNode;
 import kontiki.node.proxy.network.TunnelKeys;
 import kontiki.node.proxy.network.TunnelKeys.Identity;
 import kontiki.orchestrator.client.ApiClient;
@@ -20,7 +21,10 @@ final class TunnelFlags {
   @Option(
       names = "--node-kubeconfig",
       paramLabel = "FILE",
-      description = "How the node itself reaches the API server, to publish its tunnel's key.")
+      description = {
+        "How the node itself reaches the API server, to publish its tunnel's key and to say when",
+        "network policies fail."
+      })
   private @Nullable Path kubeconfig;
 
   @Option(
@@ -38,14 +42,30 @@ final class TunnelFlags {
       description = "The authority of the nodes' certificates towards each other.")
   private @Nullable Path authority;
 
-  TunnelKeys keys(String node) {
+  /**
+   * The node's own access, which may be there only later.
+   *
+   * @param proxy serves where none is named
+   */
+  AsNode asNode(ApiClient proxy) {
+    Path access = kubeconfig;
+    if (access == null) {
+      return call -> call.accept(proxy.resource(Node.class));
+    }
+    return call -> {
+      try (ApiClient api = ApiClient.connect(KubeConfig.load(access), "kube-proxy")) {
+        call.accept(api.resource(Node.class));
+      }
+    };
+  }
+
+  TunnelKeys keys(String node, AsNode asNode) {
     if (kubeconfig == null || certificate == null || key == null || authority == null) {
       return TunnelKeys.NONE;
     }
-    Path access = kubeconfig;
     return new TunnelKeys(
         new Identity(certificate, key, authority),
-        annotation -> publish(access, node, annotation),
+        annotation -> publish(asNode, node, annotation),
         InstantSource.system());
   }
 
@@ -56,12 +76,10 @@ final class TunnelFlags {
         : Optional.of(TlsIdentity.load(certificate, key, authority));
   }
 
-  private static void publish(Path kubeconfig, String node, String annotation) throws IOException {
-    try (ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kube-proxy")) {
-      Map<String, String> annotations = Map.of(TunnelKeys.ANNOTATION, annotation);
-      Node unused =
-          api.resource(Node.class)
-              .mergePatch(node, Map.of("metadata", Map.of("annotations", annotations)));
-    }
+  private static void publish(AsNode asNode, String node, String annotation) throws IOException {
+    Map<String, String> annotations = Map.of(TunnelKeys.ANNOTATION, annotation);
+    asNode.with(nodes -> {
+      Node unused = nodes.mergePatch(node, Map.of("metadata", Map.of("annotations", annotations)));
+    });
   }
 }

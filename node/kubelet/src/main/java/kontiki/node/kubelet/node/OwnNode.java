@@ -2,6 +2,7 @@ package kontiki.node.kubelet.node;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import kontiki.node.kubelet.plan.PodAdmission;
@@ -76,6 +77,16 @@ public final class OwnNode implements NodeGate, AutoCloseable {
                 .orElse(PodNeeds.amounts(status.getCapacity()))
                 .only(PodNeeds::isExtended))
         .orElse(Amounts.NONE);
+  }
+
+  /** The proxy says so while network policies do not count on the node. */
+  @Override
+  public Optional<String> withoutNetwork() {
+    return informer.store().get(name).map(Node::getStatus).stream()
+        .flatMap(status -> status.getConditions().stream())
+        .filter(one -> "NetworkUnavailable".equals(one.getType()) && "True".equals(one.getStatus()))
+        .map(one -> Objects.requireNonNullElse(one.getMessage(), "NetworkUnavailable"))
+        .findFirst();
   }
 
   /** A static pod waits for no server: it may be one. */

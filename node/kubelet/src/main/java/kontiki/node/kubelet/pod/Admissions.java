@@ -5,6 +5,8 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +124,20 @@ final class Admissions {
           "seLinuxOptions have no effect: SELinux is not enabled on the host");
     }
     return why.orElse(null);
+  }
+
+  /**
+   * Lets a pod that the node has taken get its sandbox.
+   *
+   * @throws UncheckedIOException while the node has no network for it
+   */
+  void requireNetwork(Pod pod) {
+    Optional<String> why = gate.withoutNetwork();
+    if (why.isPresent() && !Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
+      String message = "network is not ready: " + why.get();
+      events.warning(pod, null, "NetworkNotReady", message);
+      throw new UncheckedIOException(new IOException(message));
+    }
   }
 
   /**

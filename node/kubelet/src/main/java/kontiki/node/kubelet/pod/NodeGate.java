@@ -15,6 +15,11 @@ public interface NodeGate {
     return Amounts.NONE;
   }
 
+  /** Why pods that need a network of their own wait; empty where they get one. */
+  default Optional<String> withoutNetwork() {
+    return Optional.empty();
+  }
+
   /** The same, asking another one too. */
   default NodeGate and(NodeGate other) {
     return pod -> refusal(pod).or(() -> other.refusal(pod));

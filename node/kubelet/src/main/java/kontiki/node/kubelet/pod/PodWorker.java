@@ -337,6 +337,7 @@ final class PodWorker implements AutoCloseable {
       tools.executor().stopPod(pod, runs, PodExecutor.gracePeriod(pod), podIp);
     }
     if (actions.sandboxAttempt() != null) {
+      tools.admissions().requireNetwork(pod);
       files.prepare(pod, null);
       tools
           .executor()

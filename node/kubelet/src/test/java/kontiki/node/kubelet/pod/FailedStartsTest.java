@@ -6,15 +6,19 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
+import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +73,37 @@ class FailedStartsTest {
 
       now.set(now.get().plusSeconds(1));
       kubelet.await("a", "ready", KubeletUnderTest::ready);
+    }
+  }
+
+  private static void sayNetworkUnavailable(KubeletUnderTest kubelet, String status) {
+    Map<String, String> condition =
+        Map.of("type", "NetworkUnavailable", "status", status, "message", "policies fail");
+    kubelet
+        .client()
+        .resource(Node.class)
+        .mergePatchStatus(
+            KubeletUnderTest.NODE, Map.of("status", Map.of("conditions", List.of(condition))));
+  }
+
+  @Test
+  void noPodGetsANetworkWhileTheNodeSaysThatItHasNone() throws Exception {
+    try (FakeNode node = FakeNode.start(directory)) {
+      KubeletUnderTest kubelet = node.kubelet();
+      node.ready("before", FakeNode.container().build());
+      sayNetworkUnavailable(kubelet, "True");
+      PodSpecBuilder spec = new PodSpecBuilder().addToContainers(FakeNode.container().build());
+      kubelet.create("host", new PodSpecBuilder(spec.build()).withHostNetwork(true).build());
+      kubelet.await("host", "ready", KubeletUnderTest::ready);
+      kubelet.create("own", spec.build());
+      KubeletUnderTest.await(
+          () -> "nobody has said why the pod waits",
+          () ->
+              kubelet.client().resource(Event.class).listAll(ListOptions.ALL).items().stream()
+                  .anyMatch(one -> "network is not ready: policies fail".equals(one.getMessage())));
+      assertThat(KubeletUnderTest.ready(kubelet.pods().get("own"))).isFalse();
+      sayNetworkUnavailable(kubelet, "False");
+      kubelet.await("own", "ready", KubeletUnderTest::ready);
     }
   }
 

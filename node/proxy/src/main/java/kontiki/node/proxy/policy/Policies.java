@@ -119,6 +119,11 @@ public final class Policies implements AutoCloseable {
     }
   }
 
+  /** Whether the cluster has policies, or it is not known yet that it has none. */
+  public boolean mayExist() {
+    return !policies.hasSynced() || !policies.store().list().isEmpty();
+  }
+
   private void apply(IpFamily family, RuleSet next) throws IOException {
     NftablesTable table = Objects.requireNonNull(tables.get(family));
     if (next.equals(applied.get(family))) {

@@ -9,6 +9,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import kontiki.node.proxy.rules.Endpoint;
 import org.slf4j.Logger;
@@ -26,13 +27,18 @@ final class TcpRelay implements Relay {
   private static final Logger LOG = LoggerFactory.getLogger(TcpRelay.class);
 
   private final SelectorProvider sockets;
+  private final Set<SocketChannel> clients;
   private final ServerSocketChannel listener;
   private final int port;
   private final Chooser chooser = new Chooser();
   private final Semaphore free = new Semaphore(CONNECTIONS_LIMIT);
 
-  TcpRelay(SelectorProvider sockets) throws IOException {
+  /**
+   * @param clients has the connections that are open, which outlast the relay
+   */
+  TcpRelay(SelectorProvider sockets, Set<SocketChannel> clients) throws IOException {
     this.sockets = sockets;
+    this.clients = clients;
     this.listener = sockets.openServerSocketChannel();
     listener.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
     this.port = ((InetSocketAddress) listener.getLocalAddress()).getPort();
@@ -69,9 +75,11 @@ final class TcpRelay implements Relay {
   }
 
   private void lead(SocketChannel client) {
+    clients.add(client);
     try (client) {
       InetAddress from = ((InetSocketAddress) client.getRemoteAddress()).getAddress();
-      Optional<SocketChannel> found = connect(from);
+      // Who has closed the relay meanwhile did not find this one among the clients.
+      Optional<SocketChannel> found = isOpen() ? connect(from) : Optional.empty();
       if (found.isPresent()) {
         try (SocketChannel endpoint = found.get()) {
           Thread back = Thread.ofVirtual().name("relayed-back").start(() -> copy(endpoint, client));
@@ -84,6 +92,7 @@ final class TcpRelay implements Relay {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } finally {
+      clients.remove(client);
       free.release();
     }
   }

@@ -1,6 +1,7 @@
 package kontiki.node.proxy.relay;
 
 import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import kontiki.node.proxy.rules.Endpoint;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServicePlan;
@@ -19,12 +21,15 @@ import kontiki.node.proxy.rules.ServiceProxy;
  * The mode userspace: rules of the kernel lead to ports of this process on loopback, and this
  * process to the endpoints, which see the node's address. Whoever was not led there by these rules
  * does not reach them from other machines. Java speaks no SCTP: such services stay with the kernel.
- * For one thread.
+ * So do all while there are network policies, to which a relayed connection is the node's own. For
+ * one thread.
  */
 public final class UserspaceProxy implements ServiceProxy {
   private final ServiceProxy kernel;
   private final SelectorProvider sockets;
   private final Map<String, Relay> relays = new HashMap<>();
+  private final Set<SocketChannel> relayed = ConcurrentHashMap.newKeySet();
+  private boolean showsClients;
 
   /**
    * Relays in the network namespace of these sockets.
@@ -37,11 +42,18 @@ public final class UserspaceProxy implements ServiceProxy {
   }
 
   @Override
+  public boolean showClients(boolean needed) {
+    boolean changes = showsClients != needed;
+    showsClients = needed;
+    return changes;
+  }
+
+  @Override
   public void apply(List<ServicePlan> services) throws IOException {
     Set<String> used = new HashSet<>();
     List<ServicePlan> led = new ArrayList<>();
     for (ServicePlan plan : services) {
-      if (plan.service().protocol() == Protocol.SCTP) {
+      if (showsClients || plan.service().protocol() == Protocol.SCTP) {
         led.add(plan);
       } else {
         led.add(
@@ -57,6 +69,11 @@ public final class UserspaceProxy implements ServiceProxy {
         relay.close();
       }
     }
+    if (showsClients) {
+      for (SocketChannel unjudged : relayed) {
+        unjudged.close();
+      }
+    }
   }
 
   private Optional<Endpoint> relay(
@@ -69,7 +86,10 @@ public final class UserspaceProxy implements ServiceProxy {
     used.add(name);
     Relay relay = relays.get(name);
     if (relay == null || !relay.isOpen()) {
-      relay = service.protocol() == Protocol.UDP ? new UdpRelay(sockets) : new TcpRelay(sockets);
+      relay =
+          service.protocol() == Protocol.UDP
+              ? new UdpRelay(sockets)
+              : new TcpRelay(sockets, relayed);
       relays.put(name, relay);
     }
     relay.update(endpoints, service.affinitySeconds());

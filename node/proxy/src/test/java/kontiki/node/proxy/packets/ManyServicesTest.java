@@ -67,7 +67,7 @@ class ManyServicesTest {
     return "10." + second + "." + number / 250 + "." + (number % 250 + 1);
   }
 
-  private static EndpointSlice slice(int service, int first, int count) {
+  static EndpointSlice slice(int service, int first, int count) {
     List<Endpoint> endpoints =
         IntStream.range(first, first + count)
             .mapToObj(one -> new EndpointBuilder().withAddresses(address(244, one)).build())

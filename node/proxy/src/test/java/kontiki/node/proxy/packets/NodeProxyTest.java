@@ -9,19 +9,27 @@ import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.network.OtherPlugins;
 import kontiki.node.proxy.policy.Policies;
 import kontiki.node.proxy.program.Surroundings;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,6 +94,73 @@ class NodeProxyTest {
       server.faults(MemoryApi.Faults.NONE);
       running.await(() -> Files.exists(configuration));
       assertThat(node.run("nft", "list", "tables")).contains(Policies.TABLE);
+    }
+  }
+
+  private List<String> conditions() {
+    return api.resource(Node.class).get("n1").getStatus().getConditions().stream()
+        .map(one -> one.getType() + "=" + one.getStatus() + " " + one.getReason())
+        .toList();
+  }
+
+  @Test
+  void aNodeThatRunsSaysWhileAPolicyDoesNotCount() throws Exception {
+    try (Lab lab = new Lab();
+        RunningProxy running = new RunningProxy(lab, api, folder)) {
+      running.await(() -> running.proxy.behind().isEmpty());
+      server.faults((method, path) ->
+          path.contains("/pods") ? MemoryApi.Fault.FORBIDDEN : MemoryApi.Fault.NONE);
+      addPolicy();
+      running.await(() -> conditions().contains("NetworkUnavailable=True NetworkPoliciesFailed"));
+      server.faults(MemoryApi.Faults.NONE);
+      running.await(() -> conditions().contains("NetworkUnavailable=False NetworkPoliciesApplied"));
+      assertThat(Lab.run("ip netns exec " + lab.node + " nft list tables"))
+          .contains(Policies.TABLE);
+    }
+  }
+
+  private void addServiceOfPodA() {
+    api.resource(Service.class).create(ManyServicesTest.service(0));
+    api.resource(EndpointSlice.class)
+        .create(
+            new EndpointSliceBuilder(ManyServicesTest.slice(0, 0, 0))
+                .addNewEndpoint()
+                .withAddresses("10.244.1.2")
+                .endEndpoint()
+                .build());
+  }
+
+  @Test
+  void policiesHoldInTheModeUserspaceAlsoForWhatItHasRelayed() throws Exception {
+    addServiceOfPodA();
+    addPod("default", "10.244.1.2");
+    addPod("kube-system", "10.244.1.3");
+    InetSocketAddress service = new InetSocketAddress("10.96.0.1", 80);
+    try (Lab lab = new Lab();
+        RunningProxy running = new RunningProxy(lab, api, folder, ProxyMode.USERSPACE);
+        ServerSocketChannel listener = Namespace.in(lab.podA, ServerSocketChannel::open);
+        SocketChannel client = Namespace.in(lab.podB, SocketChannel::open)) {
+      listener.bind(new InetSocketAddress("10.244.1.2", 8080));
+      Callable<Boolean> isRelayed =
+          () -> Lab.run("ip netns exec " + lab.node + " nft list ruleset").contains("127.0.0.1 . ");
+      running.await(() -> running.proxy.behind().isEmpty() && isRelayed.call());
+      client.connect(service);
+      try (SocketChannel relayed = listener.accept()) {
+        assertThat(relayed.getRemoteAddress().toString()).doesNotContain("10.244.1.3");
+        addPolicy();
+        relayed.socket().setSoTimeout(60_000);
+        assertThat(relayed.socket().getInputStream().read()).isEqualTo(-1);
+      }
+      running.await(
+          () -> Lab.run("ip netns exec " + lab.node + " nft list tables").contains(Policies.TABLE));
+      assertThatThrownBy(() -> lab.tcp(lab.podB, "10.96.0.1", 80, PodMatrix.REFUSED_MILLIS))
+          .isInstanceOf(SocketTimeoutException.class);
+      listener.configureBlocking(false);
+      assertThat(listener.accept()).isNull();
+      api.resource(NetworkPolicy.class)
+          .inNamespace("default")
+          .delete("closed", DeleteOptions.DEFAULT);
+      running.await(isRelayed);
     }
   }
 

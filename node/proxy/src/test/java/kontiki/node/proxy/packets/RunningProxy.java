@@ -3,10 +3,12 @@ package kontiki.node.proxy.packets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.fabric8.kubernetes.api.model.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -15,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import kontiki.node.proxy.NetworkCondition;
 import kontiki.node.proxy.NodeProxy;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.network.OtherPlugins;
@@ -22,7 +25,6 @@ import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkPlan.Own;
 import kontiki.node.proxy.network.TunnelKeys;
 import kontiki.node.proxy.program.Surroundings;
-import kontiki.node.proxy.rules.NftablesProxy;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServiceProxy;
 import kontiki.orchestrator.client.ApiClient;
@@ -40,10 +42,16 @@ final class RunningProxy implements AutoCloseable {
   private final BlockingQueue<Long> appliedNanos = new LinkedBlockingQueue<>();
 
   RunningProxy(Lab lab, ApiClient api, Path folder) throws InterruptedException {
+    this(lab, api, folder, ProxyMode.NFTABLES);
+  }
+
+  RunningProxy(Lab lab, ApiClient api, Path folder, ProxyMode mode) throws InterruptedException {
     notes = folder.resolve("programs");
     Surroundings node = new Surroundings(lab.nodeCommand("sh", "-c", NOTING, notes.toString()));
     ServiceProxy rules =
-        new Timed(new NftablesProxy(node, List.of(ServiceContract.RANGES)), appliedNanos);
+        new Timed(
+            mode.proxy(node, List.of(ServiceContract.RANGES), new NamespaceSockets(lab.node)),
+            appliedNanos);
     PodNetwork network =
         new PodNetwork(node, folder.resolve("cni"), folder.resolve("ipam"), TunnelKeys.NONE);
     proxy =
@@ -53,13 +61,15 @@ final class RunningProxy implements AutoCloseable {
             Optional.empty(),
             new NodeProxy.Executors(
                 node,
-                ProxyMode.NFTABLES,
+                mode,
                 rules,
                 network,
                 Optional.of(
                     new OtherPlugins(
                         folder.resolve("net.d"), folder.resolve("bin"), folder.resolve("cni-bin"))),
-                Optional.empty()));
+                Optional.empty(),
+                new NetworkCondition(
+                    call -> call.accept(api.resource(Node.class)), InstantSource.system())));
     proxy.awaitSync();
     begunNanos = System.nanoTime();
     running =
@@ -76,6 +86,11 @@ final class RunningProxy implements AutoCloseable {
     public void apply(List<ServicePlan> services) throws IOException {
       real.apply(services);
       appliedNanos.add(System.nanoTime());
+    }
+
+    @Override
+    public boolean showClients(boolean needed) {
+      return real.showClients(needed);
     }
 
     @Override

@@ -1,0 +1,90 @@
+package kontiki.node.proxy;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import kontiki.orchestrator.api.value.Timestamps;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.PatchType;
+import kontiki.orchestrator.client.Resource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Says in the node's condition {@code NetworkUnavailable} that network policies do not count on it:
+ * the scheduler then passes the node over, and its kubelet gives no pod a network. What others say
+ * there, as a CNI plugin may, is left as it is. For one thread.
+ */
+public final class NetworkCondition {
+  private static final String TYPE = "NetworkUnavailable";
+  private static final String FAILED = "NetworkPoliciesFailed";
+  private static final Logger LOG = LoggerFactory.getLogger(NetworkCondition.class);
+
+  /** Lends a client with the rights of the node itself. */
+  @FunctionalInterface
+  public interface AsNode {
+    void with(Consumer<Resource<Node>> call) throws IOException;
+  }
+
+  private final AsNode asNode;
+  private final InstantSource clock;
+
+  /** The node as it is seen may be older than what was written. */
+  private boolean isWritten;
+
+  public NetworkCondition(AsNode asNode, InstantSource clock) {
+    this.asNode = asNode;
+    this.clock = clock;
+  }
+
+  /** Policies do not count. Where that cannot be said, it is at their next failure. */
+  void failed(Node node, String why) {
+    if (unavailable(node).isEmpty()) {
+      try {
+        isWritten = true;
+        write(node, "True", FAILED, "network policies do not count on this node: " + why);
+      } catch (IOException | ApiException unsaid) {
+        LOG.warn("the node cannot say that its policies have failed: {}", unsaid.getMessage());
+      }
+    }
+  }
+
+  /** They count. */
+  void mended(Node node) throws IOException {
+    if (unavailable(node).map(one -> FAILED.equals(one.getReason())).orElse(isWritten)) {
+      write(node, "False", "NetworkPoliciesApplied", "network policies count on this node");
+    }
+    isWritten = false;
+  }
+
+  private static Optional<NodeCondition> unavailable(Node node) {
+    return Optional.ofNullable(node.getStatus()).stream()
+        .flatMap(status -> status.getConditions().stream())
+        .filter(one -> TYPE.equals(one.getType()) && "True".equals(one.getStatus()))
+        .findFirst();
+  }
+
+  private void write(Node node, String status, String reason, String message) throws IOException {
+    String now = Timestamps.seconds(clock.instant());
+    NodeCondition condition =
+        new NodeConditionBuilder()
+            .withType(TYPE)
+            .withStatus(status)
+            .withReason(reason)
+            .withMessage(message)
+            .withLastHeartbeatTime(now)
+            .withLastTransitionTime(now)
+            .build();
+    byte[] patch = Json.write(Map.of("status", Map.of("conditions", List.of(condition))));
+    asNode.with(nodes -> {
+      Node unused = nodes.patch(node.getMetadata().getName(), PatchType.STRATEGIC, patch, "status");
+    });
+  }
+}
