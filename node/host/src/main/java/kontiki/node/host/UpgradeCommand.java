@@ -152,7 +152,7 @@ public final class UpgradeCommand implements Callable<Integer> {
 
     @Option(
         names = {"-y", "--yes"},
-        description = "Do not ask where the API is away for some seconds.")
+        description = "Do not ask where clients of the API have to wait for some seconds.")
     private boolean yes;
 
     @Mixin private Steps steps = new Steps();
@@ -179,7 +179,7 @@ public final class UpgradeCommand implements Callable<Integer> {
             cluster.hasControlPlane() && others.isEmpty() && wanted.contains(Step.CONTROL_PLANE);
         if (isAway
             && !yes
-            && !Consent.given("The API is away for some seconds; pods run on. Go on?")) {
+            && !Consent.given("Clients of the API wait for some seconds; pods run on. Go on?")) {
           throw new IOException("nothing was changed: confirm it, or use --yes");
         }
         PkiDirectory pki = new Bringup(cluster, timeline).issue();

@@ -194,6 +194,7 @@ public final class Fabric {
       return;
     }
     if (Files.exists(LINKS.resolve(Addresses.MACHINE_LINK))) {
+      ConnectionHold.remove();
       Program.run("ip", "link", "del", Addresses.MACHINE_LINK);
     }
     for (String name : names(spec).reversed()) {

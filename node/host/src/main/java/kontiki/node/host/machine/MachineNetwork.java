@@ -106,6 +106,7 @@ final class MachineNetwork {
   static void remove(ClusterSpec spec) throws IOException {
     ProxyCommand.removeRules();
     Detour.remove();
+    ConnectionHold.remove();
     PodNetwork.remove(Surroundings.HERE);
     HostPorts.remove();
     String dns = spec.site().dnsAddress();

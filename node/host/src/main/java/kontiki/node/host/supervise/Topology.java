@@ -31,6 +31,7 @@ import kontiki.pki.ca.PkiDirectory;
 public final class Topology {
 
   public static final String SUPERVISOR = "supervisor";
+  public static final String API_SERVER = "apiserver";
 
   /** For so long people can look at what changed, and take it back; about 10 MB an hour. */
   private static final String HISTORY = "6h";
@@ -203,7 +204,7 @@ public final class Topology {
           .flag("--encryption-provider-config-automatic-reload");
     }
     Probe probe = new Probe.Https(kubeconfigs.client("admin"), "/readyz", "/livez");
-    return new Role("apiserver", JvmOptions.APISERVER, arguments, probe);
+    return new Role(API_SERVER, JvmOptions.APISERVER, arguments, probe);
   }
 
   private Role controllers() {

@@ -12,6 +12,7 @@ import kontiki.node.host.cluster.ApiServers;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.Release;
+import kontiki.node.host.machine.ConnectionHold;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.plane.StoreMembers;
 import kontiki.node.host.supervise.ComponentReport;
@@ -27,14 +28,17 @@ import kontiki.pki.ca.PkiDirectory;
 /**
  * Restarts what a plan names, one after another, each when the one before is healthy. The
  * supervisor is the first, because it starts all others. Where other control planes serve, that of
- * this machine stands aside and restarts as a whole; otherwise its parts follow each other. For one
- * thread.
+ * this machine stands aside and restarts as a whole; otherwise its parts follow each other, and
+ * clients wait for the API server. For one thread.
  */
 public final class Upgrade {
   private static final Duration ENDING = Duration.ofSeconds(20);
   private static final Duration LIMIT = Duration.ofSeconds(150);
   private static final Duration STORE_PATIENCE = Duration.ofSeconds(30);
   private static final long INTERVAL_MILLIS = 200;
+
+  /** For those who have just connected to send their request. */
+  private static final Duration SETTLING = Duration.ofSeconds(1);
 
   /** The one that is wanted, and two that nobody wants. */
   private static final int RESTARTS_LIMIT = 3;
@@ -90,15 +94,43 @@ public final class Upgrade {
         restart(plane);
       }
     } else {
-      for (Part part : plane) {
-        awaitSpareMember();
-        restart(List.of(part));
-      }
+      restartInTurn(plane);
     }
     for (Part part : due) {
       if (!part.isSupervisor() && !part.isOfControlPlane()) {
         restart(List.of(part));
       }
+    }
+  }
+
+  /** The only member of a store restarts with the API server, which can do nothing without it. */
+  private void restartInTurn(List<Part> plane) throws IOException, InterruptedException {
+    List<Part> needed =
+        plane.stream()
+            .filter(part ->
+                part.roles().contains(Topology.API_SERVER)
+                    || (spec.members() == 1 && part.roles().contains(Topology.storeName(1))))
+            .toList();
+    for (Part part : plane) {
+      if (!needed.contains(part)) {
+        awaitSpareMember();
+        restart(List.of(part));
+      } else if (part.equals(needed.getLast())) {
+        awaitSpareMember();
+        restartWhileClientsWait(needed);
+      }
+    }
+  }
+
+  private void restartWhileClientsWait(List<Part> parts) throws IOException, InterruptedException {
+    int before = restarts(parts);
+    try (ConnectionHold hold = new ConnectionHold(spec.site().serverPort())) {
+      hold.holdAll(SETTLING.plus(ENDING.multipliedBy(parts.size())));
+      progress.accept("clients of the API wait");
+      Thread.sleep(SETTLING);
+      parts.reversed().forEach(part -> end(List.of(part.process())));
+      hold.holdUntilListening(LIMIT);
+      awaitHealth(parts, before);
     }
   }
 
@@ -148,13 +180,18 @@ public final class Upgrade {
   private void restart(List<Part> parts) throws IOException, InterruptedException {
     int before = restarts(parts);
     end(parts.stream().map(Part::process).toList());
+    awaitHealth(parts, before);
+  }
+
+  private void awaitHealth(List<Part> parts, int restartsBefore)
+      throws IOException, InterruptedException {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     while (true) {
       Optional<ComponentReport> missing = missing(parts);
       if (missing.isEmpty()) {
         break;
       }
-      if (System.nanoTime() > deadline || restarts(parts) - before >= RESTARTS_LIMIT) {
+      if (System.nanoTime() > deadline || restarts(parts) - restartsBefore >= RESTARTS_LIMIT) {
         throw new IOException(failure(missing.get()));
       }
       TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);

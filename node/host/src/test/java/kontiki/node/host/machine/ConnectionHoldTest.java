@@ -1,0 +1,90 @@
+package kontiki.node.host.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.List;
+import kontiki.node.proxy.program.Program;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** With the kernel's rules, for a port on loopback that is this test's own. */
+class ConnectionHoldTest {
+  private static final Duration LONG = Duration.ofMinutes(2);
+
+  /** Keeps the port from others, and does not listen. */
+  private final SocketChannel reserved = SocketChannel.open();
+
+  private final SocketChannel client = SocketChannel.open();
+  private final InetSocketAddress address;
+
+  ConnectionHoldTest() throws IOException {
+    reserved.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+    reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    address = (InetSocketAddress) reserved.getLocalAddress();
+  }
+
+  @BeforeAll
+  static void mayMakeRules() throws IOException {
+    assumeTrue(
+        Program.attempt("", List.of("sh", "-c", "nft list tables")).isSuccess(),
+        "needs root and nft");
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    client.close();
+    reserved.close();
+  }
+
+  /** On loopback the kernel has answered when the call returns, unless it is kept from that. */
+  private void connectAndWait() throws IOException {
+    client.configureBlocking(false);
+    assertThat(client.connect(address) || client.finishConnect()).as("connected").isFalse();
+    client.configureBlocking(true);
+  }
+
+  @Test
+  void aClientPassesOverAServerThatEndsAndIsTakenByTheNext() throws IOException {
+    try (ConnectionHold hold = new ConnectionHold(address.getPort())) {
+      try (var _ = ServerSocketChannel.open().bind(address)) {
+        hold.holdAll(LONG);
+        connectAndWait();
+      }
+      hold.holdUntilListening(LONG);
+      try (var _ = ServerSocketChannel.open().bind(address)) {
+        assertThat(client.finishConnect()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void whereNobodyListensAClientIsRefusedOnlyAfterTheHold() throws IOException {
+    try (ConnectionHold hold = new ConnectionHold(address.getPort())) {
+      hold.holdUntilListening(LONG);
+      connectAndWait();
+    }
+    assertThatThrownBy(client::finishConnect)
+        .hasMessageContaining("refused")
+        .isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void aHoldThatNobodyEndsEndsByItself() throws IOException {
+    try (ConnectionHold hold = new ConnectionHold(address.getPort());
+        var _ = ServerSocketChannel.open().bind(address)) {
+      hold.holdAll(Duration.ofSeconds(1));
+      assertThat(client.connect(address)).isTrue();
+    }
+  }
+}
