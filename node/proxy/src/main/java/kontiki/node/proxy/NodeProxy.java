@@ -73,7 +73,6 @@ public final class NodeProxy implements AutoCloseable {
   private final ClusterWatch cluster;
   private final Policies policies;
   private List<ServicePlan> led = List.of();
-  private boolean policiesMayExist;
   private @Nullable PodNetworkPlan network;
   private Optional<OtherPlugin> plugin = Optional.empty();
   private @Nullable SortedSet<String> announced;
@@ -119,6 +118,7 @@ public final class NodeProxy implements AutoCloseable {
   /** Runs until its thread is interrupted. */
   public void run() throws InterruptedException {
     awaitSync();
+    fitServicesToPolicies();
     loop.run();
   }
 
@@ -158,11 +158,6 @@ public final class NodeProxy implements AutoCloseable {
     long start = System.nanoTime();
     view.inZone(cluster.own().map(ClusterView::zone).orElse(""));
     List<ServicePlan> plans = view.plans(cluster.services(), cluster.slices());
-    policiesMayExist = policies.mayExist();
-    if (executors.proxy().showClients(policiesMayExist)) {
-      // No flow is to keep the way that it had.
-      led = List.of();
-    }
     executors.proxy().apply(plans);
     Difference<ServicePlan> change = Difference.between(led, plans);
     for (List<String> call : ConntrackPlan.between(ports(change.gone()), ports(change.come()))) {
@@ -202,12 +197,18 @@ public final class NodeProxy implements AutoCloseable {
       node.ifPresent(one -> executors.condition().failed(one, String.valueOf(failed.getMessage())));
       throw failed;
     } finally {
-      if (policiesMayExist != policies.mayExist()) {
-        loop.changed(Part.RULES);
-      }
+      fitServicesToPolicies();
     }
     if (node.isPresent()) {
       executors.condition().mended(node.get());
+    }
+  }
+
+  private void fitServicesToPolicies() {
+    if (executors.proxy().showClients(policies.mayExist())) {
+      // No flow is to keep the way that it had.
+      led = List.of();
+      loop.changed(Part.RULES);
     }
   }
 
