@@ -32,7 +32,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
-          <systemPropertyVariables><kontiki.fork>${surefire.forkNumber}</kontiki.fork></systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

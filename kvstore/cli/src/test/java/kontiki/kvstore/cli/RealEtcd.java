@@ -6,9 +6,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import kontiki.kvstore.server.FreePorts;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 
@@ -63,8 +60,8 @@ public final class RealEtcd implements AutoCloseable {
     var plan =
         ClusterPlan.of(List.of(new ClusterPlan.Member("m1", List.of())), List.of(), List.of());
     PkiDirectory.create(directory.resolve("pki"), plan, InstantSource.system());
-    int port = freePort();
-    int peerPort = freePort();
+    int port = FreePorts.take(1).getFirst();
+    int peerPort = FreePorts.take(1).getFirst();
     Path peer = directory.resolve("pki/store-peer");
     Path client = directory.resolve("pki/store-client");
     var command =
@@ -94,18 +91,6 @@ public final class RealEtcd implements AutoCloseable {
     var etcd = new RealEtcd(directory, process, port);
     etcd.awaitReady();
     return etcd;
-  }
-
-  /** Below the ports that Linux gives to outgoing connections, which could take it meanwhile. */
-  private static int freePort() throws IOException {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(12_000, 30_000);
-      try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return port;
-      } catch (BindException taken) {
-        continue;
-      }
-    }
   }
 
   private void awaitReady() throws IOException {

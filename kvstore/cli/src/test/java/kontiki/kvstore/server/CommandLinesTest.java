@@ -147,7 +147,7 @@ class CommandLinesTest {
 
   @BeforeEach
   void choosePorts() throws IOException {
-    ports = TestCluster.freePorts(PORTS);
+    ports = FreePorts.take(PORTS);
   }
 
   @AfterEach

@@ -27,7 +27,7 @@ final class EtcdSide implements Side {
 
   static EtcdSide start(Path directory, TestCluster certificates, int size)
       throws IOException, InterruptedException {
-    EtcdSide side = new EtcdSide(certificates, TestCluster.freePorts(2 * size));
+    EtcdSide side = new EtcdSide(certificates, FreePorts.take(2 * size));
     Files.createDirectories(directory);
     for (int member = 1; member <= size; member++) {
       side.members.put(

@@ -67,7 +67,7 @@ final class ProcessCluster implements AutoCloseable {
     this.java = java;
     this.flags = flags;
     this.size = size;
-    this.ports = TestCluster.freePorts(2 * size);
+    this.ports = FreePorts.take(2 * size);
     List<ClusterPlan.Member> members =
         IntStream.rangeClosed(1, size)
             .mapToObj(i -> new ClusterPlan.Member("m" + i, List.of("127.0.0.1")))

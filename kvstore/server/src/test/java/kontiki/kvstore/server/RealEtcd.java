@@ -36,7 +36,7 @@ final class RealEtcd implements AutoCloseable {
   }
 
   static RealEtcd start(Path directory, String... flags) throws IOException, InterruptedException {
-    List<Integer> ports = TestCluster.freePorts(2);
+    List<Integer> ports = FreePorts.take(2);
     String client = "http://127.0.0.1:" + ports.get(0);
     return start(
         directory,
@@ -49,7 +49,7 @@ final class RealEtcd implements AutoCloseable {
   /** Asks its clients for certificates, as the first member of the cluster does. */
   static RealEtcd startSecure(Path directory, TestCluster cluster)
       throws IOException, InterruptedException {
-    List<Integer> ports = TestCluster.freePorts(2);
+    List<Integer> ports = FreePorts.take(2);
     String client = "https://127.0.0.1:" + ports.get(0);
     EtcdConfig.Certificates files = cluster.config(1).client();
     return start(
@@ -67,7 +67,7 @@ final class RealEtcd implements AutoCloseable {
 
   /** Two members of one cluster, which show all the metrics that they have. */
   static List<RealEtcd> startTwo(Path directory) throws IOException, InterruptedException {
-    List<Integer> ports = TestCluster.freePorts(4);
+    List<Integer> ports = FreePorts.take(4);
     String peer = "=http://127.0.0.1:";
     String members = "e0" + peer + ports.get(2) + ",e1" + peer + ports.get(3);
     List<RealEtcd> both = new ArrayList<>();

@@ -32,7 +32,7 @@ class StaleReadTest {
   /** The same history finds the reads that Ratis calls linearizable stale: it is able to. */
   @Test
   void theSameHistoryFindsRatisOwnReadsStale() throws IOException, InterruptedException {
-    try (Register ratis = new RatisRegister(directory, TestCluster.freePorts(3));
+    try (Register ratis = new RatisRegister(directory, FreePorts.take(3));
         Partition partition = new Partition()) {
       boolean stale = false;
       for (int round = 0; !stale && round < ROUNDS_UNTIL_RATIS_IS_STALE; round++) {

@@ -1,9 +1,6 @@
 package kontiki.kvstore.server;
 
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,14 +9,11 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -66,7 +60,7 @@ final class TestCluster implements AutoCloseable {
   private Admission peers = Admission.EVERYBODY;
 
   TestCluster(Path root, int size) throws IOException {
-    this(root, size, freePorts(size + SPARE), UnaryOperator.identity());
+    this(root, size, FreePorts.take(size + SPARE), UnaryOperator.identity());
   }
 
   private TestCluster(
@@ -173,7 +167,7 @@ final class TestCluster implements AutoCloseable {
 
   /** From its next start on the member listens for peers at another port, which is free. */
   String move(int member) throws IOException {
-    peerPorts.set(member - 1, freePorts(1).getFirst());
+    peerPorts.set(member - 1, FreePorts.take(1).getFirst());
     return peerUrl(member);
   }
 
@@ -344,24 +338,6 @@ final class TestCluster implements AutoCloseable {
       }
       boolean unused = NEVER.await(5, TimeUnit.MILLISECONDS);
     }
-  }
-
-  /**
-   * Free ports below those that Linux gives to outgoing connections: while a member is down,
-   * nobody's connection takes its port. Each process of tests has its own, for the same reason.
-   */
-  static List<Integer> freePorts(int count) throws IOException {
-    int first = 3_000 + 9_000 * Integer.getInteger("kontiki.fork", 1);
-    Set<Integer> ports = new LinkedHashSet<>();
-    while (ports.size() < count) {
-      int port = ThreadLocalRandom.current().nextInt(first, first + 9_000);
-      try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        ports.add(port);
-      } catch (BindException taken) {
-        continue;
-      }
-    }
-    return List.copyOf(ports);
   }
 
   @Override

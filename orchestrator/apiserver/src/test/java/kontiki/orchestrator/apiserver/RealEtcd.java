@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import kontiki.orchestrator.apiserver.storage.EtcdStorage;
 import kontiki.pki.ca.CertificateSet;
@@ -22,6 +23,9 @@ import kontiki.pki.transport.TlsIdentity;
 
 /** A real etcd on loopback with certificates of a test's own. */
 public final class RealEtcd implements AutoCloseable {
+  private static final AtomicInteger TURN =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(1_000));
+
   private final Process process;
   private final URI endpoint;
 
@@ -87,10 +91,10 @@ public final class RealEtcd implements AutoCloseable {
     return new EtcdStorage(GrpcChannels.open(endpoints, identity));
   }
 
-  /** Below the ports that Linux gives to outgoing connections, which could take it meanwhile. */
+  /** By turns, of ports that neither outgoing connections nor other modules' tests are given. */
   private static int freePort() throws IOException {
     while (true) {
-      int port = ThreadLocalRandom.current().nextInt(12_000, 30_000);
+      int port = 11_000 + TURN.getAndIncrement() % 1_000;
       try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return port;
       } catch (BindException taken) {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -32,7 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerNetwork implements AutoCloseable {
   private static final int FIRST_PORT = 12_000;
-  private static final int LAST_PORT = 30_000;
+  private static final int PORTS = 18_000;
+
+  /** Ports are given out by turns: one that a member has not taken yet still looks free. */
+  private static final AtomicInteger TURN =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
   private static final int CHUNK_BYTES = 32 << 10;
 
@@ -76,7 +81,7 @@ public final class PeerNetwork implements AutoCloseable {
    */
   public static int freePort() throws IOException {
     while (true) {
-      int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
+      int port = FIRST_PORT + TURN.getAndIncrement() % PORTS;
       try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return port;
       } catch (BindException taken) {

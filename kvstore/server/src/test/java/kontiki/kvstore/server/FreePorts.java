@@ -1,0 +1,60 @@
+package kontiki.kvstore.server;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ports that nobody takes while their member starts or is down. They lie below those of outgoing
+ * connections, and of other modules' tests. Each process has a block of them, which it keeps by
+ * listening at the first, and gives them out by turns.
+ */
+public final class FreePorts {
+  private static final int FIRST = 3_000;
+  private static final int END = 10_000;
+  private static final int BLOCK = 500;
+
+  private static @Nullable ServerSocket keeper;
+  private static int turn;
+
+  private FreePorts() {}
+
+  public static synchronized List<Integer> take(int count) throws IOException {
+    if (keeper == null) {
+      keeper = keepBlock();
+    }
+    List<Integer> ports = new ArrayList<>();
+    while (ports.size() < count) {
+      int port = keeper.getLocalPort() + 1 + turn++ % (BLOCK - 1);
+      Optional<ServerSocket> free = listen(port);
+      if (free.isPresent()) {
+        free.get().close();
+        ports.add(port);
+      }
+    }
+    return List.copyOf(ports);
+  }
+
+  private static ServerSocket keepBlock() throws IOException {
+    for (int first = FIRST; first < END; first += BLOCK) {
+      Optional<ServerSocket> free = listen(first);
+      if (free.isPresent()) {
+        return free.get();
+      }
+    }
+    throw new IOException("other processes have all blocks of ports below " + END);
+  }
+
+  private static Optional<ServerSocket> listen(int port) throws IOException {
+    try {
+      return Optional.of(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+    } catch (BindException taken) {
+      return Optional.empty();
+    }
+  }
+}
