@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
@@ -158,7 +159,7 @@ public final class GarbageCollector implements Controller {
       return null;
     }
     List<GcPlan.Known> known = owners(seen.get());
-    List<OwnerGraph.Item> dependents = graph.dependentsOf(uid);
+    Supplier<List<OwnerGraph.Item>> dependents = () -> graph.dependentsOf(uid);
     if (GcPlan.decide(seen.get(), dependents, known) instanceof GcPlan.Keep) {
       return null;
     }

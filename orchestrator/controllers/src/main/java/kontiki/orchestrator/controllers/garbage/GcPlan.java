@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** What garbage collection does about one object. Pure. */
 sealed interface GcPlan {
@@ -38,13 +39,20 @@ sealed interface GcPlan {
   /** An owner reference with what was found out about the owner. */
   record Known(OwnerReference reference, Owner state) {}
 
-  static GcPlan decide(OwnerGraph.Item item, List<OwnerGraph.Item> dependents, List<Known> owners) {
+  /**
+   * Decides.
+   *
+   * @param dependents are asked for only where the object ends: an owner is looked at whenever one
+   *     of thousands goes
+   */
+  static GcPlan decide(
+      OwnerGraph.Item item, Supplier<List<OwnerGraph.Item>> dependents, List<Known> owners) {
     if (item.isOrphaning()) {
-      return new LetGo(dependents);
+      return new LetGo(dependents.get());
     }
     if (item.isForeground()) {
       List<String> blocking = new ArrayList<>();
-      for (OwnerGraph.Item dependent : dependents) {
+      for (OwnerGraph.Item dependent : dependents.get()) {
         if (dependent.blocks(item.uid())) {
           blocking.add(dependent.uid());
         }
@@ -64,8 +72,9 @@ sealed interface GcPlan {
       return lost.isEmpty() ? new Keep() : new DropOwners(lost);
     }
     boolean going = owners.stream().anyMatch(o -> o.state() == Owner.GOING);
-    if (going && !dependents.isEmpty()) {
-      boolean waiting = dependents.stream().anyMatch(OwnerGraph.Item::isForeground);
+    List<OwnerGraph.Item> its = going ? dependents.get() : List.of();
+    if (!its.isEmpty()) {
+      boolean waiting = its.stream().anyMatch(OwnerGraph.Item::isForeground);
       return waiting ? new Unblock() : new Delete("Foreground");
     }
     return new Delete(ownPolicy(item).orElse("Background"));
