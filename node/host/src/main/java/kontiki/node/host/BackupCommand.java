@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import kontiki.node.host.backup.ClusterBackup;
-import kontiki.node.host.bringup.Bringup;
 import kontiki.node.host.bringup.Clusters;
 import kontiki.node.host.bringup.MachineLock;
 import kontiki.node.host.bringup.Timeline;
@@ -236,10 +235,7 @@ public final class BackupCommand implements Callable<Integer> {
         cluster.write(layout.spec());
         isWhole = true;
         timeline.step("the store, the authorities and the settings are in " + folder);
-        new Bringup(cluster, timeline).run();
-        if (cluster.site().isMachine()) {
-          start.atBoot(cluster);
-        }
+        start.run(cluster);
         return 0;
       } finally {
         if (!isWhole) {

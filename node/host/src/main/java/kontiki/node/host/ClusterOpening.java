@@ -18,6 +18,7 @@ import kontiki.node.host.cluster.Site;
 import kontiki.node.host.join.Introduction;
 import kontiki.node.host.join.JoinTarget;
 import kontiki.node.host.join.KubeletConfigMap;
+import kontiki.node.host.join.SharedArguments;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkSetting;
 import kontiki.orchestrator.client.ApiClient;
@@ -116,6 +117,7 @@ final class ClusterOpening {
     if (phases.contains(InitPhase.UPLOAD_CONFIG)) {
       new Introduction(api)
           .write(site, cluster.waysIn(), PkiDirectory.open(cluster.layout().pki()));
+      SharedArguments.write(api, cluster.arguments());
       choices.network().ifPresent(mode -> PodNetworkSetting.write(api, mode));
       if (!choices.kubelet().isEmpty()) {
         KubeletConfigMap.share(api, choices.kubelet());

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.host.configuration.KubeadmFile;
 import kontiki.node.host.configuration.KubeadmKind;
 import kontiki.node.host.configuration.Translation;
@@ -33,15 +34,25 @@ final class Configured {
     ParseResult given = spec.commandLine().getParseResult();
     List<String> words = without(spec.root().commandLine().getParseResult().originalArgs(), FLAG);
     for (Translation.Flag flag : translation.flags()) {
-      boolean isGiven =
-          flag.name().isEmpty()
-              ? given.hasMatchedPositional(0)
-              : given.hasMatchedOption(flag.name());
-      if (!isGiven) {
+      if (!isGiven(flag, given)) {
         words.addAll(flag.words());
       }
     }
     return Main.run(out, err, words.toArray(String[]::new));
+  }
+
+  private static boolean isGiven(Translation.Flag flag, ParseResult given) {
+    if (flag.name().isEmpty()) {
+      return given.hasMatchedPositional(0);
+    }
+    if (!given.hasMatchedOption(flag.name())) {
+      return false;
+    }
+    // Flags of components are replaced one by one.
+    return !flag.name().endsWith("-arg")
+        || given.matchedOption(flag.name()).stringValues().stream()
+            .map(ComponentArguments::name)
+            .anyMatch(ComponentArguments.name(flag.value())::equals);
   }
 
   /** What a person should know of a file before it is used. */

@@ -19,12 +19,14 @@ import kontiki.node.host.cluster.Processes;
 import kontiki.node.host.cluster.UserKubeconfig;
 import kontiki.node.host.machine.Fabric;
 import kontiki.node.host.machine.Preflight;
+import kontiki.node.host.service.ServiceControl;
 import kontiki.node.host.supervise.Kubeconfigs;
 import kontiki.node.host.teardown.Teardown;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Ends the cluster of this machine. */
@@ -33,7 +35,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "End the cluster and leave nothing: no process, namespace, link, rule, mount, control group,",
-      "file, or kubeconfig context. Works on a half-made or a dead cluster too. Needs root."
+      "file, or kubeconfig context. Pods get SIGTERM and their grace period first.",
+      "Works on a half-made or a dead cluster too. Needs root."
     },
     footer = {
       "",
@@ -41,7 +44,7 @@ import picocli.CommandLine.Spec;
       "  sudo " + Called.IN_HELP + " down",
       "  sudo "
           + Called.IN_HELP
-          + " down --keep-data   the next 'up' goes on with all objects and volumes"
+          + " down --keep-data   the next 'up' goes on with all objects, volumes and images"
     })
 public final class DownCommand implements Callable<Integer> {
 
@@ -55,8 +58,16 @@ public final class DownCommand implements Callable<Integer> {
 
   @Option(
       names = "--keep-data",
-      description = "Keep certificates, store, and volumes on the nodes' disks.")
+      description = "Keep objects, certificates, volumes and images for the next 'up'.")
   private boolean keepData;
+
+  @Option(
+      names = "--grace-period",
+      paramLabel = "SECONDS",
+      description =
+          "Give no pod longer than this to stop; 0 kills at once (default: each pod's own grace"
+              + " period).")
+  private long gracePeriod = Long.MAX_VALUE;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -67,7 +78,13 @@ public final class DownCommand implements Callable<Integer> {
       problems.forEach(problem -> spec.commandLine().getErr().println("error: " + problem));
       return Main.FAILED;
     }
+    if (gracePeriod < 0) {
+      throw new ParameterException(spec.commandLine(), "--grace-period must be 0 or more");
+    }
     Timeline timeline = new Timeline(out);
+    if (ServiceControl.isInside() && !unitStopsCluster(folder, timeline)) {
+      return 0;
+    }
     try (MachineLock lock = MachineLock.take()) {
       assert lock != null;
       Optional<ClusterSpec> known = Clusters.in(folder);
@@ -80,6 +97,18 @@ public final class DownCommand implements Callable<Integer> {
     return 0;
   }
 
+  /** systemd runs this command whenever the supervisor has stopped, also for a restart. */
+  private static boolean unitStopsCluster(Path folder, Timeline timeline) throws IOException {
+    if (ServiceControl.isHandedOver()) {
+      return false;
+    }
+    ServiceControl.StopReason reason = ServiceControl.stopReason();
+    if (reason == ServiceControl.StopReason.RESTART) {
+      Clusters.in(folder).ifPresent(one -> new Teardown(one, timeline::step).stopComponents());
+    }
+    return reason == ServiceControl.StopReason.STOP;
+  }
+
   private int end(ClusterSpec cluster, Timeline timeline) throws IOException, InterruptedException {
     if (cluster.site().isMachine() && !keepData) {
       throw new IOException(
@@ -87,8 +116,9 @@ public final class DownCommand implements Callable<Integer> {
               + Called.NAME
               + " reset' takes it out for good");
     }
+    ServiceControl.release();
     Teardown teardown = new Teardown(cluster, timeline::step);
-    teardown.run();
+    teardown.run(gracePeriod);
     boolean isForgotten = cluster.kubeconfig().isEmpty() || forget(cluster.kubeconfig().get());
     if (isForgotten && cluster.kubeconfig().isPresent()) {
       timeline.step(

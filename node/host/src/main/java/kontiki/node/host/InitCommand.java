@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Bringup;
 import kontiki.node.host.bringup.Clusters;
 import kontiki.node.host.bringup.MachineLock;
 import kontiki.node.host.bringup.Timeline;
@@ -121,6 +120,7 @@ public final class InitCommand implements Callable<Integer> {
   @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
   @Mixin private PodNetworkFlag podNetwork = new PodNetworkFlag();
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
+  @Mixin private ComponentFlags components = new ComponentFlags();
 
   @Option(
       names = "--service-cidr",
@@ -221,7 +221,10 @@ public final class InitCommand implements Callable<Integer> {
     }
     Set<InitPhase> wanted = phases.wanted();
     Timeline timeline = new Timeline(out());
-    Start start = new Start(spec, timeline, yes).checking(wanted.contains(InitPhase.PREFLIGHT));
+    Start start =
+        new Start(spec, timeline, yes)
+            .checking(wanted.contains(InitPhase.PREFLIGHT))
+            .withService(wanted.contains(InitPhase.SERVICE));
     Path folder = Clusters.folder(dataDirectory);
     if (start.report(Preflight.basics(folder))) {
       return Main.FAILED;
@@ -242,7 +245,8 @@ public final class InitCommand implements Callable<Integer> {
       return Main.FAILED;
     }
     ClusterSpec cluster =
-        proxyMode.choose(known.isPresent() ? known.get() : newCluster(folder, site));
+        components.choose(
+            proxyMode.choose(known.isPresent() ? known.get() : newCluster(folder, site)));
     checkWaysIn(cluster);
     ClusterOpening opening =
         new ClusterOpening(
@@ -272,9 +276,8 @@ public final class InitCommand implements Callable<Integer> {
       if (certificateLife != null && known.isEmpty()) {
         InitStep.certify(cluster, certificateLife);
       }
-      new Bringup(cluster, timeline).run();
-    }
-    if (wanted.contains(InitPhase.SERVICE)) {
+      start.run(cluster);
+    } else if (wanted.contains(InitPhase.SERVICE)) {
       start.atBoot(cluster);
     }
     opening.run(cluster, known.isEmpty());

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.host.bringup.Bringup;
 import kontiki.node.host.bringup.Timeline;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.CertificateNames;
@@ -49,7 +48,7 @@ record InitStep(ClusterSpec cluster, boolean isKnown, Start start, Timeline time
       }
       case CONTROL_PLANE -> {
         if (!isKnown || !start.isUnneeded(cluster)) {
-          new Bringup(cluster, timeline).run();
+          start.run(cluster);
         }
       }
       case SERVICE -> {

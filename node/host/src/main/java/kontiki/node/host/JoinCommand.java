@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Bringup;
 import kontiki.node.host.bringup.Clusters;
 import kontiki.node.host.bringup.MachineLock;
 import kontiki.node.host.bringup.Timeline;
@@ -28,6 +27,7 @@ import kontiki.node.host.join.ClusterSettings;
 import kontiki.node.host.join.Discovery;
 import kontiki.node.host.join.JoinTarget;
 import kontiki.node.host.join.KubeletConfigMap;
+import kontiki.node.host.join.SharedArguments;
 import kontiki.node.host.machine.MachineAddress;
 import kontiki.node.host.machine.Preflight;
 import kontiki.node.host.plane.SealedAuthorities;
@@ -131,6 +131,7 @@ public final class JoinCommand implements Callable<Integer> {
 
   @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
+  @Mixin private ComponentFlags components = new ComponentFlags();
   @Mixin private Steps steps = new Steps();
 
   @Option(names = "--yes", description = "Install missing packages without asking.")
@@ -150,7 +151,10 @@ public final class JoinCommand implements Callable<Integer> {
       throw wrong("a control plane gets its certificates as it enters the store: run 'join' whole");
     }
     Timeline timeline = new Timeline(out());
-    Start start = new Start(spec, timeline, yes).checking(wants(Step.PREFLIGHT));
+    Start start =
+        new Start(spec, timeline, yes)
+            .checking(wants(Step.PREFLIGHT))
+            .withService(wants(Step.ENABLE));
     Path folder = Clusters.folder(dataDirectory);
     if (start.report(Preflight.basics(folder))) {
       return Main.FAILED;
@@ -164,7 +168,7 @@ public final class JoinCommand implements Callable<Integer> {
         checkSame(known.get());
       }
       return known.isPresent() && Clusters.hasJoined(known.get())
-          ? goOn(proxyMode.choose(known.get()), start, timeline)
+          ? goOn(components.choose(proxyMode.choose(known.get())), start)
           : join(folder, start, timeline);
     }
   }
@@ -193,25 +197,23 @@ public final class JoinCommand implements Callable<Integer> {
     }
   }
 
-  private int goOn(ClusterSpec known, Start start, Timeline timeline)
-      throws IOException, InterruptedException {
+  private int goOn(ClusterSpec known, Start start) throws IOException, InterruptedException {
     boolean runs = wants(Step.START) && start.isUnneeded(known);
     if (!runs && !start.isPossible(known, true)) {
       return Main.FAILED;
     }
     boolean starts = wants(Step.START) && !runs;
     if (starts) {
-      new Bringup(known, timeline).run();
+      start.run(known);
     }
     return finish(known, start, starts);
   }
 
-  private int finish(ClusterSpec cluster, Start start, boolean hasStarted) {
-    if (wants(Step.ENABLE)) {
-      start.atBoot(cluster);
-    }
+  private int finish(ClusterSpec cluster, Start start, boolean hasStarted) throws IOException {
     if (hasStarted) {
       farewell(cluster);
+    } else if (wants(Step.ENABLE)) {
+      start.atBoot(cluster);
     }
     return 0;
   }
@@ -235,9 +237,14 @@ public final class JoinCommand implements Callable<Integer> {
       if (start.report(site.problems())) {
         return Main.FAILED;
       }
-      ClusterSpec cluster = proxyMode.choose(worker(folder, site));
+      ClusterSpec machine =
+          proxyMode
+              .choose(worker(folder, site))
+              .withArguments(SharedArguments.read(api, controlPlane));
+      ClusterSpec planned =
+          components.choose(controlPlane ? PlaneJoin.planned(machine, settings) : machine);
+      ClusterSpec cluster = machine.withArguments(planned.arguments());
       if (!wants(Step.CERTS)) {
-        ClusterSpec planned = controlPlane ? PlaneJoin.planned(cluster, settings) : cluster;
         return start.isPossible(planned, false) ? 0 : Main.FAILED;
       }
       new KubeletFolder(cluster, name)
@@ -254,7 +261,7 @@ public final class JoinCommand implements Callable<Integer> {
       cluster.write(cluster.layout().spec());
       order(cluster, target, settings, api, timeline);
       if (wants(Step.START)) {
-        new Bringup(cluster, timeline).run();
+        start.run(cluster);
       }
       return finish(cluster, start, wants(Step.START));
     }

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import kontiki.node.host.bringup.Bringup;
 import kontiki.node.host.bringup.Timeline;
 import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ApiServers;
@@ -142,7 +141,9 @@ final class PlaneJoin {
             site.second()),
         new WaysIn(false, settings.balancerPool()),
         Optional.empty(),
-        node.proxyMode());
+        node.proxyMode(),
+        false,
+        node.arguments());
   }
 
   private static Map<String, String> handedOn(ApiClient newcomer) throws IOException {
@@ -201,7 +202,7 @@ final class PlaneJoin {
               }
             });
     try {
-      new Bringup(joined, timeline).run();
+      start.run(joined);
       timeline.step(
           vote.join()
               ? "the store has one vote more"

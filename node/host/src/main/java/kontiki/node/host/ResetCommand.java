@@ -16,6 +16,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.machine.BootService;
 import kontiki.node.host.machine.Preflight;
 import kontiki.node.host.plane.Departure;
+import kontiki.node.host.service.ServiceControl;
 import kontiki.node.host.teardown.Teardown;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -144,6 +145,7 @@ public final class ResetCommand implements Callable<Integer> {
     if (!wanted.contains(Step.CLEAN)) {
       return "Pods and data are still here: '" + Called.NAME + " reset' does the rest.";
     }
+    ServiceControl.release();
     Teardown teardown = new Teardown(cluster, timeline::step);
     teardown.run();
     teardown.removeFiles(false);

@@ -5,13 +5,17 @@ import java.io.PrintWriter;
 import java.util.List;
 import kontiki.node.host.bringup.Bringup;
 import kontiki.node.host.bringup.Clusters;
+import kontiki.node.host.bringup.Reconfiguration;
 import kontiki.node.host.bringup.Timeline;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.machine.BootService;
 import kontiki.node.host.machine.ClusterProcesses;
 import kontiki.node.host.machine.Packages;
 import kontiki.node.host.machine.Preflight;
+import kontiki.node.host.service.ServiceControl;
+import kontiki.node.host.supervise.SupervisorProcess;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Starts what a description says: what every command that starts something has in common. */
@@ -20,6 +24,7 @@ final class Start {
   private final Timeline timeline;
   private final boolean yes;
   private final boolean checks;
+  private final boolean service;
 
   /**
    * A start.
@@ -28,10 +33,12 @@ final class Start {
    * @param yes packages are installed without a question
    */
   Start(CommandSpec command, Timeline timeline, boolean yes) {
-    this(command, timeline, yes, true);
+    this(command, timeline, yes, true, true);
   }
 
-  private Start(CommandSpec command, Timeline timeline, boolean yes, boolean checks) {
+  private Start(
+      CommandSpec command, Timeline timeline, boolean yes, boolean checks, boolean service) {
+    this.service = service;
     this.command = command;
     this.timeline = timeline;
     this.yes = yes;
@@ -40,13 +47,36 @@ final class Start {
 
   /** The same, which checks the machine before or does not: {@code --skip-phases preflight}. */
   Start checking(boolean wanted) {
-    return new Start(command, timeline, yes, wanted);
+    return new Start(command, timeline, yes, wanted, service);
   }
 
-  /** Whether the cluster runs already; it is left as it is then, but for what has expired. */
-  boolean isUnneeded(ClusterSpec known) throws IOException {
-    if (Clusters.supervisor(known).isEmpty()) {
+  /** The same, which sets up the systemd unit of a machine or does not. */
+  Start withService(boolean wanted) {
+    return new Start(command, timeline, yes, checks, wanted);
+  }
+
+  /** Starts the cluster: on a machine of {@code init} or {@code join}, under the systemd unit. */
+  void run(ClusterSpec cluster) throws IOException, InterruptedException {
+    if (service && cluster.site().isMachine()) {
+      enableService(cluster);
+    }
+    new Bringup(cluster, timeline).run();
+  }
+
+  /**
+   * Whether the cluster runs already. Then it gets the settings of {@code wanted}, and certificates
+   * that have expired are renewed.
+   */
+  boolean isUnneeded(ClusterSpec wanted) throws IOException, InterruptedException {
+    if (Clusters.supervisor(wanted).isEmpty()) {
       return false;
+    }
+    ClusterSpec known = Clusters.in(wanted.dataDirectory()).orElse(wanted);
+    ClusterSpec changed = known.withOutbound(wanted.outbound()).withArguments(wanted.arguments());
+    if (!changed.equals(known)) {
+      new Reconfiguration(timeline).run(known, changed);
+      out().println("The cluster in " + known.dataDirectory() + " runs with the new settings.");
+      return true;
     }
     boolean isRenewed = new Bringup(known, timeline).renewCertificates();
     out()
@@ -77,11 +107,26 @@ final class Start {
       return false;
     }
     Preflight.warnings().forEach(this::warn);
+    if (isKnown) {
+      // A full disk is no reason to stay down: the kubelet frees space, and pods may be needed.
+      Preflight.resources(cluster).forEach(this::warn);
+    }
+    FirewallAdvice.internal(cluster).forEach(advice -> warn(advice.text()));
+    FirewallAdvice.external(cluster).forEach(advice -> warn(advice.text()));
     return true;
   }
 
-  /** Has a machine of a cluster come back when it boots, or says who must see to that. */
-  void atBoot(ClusterSpec cluster) {
+  /** Sets up the systemd unit, and moves a supervisor that runs outside it into it. */
+  void atBoot(ClusterSpec cluster) throws IOException {
+    enableService(cluster);
+    if (Clusters.supervisor(cluster).isPresent()
+        && ServiceControl.isInCharge(cluster.layout())
+        && !ServiceControl.isRunning()) {
+      SupervisorProcess.replace(cluster);
+    }
+  }
+
+  private void enableService(ClusterSpec cluster) {
     String byHand = "after a boot '" + Called.NAME + " up' brings this machine back";
     if (!Called.isInstalled() || !BootService.HERE.isAvailable()) {
       timeline.step("no service without systemd and the package: " + byHand);
@@ -96,7 +141,7 @@ final class Start {
     }
   }
 
-  private void warn(String warning) {
+  void warn(String warning) {
     command.commandLine().getErr().println("warning: " + warning);
   }
 
@@ -105,7 +150,7 @@ final class Start {
     if (isKnown && runs(cluster)) {
       return List.of();
     }
-    List<String> problems = Preflight.machine(cluster);
+    List<String> problems = isKnown ? Preflight.kernel(cluster) : Preflight.machine(cluster);
     problems.addAll(isKnown ? Preflight.ports(cluster) : Preflight.leftovers(cluster));
     return problems;
   }

@@ -7,18 +7,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.Site;
 import kontiki.node.host.join.RequestedRenewal;
+import kontiki.node.host.outbound.HostNetworkSync;
 import kontiki.node.host.plane.ServerWatch;
 import kontiki.node.host.supervise.CertificateKeeper;
 import kontiki.node.host.supervise.CertificateRenewal;
+import kontiki.node.host.supervise.PlanWatch;
 import kontiki.node.host.supervise.Supervisor;
 import kontiki.node.host.supervise.Topology;
 import kontiki.node.host.trust.AuthorityWatch;
 import kontiki.pki.ca.PkiDirectory;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -51,6 +57,7 @@ public final class SuperviseCommand implements Callable<Integer> {
                 new IOException(
                     "there is no cluster in " + layout.root() + ": start one with 'kontiki up'"));
     Files.createDirectories(layout.run());
+    protectFromOomKiller();
     try (FileChannel channel =
             FileChannel.open(layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = channel.tryLock()) {
@@ -71,13 +78,18 @@ public final class SuperviseCommand implements Callable<Integer> {
                   clock);
       Supervisor supervisor =
           new Supervisor(spec, new Topology(spec, pki).processes(), renewal, clock);
+      AtomicReference<ClusterSpec> current = new AtomicReference<>(spec);
+      HostNetworkSync network = new HostNetworkSync(() -> Objects.requireNonNull(current.get()));
+      Consumer<ClusterSpec> follow =
+          changed -> {
+            current.set(changed);
+            network.wake();
+            supervisor.replan(new Topology(changed, pki).processes());
+          };
+      Thread.ofVirtual().name("host-network").start(network::run);
+      Thread.ofVirtual().name("settings").start(new PlanWatch(spec, follow)::run);
       if (site.isMachine()) {
-        ServerWatch watch =
-            new ServerWatch(
-                spec,
-                pki,
-                clock,
-                changed -> supervisor.replan(new Topology(changed, pki).processes()));
+        ServerWatch watch = new ServerWatch(spec, pki, clock, follow);
         Thread.ofVirtual().name("servers").start(watch::run);
         AuthorityWatch authorities = new AuthorityWatch(spec, pki, renewal, clock);
         Thread.ofVirtual().name("authorities").start(authorities::run);
@@ -85,5 +97,15 @@ public final class SuperviseCommand implements Callable<Integer> {
       supervisor.run();
     }
     return 0;
+  }
+
+  /** Components inherit the score, which is that of Kubernetes' node components. */
+  private static void protectFromOomKiller() {
+    try {
+      Files.writeString(Path.of("/proc/self/oom_score_adj"), "-999", StandardOpenOption.WRITE);
+    } catch (IOException refused) {
+      LoggerFactory.getLogger(SuperviseCommand.class)
+          .warn("components are not protected from the OOM killer: reason={}", refused.toString());
+    }
   }
 }

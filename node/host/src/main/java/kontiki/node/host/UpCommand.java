@@ -20,7 +20,9 @@ import kontiki.node.host.cluster.UserKubeconfig;
 import kontiki.node.host.cluster.WaysIn;
 import kontiki.node.host.machine.Cgroups;
 import kontiki.node.host.machine.Preflight;
+import kontiki.node.host.service.ServiceControl;
 import kontiki.node.host.supervise.Kubeconfigs;
+import kontiki.node.host.supervise.SupervisorProcess;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkSetting;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -40,7 +42,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Start a cluster on this machine: a store, a control plane, and nodes in network namespaces.",
-      "Needs root. A cluster that died is made to live again; one that runs is left as it is."
+      "Needs root. Starts a stopped cluster again; a running one only gets the settings that you"
+          + " give."
     },
     footer = {
       "",
@@ -49,6 +52,8 @@ import picocli.CommandLine.Spec;
       "  sudo " + Called.IN_HELP + " up --nodes 3 --members 3  three of each",
       "  sudo " + Called.IN_HELP + " up --processes separate   each role can be killed alone",
       "  sudo " + Called.IN_HELP + " up --gateway              serve Ingresses at 10.200.0.11",
+      "  sudo " + Called.IN_HELP + " up --isolated             no route out of this machine",
+      "  sudo " + Called.IN_HELP + " up --kubelet-arg system-reserved=memory=1Gi",
       "  sudo "
           + Called.IN_HELP
           + " up --yes                  install missing packages without asking",
@@ -95,6 +100,18 @@ public final class UpCommand implements Callable<Integer> {
   @Mixin private PodNetworkFlag podNetwork = new PodNetworkFlag();
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
   @Mixin private IpFamilyFlag ipFamily = new IpFamilyFlag();
+  @Mixin private ComponentFlags components = new ComponentFlags();
+
+  @Option(
+      names = "--isolated",
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description = {
+        "Give nodes and pods no route out of this machine. An existing cluster keeps its mode;",
+        "--isolated=false gives it outbound access."
+      })
+  private @Nullable Boolean isolated;
 
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
@@ -107,6 +124,12 @@ public final class UpCommand implements Callable<Integer> {
     Path folder = Clusters.folder(dataDirectory);
     if (start.report(Preflight.basics(folder))) {
       return Main.FAILED;
+    }
+    if (ServiceControl.isInside() && ServiceControl.isHandedOver()) {
+      SupervisorProcess.replace(
+          Clusters.in(folder)
+              .orElseThrow(() -> new IOException("there is no cluster in " + folder)));
+      return 0;
     }
     try (MachineLock lock = MachineLock.take()) {
       assert lock != null;
@@ -141,13 +164,19 @@ public final class UpCommand implements Callable<Integer> {
     if (known.isPresent()) {
       checkSame(known.get());
       ipFamily.check(known.get());
-      if (start.isUnneeded(proxyMode.choose(known.get()))) {
-        changePodNetwork(known.get());
-        return 0;
-      }
     }
     ClusterSpec cluster =
-        proxyMode.choose(known.isPresent() ? withChoices(known.get()) : newCluster(folder));
+        components.choose(
+            withMode(
+                proxyMode.choose(
+                    known.isPresent() ? withChoices(known.get()) : newCluster(folder))));
+    if (known.isPresent() && start.isUnneeded(cluster)) {
+      if (ServiceControl.isInside()) {
+        SupervisorProcess.replace(cluster);
+      }
+      changePodNetwork(cluster);
+      return 0;
+    }
     if (!cluster.site().isMachine()) {
       new UserKubeconfig(UserKubeconfig.locate()).check();
     }
@@ -166,6 +195,11 @@ public final class UpCommand implements Callable<Integer> {
             + " (control groups "
             + Cgroups.version().name().toLowerCase(Locale.ROOT)
             + ")");
+    if (ServiceControl.isInside()) {
+      // If this command failed, systemd would stop the supervisor, which keeps trying.
+      new Bringup(cluster, timeline).run(late -> start.warn("not ready yet: " + late.getMessage()));
+      return 0;
+    }
     new Bringup(cluster, timeline).run();
     changePodNetwork(cluster);
     if (cluster.site().isMachine()) {
@@ -202,7 +236,19 @@ public final class UpCommand implements Callable<Integer> {
             ipFamily.site(),
             WaysIn.development(ipFamily.site().families()),
             Optional.empty());
-    return gateway ? made.withGateway() : made;
+    return (gateway ? made.withGateway() : made).withOutbound(true);
+  }
+
+  private ClusterSpec withMode(ClusterSpec cluster) {
+    if (isolated == null) {
+      return cluster;
+    }
+    if (cluster.site().isMachine()) {
+      throw wrong(
+          "--isolated does not apply to a machine of 'init' or 'join', which uses the host's"
+              + " network");
+    }
+    return cluster.withOutbound(!isolated);
   }
 
   /** What runs stays as it is; else there is a choice at each start. */
@@ -270,14 +316,17 @@ public final class UpCommand implements Callable<Integer> {
     out()
         .println(
             """
-              kubectl get nodes
-              kubectl create deployment kubia --image kontiki/kubia --replicas 3
-              kubectl expose deployment kubia --type NodePort --port 80 --target-port 8080
-              kubectl get pods,services -o wide
+              ./kontiki ctl create deployment web --image %s
+              ./kontiki ctl expose deployment web --type NodePort --port 80 --target-port %d
+              ./kontiki ctl get pods,services -o wide
               curl http://%s:NODEPORT/
+            kubectl works too. './kontiki doctor' finds problems of the host and the network.
             './kontiki status' shows what runs; './kontiki down' ends it and leaves nothing.\
             """
-                .formatted(IpAddresses.inUrl(cluster.places().getFirst().address()))
+                .formatted(
+                    cluster.outbound() ? "nginx" : "kontiki/kubia",
+                    cluster.outbound() ? 80 : 8080,
+                    IpAddresses.inUrl(cluster.places().getFirst().address()))
                 .replace("./kontiki", Called.NAME));
   }
 

@@ -85,6 +85,7 @@ final class DevelopmentCluster implements AutoCloseable {
     }
     kontiki(
         "up",
+        "--isolated",
         "--members",
         Integer.toString(members),
         "--nodes",
@@ -246,7 +247,7 @@ final class DevelopmentCluster implements AutoCloseable {
       }
       keepLogs();
       try {
-        kontiki("down");
+        kontiki("down", "--grace-period", "0");
       } finally {
         for (var disk : disks) {
           disk.forget();

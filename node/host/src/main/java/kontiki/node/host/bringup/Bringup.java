@@ -24,12 +24,17 @@ import kontiki.node.host.cluster.NodePlace;
 import kontiki.node.host.cluster.SecretKeys;
 import kontiki.node.host.cluster.Site;
 import kontiki.node.host.cluster.UserKubeconfig;
+import kontiki.node.host.firewall.FirewallAdvice;
+import kontiki.node.host.firewall.IptablesFirewall;
 import kontiki.node.host.machine.Engine;
 import kontiki.node.host.machine.Fabric;
+import kontiki.node.host.outbound.NodeResolvConf;
+import kontiki.node.host.outbound.OutboundAccess;
 import kontiki.node.host.supervise.Kubeconfigs;
 import kontiki.node.host.supervise.SupervisorProcess;
 import kontiki.node.host.teardown.Teardown;
 import kontiki.node.host.teardown.Trees;
+import kontiki.node.proxy.program.Program;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
@@ -50,6 +55,18 @@ public final class Bringup {
 
   /** Runs it all. Ends when every node is ready. */
   public void run() throws IOException, InterruptedException {
+    run(failure -> {
+      throw failure;
+    });
+  }
+
+  /** What is done when the supervisor runs and the cluster does not become ready. */
+  public interface NotReady {
+    void handle(IOException failure) throws IOException;
+  }
+
+  /** The same, for a caller that can do without a ready cluster: the supervisor keeps trying. */
+  public void run(NotReady notReady) throws IOException, InterruptedException {
     Files.createDirectories(layout.temporary());
     Files.createDirectories(layout.logs());
     Files.createDirectories(Objects.requireNonNull(Layout.POINTER.getParent()));
@@ -70,7 +87,11 @@ public final class Bringup {
         Engine.configure(layout, place.name());
       }
       supervisor.begin();
-      new Ascent(spec, certificates, timeline).follow(() -> result(images));
+      try {
+        new Ascent(spec, certificates, timeline).follow(() -> result(images));
+      } catch (IOException late) {
+        notReady.handle(late);
+      }
       if (!spec.site().isMachine()) {
         mergeKubeconfig(certificates);
       }
@@ -79,18 +100,14 @@ public final class Bringup {
 
   /**
    * A network that is not whole means that nothing on it can be kept: the machine has restarted.
-   * Images of a machine's own node stay, and the engine finds its pods ended.
+   * Images stay, and containerd finds its containers stopped.
    */
   private void clearRemains() throws IOException, InterruptedException {
     new Teardown(spec, what -> timeline.step("cleared: " + what)).run();
     for (NodePlace place : spec.places()) {
       Path engine = layout.engine(place.name());
-      if (spec.site().isMachine()) {
-        Trees.delete(engine.resolve("state"));
-        Trees.delete(engine.resolve("runc"));
-      } else {
-        Trees.delete(engine);
-      }
+      Trees.delete(engine.resolve("state"));
+      Trees.delete(engine.resolve("runc"));
       Trees.delete(layout.cniData(place.name()));
       // No pod starts without it, and the proxy writes it once network policies count again.
       Trees.delete(layout.cniConfiguration(place.name()));
@@ -150,6 +167,9 @@ public final class Bringup {
       SecretKeys.ensure(spec);
     }
     new Kubeconfigs(pki, spec.site()).write(spec);
+    if (!spec.site().isMachine()) {
+      NodeResolvConf.write(spec);
+    }
     for (NodePlace place : spec.places()) {
       Engine.certify(layout, place.name());
       new KubeletFolder(spec, place.name()).prepare();
@@ -171,14 +191,43 @@ public final class Bringup {
     if (site.isMachine() || !Fabric.isComplete(spec)) {
       Fabric.build(spec);
     }
+    for (String chain : IptablesFirewall.allow(spec)) {
+      timeline.step(chain + " drops by default: added rules for the cluster's own traffic");
+    }
+    if (!site.isMachine()) {
+      OutboundAccess.apply(spec);
+      checkFirewall();
+    }
     timeline.step(
         site.isMachine()
             ? "network is prepared: pods " + site.podRange() + ", services " + site.serviceRange()
             : "network is built: bridge "
                 + Addresses.BRIDGE
                 + ", nodes "
-                + String.join(", ", spec.places().stream().map(NodePlace::name).toList()));
+                + String.join(", ", spec.places().stream().map(NodePlace::name).toList())
+                + (spec.outbound() ? ", with outbound access" : ", isolated"));
     return null;
+  }
+
+  /** Fails early where a firewall keeps the nodes from the API server's port. */
+  private void checkFirewall() throws IOException {
+    List<FirewallAdvice> advice = FirewallAdvice.internal(spec);
+    if (advice.isEmpty()) {
+      return;
+    }
+    String node = "--net=" + Fabric.namespace(spec.places().getFirst().name());
+    String port = Integer.toString(spec.site().serverPort());
+    Program.Result probe =
+        Program.attempt(
+            "", List.of("nsenter", node, "busybox", "nc", "-w", "2", spec.site().address(), port));
+    // Before the API server listens, an open port refuses the connection.
+    if (probe.errors().matches("(?s).*(timed out|No route to host|Permission denied).*")) {
+      throw new IOException(
+          "the host's firewall keeps the nodes from the API server: run the commands in the warning"
+              + " above, then '"
+              + Called.NAME
+              + " up' again");
+    }
   }
 
   private void mergeKubeconfig(PkiDirectory pki) throws IOException {

@@ -30,6 +30,9 @@ public final class Addresses {
   /** Of health, where Kubernetes' components have it. */
   public static final int PROXY_PORT = 10256;
 
+  /** Where the host answers DNS queries of the nodes; port 53 is redirected there. */
+  public static final int DNS_FORWARDER_PORT = 10053;
+
   public static final int GATEWAY_PORT = 10254;
 
   /** Where clients of a gateway come in. */
@@ -66,6 +69,11 @@ public final class Addresses {
 
   static String serviceRange(IpFamily family) {
     return family == IpFamily.IPV4 ? SERVICE_RANGE : SERVICE_RANGE_V6;
+  }
+
+  /** The network that the host and the nodes share. */
+  public static String nodeCidr(IpFamily family) {
+    return family == IpFamily.IPV4 ? "10.200.0.0/24" : BRIDGE_V6 + "/64";
   }
 
   public static String nodeAddress(int number) {

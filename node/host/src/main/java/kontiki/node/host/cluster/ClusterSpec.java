@@ -27,6 +27,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * @param waysIn how it is reached from outside
  * @param joined how this machine's member came into the store; empty where the store began here
  * @param proxyMode how its nodes lead connections to services
+ * @param outbound whether the nodes of {@code up} reach other networks through the host
+ * @param arguments the flags that the user has added to its components
  */
 public record ClusterSpec(
     String id,
@@ -39,7 +41,9 @@ public record ClusterSpec(
     Site site,
     WaysIn waysIn,
     Optional<JoinedStore> joined,
-    ProxyMode proxyMode) {
+    ProxyMode proxyMode,
+    boolean outbound,
+    ComponentArguments arguments) {
 
   private static final String PROXY_MODE = "proxyMode";
   private static final String IP_FAMILY = "ipFamily";
@@ -49,6 +53,35 @@ public record ClusterSpec(
 
   /** Environment variable that says which component a process is. */
   public static final String COMPONENT_VARIABLE = "KONTIKI_COMPONENT";
+
+  /** An isolated one, with no flags of the user's. */
+  public ClusterSpec(
+      String id,
+      String machine,
+      Path dataDirectory,
+      int members,
+      int nodes,
+      Processes processes,
+      Optional<Path> kubeconfig,
+      Site site,
+      WaysIn waysIn,
+      Optional<JoinedStore> joined,
+      ProxyMode proxyMode) {
+    this(
+        id,
+        machine,
+        dataDirectory,
+        members,
+        nodes,
+        processes,
+        kubeconfig,
+        site,
+        waysIn,
+        joined,
+        proxyMode,
+        false,
+        ComponentArguments.NONE);
+  }
 
   /** One with the usual proxy. */
   public ClusterSpec(
@@ -187,7 +220,17 @@ public record ClusterSpec(
         site,
         waysIn,
         joined,
-        proxyMode);
+        proxyMode,
+        outbound,
+        arguments);
+  }
+
+  public ClusterSpec withOutbound(boolean other) {
+    return with(other, arguments);
+  }
+
+  public ClusterSpec withArguments(ComponentArguments other) {
+    return with(outbound, other);
   }
 
   public ClusterSpec withProcesses(Processes other) {
@@ -219,13 +262,44 @@ public record ClusterSpec(
         there,
         waysIn,
         Optional.empty(),
-        proxyMode);
+        proxyMode,
+        outbound,
+        arguments);
   }
 
   private ClusterSpec with(
       Processes spread, WaysIn ways, Optional<JoinedStore> store, ProxyMode mode) {
     return new ClusterSpec(
-        id, machine, dataDirectory, members, nodes, spread, kubeconfig, site, ways, store, mode);
+        id,
+        machine,
+        dataDirectory,
+        members,
+        nodes,
+        spread,
+        kubeconfig,
+        site,
+        ways,
+        store,
+        mode,
+        outbound,
+        arguments);
+  }
+
+  private ClusterSpec with(boolean isOutbound, ComponentArguments flags) {
+    return new ClusterSpec(
+        id,
+        machine,
+        dataDirectory,
+        members,
+        nodes,
+        processes,
+        kubeconfig,
+        site,
+        waysIn,
+        joined,
+        proxyMode,
+        isOutbound,
+        flags);
   }
 
   /** Reads a specification; empty if the file is not there. */
@@ -251,7 +325,9 @@ public record ClusterSpec(
                   json.string(
                       "loadBalancerPool", site == null ? WaysIn.DEVELOPMENT.balancerPool() : "")),
               Optional.ofNullable(json.object("joined")).map(JoinedStore::of),
-              ProxyMode.of(json.string(PROXY_MODE, ProxyMode.NFTABLES.word()))));
+              ProxyMode.of(json.string(PROXY_MODE, ProxyMode.NFTABLES.word())),
+              json.bool("outbound"),
+              ComponentArguments.of(json.ensureObject("arguments"))));
     } catch (IllegalArgumentException wrong) {
       throw new IOException(file + " is not a cluster's description: " + wrong.getMessage(), wrong);
     }
@@ -290,6 +366,12 @@ public record ClusterSpec(
     joined.ifPresent(store -> json.put("joined", store.toJson()));
     if (proxyMode != ProxyMode.NFTABLES) {
       json.put(PROXY_MODE, proxyMode.word());
+    }
+    if (outbound) {
+      json.put("outbound", true);
+    }
+    if (!arguments.equals(ComponentArguments.NONE)) {
+      json.put("arguments", arguments.toJson());
     }
     writeWhole(file, new String(Json.writeIndented(json), StandardCharsets.UTF_8));
   }

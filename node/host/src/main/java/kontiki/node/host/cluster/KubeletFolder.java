@@ -19,10 +19,12 @@ import picocli.CommandLine;
 public final class KubeletFolder {
   private final Path root;
   private final boolean isMachine;
+  private final Path resolvConf;
 
   public KubeletFolder(ClusterSpec spec, String node) {
     this.root = spec.layout().nodeSettings().resolve(node);
     this.isMachine = spec.site().isMachine();
+    this.resolvConf = spec.layout().nodeResolvConf();
   }
 
   private Path defaults() {
@@ -39,6 +41,7 @@ public final class KubeletFolder {
     Path manifests = Files.createDirectories(root.resolve("manifests"));
     JsonObject fields = JsonObject.of("staticPodPath", manifests.toString());
     if (!isMachine) {
+      fields.put("resolvConf", resolvConf.toString());
       // A share of the disk would be much of one that people have for other things too.
       fields.put(
           "evictionHard",

@@ -92,16 +92,18 @@ public record Layout(Path root) {
     return logs().resolve(component.replace('/', '-') + ".log");
   }
 
-  /**
-   * Whom the nodes ask for names that are not the cluster's, as resolv.conf(5) has it. Nodes have
-   * no way out, so there is none unless somebody writes it.
-   */
+  /** A resolv.conf that the user may write, for the nodes of {@code up} instead of the host's. */
   public Path resolver() {
     return root.resolve("resolv.conf");
   }
 
   public Path run() {
     return root.resolve("run");
+  }
+
+  /** The resolv.conf that the nodes of {@code up} use. */
+  public Path nodeResolvConf() {
+    return run().resolve("resolv.conf");
   }
 
   public Path state() {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -188,10 +189,10 @@ public record KubeadmFile(
     }
 
     private void visit(String path, @Nullable Object value) {
-      if (isNothing(value)) {
+      String text = text(value);
+      if (value != null && text != null && addArgument(path, text) || isNothing(value)) {
         return;
       }
-      String text = text(value);
       var flag = kind.flag(path);
       if (flag.isPresent() && value instanceof JsonArray list) {
         list.strings().forEach(one -> add(flag.get(), one));
@@ -212,6 +213,17 @@ public record KubeadmFile(
         (kind.isWithoutMeaning(path) ? translation.withoutMeaning() : translation.unknown())
             .add(whole);
       }
+    }
+
+    /** Passes an entry of extraArgs on, if its component has such a flag. */
+    private boolean addArgument(String path, String value) {
+      int dot = path.lastIndexOf('.');
+      String name = path.substring(dot + 1);
+      Optional<ComponentRole> role =
+          ComponentRole.atKubeadmPath(path.substring(0, Math.max(dot, 0)))
+              .filter(one -> one.accepts(name));
+      role.ifPresent(one -> add(one.flag(), name + "=" + value));
+      return role.isPresent();
     }
 
     private void add(String flag, String value) {

@@ -33,6 +33,12 @@ public record BootService(Path root) {
     return folder().resolve("machine.conf");
   }
 
+  /** Whether {@code init} or {@code join} has set the unit up for this data directory. */
+  public boolean isBoundTo(Layout layout) throws IOException {
+    return Files.exists(dropIn())
+        && Files.readAllLines(dropIn()).contains("ConditionPathExists=" + layout.spec());
+  }
+
   /** Enables it once: it stays off for who disables it later. Gives whether it did. */
   public boolean enable(Layout layout) throws IOException {
     String text =

@@ -15,7 +15,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 /**
  * The network between the nodes: a bridge in a namespace of its own, a namespace a node, and one
  * link from the machine to the bridge. The bridge is not in the machine's own namespace, where the
- * rules of other software could drop its packets. No namespace gets a route out of the machine.
+ * rules of other software could drop its packets. Routes out of the machine are not made here.
  */
 public final class Fabric {
 

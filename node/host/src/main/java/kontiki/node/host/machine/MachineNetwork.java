@@ -1,14 +1,9 @@
 package kontiki.node.host.machine;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.Site;
 import kontiki.node.proxy.ProxyCommand;
 import kontiki.node.proxy.network.PodNetwork;
@@ -22,41 +17,20 @@ import kontiki.orchestrator.api.value.IpFamily;
  */
 final class MachineNetwork {
 
-  /**
-   * The settings as they were. In memory, as they are themselves: without this file the machine has
-   * restarted, or never was a node.
-   */
-  private static final Path BEFORE = Layout.POINTER.resolveSibling("sysctl.before");
-
-  private static final Path LINKS = Path.of("/sys/class/net");
-  private static final Path SETTINGS = Path.of("/proc/sys");
-
   private MachineNetwork() {}
 
   /** Whether the machine was prepared since it started. */
   static boolean isPrepared() {
-    return Files.exists(BEFORE);
+    return SavedSysctls.HOST.isPresent();
   }
 
   /** Prepares it; also again, in part or in whole. */
   static void build(Site site) throws IOException {
     List<String> settings = new ArrayList<>();
     for (String address : site.addresses()) {
-      IpFamily family = IpFamily.of(address);
-      if (family == IpFamily.IPV6) {
-        settings.addAll(listening());
-      }
-      settings.addAll(NodeSettings.of(family, link(address)));
+      settings.addAll(NodeSettings.of(IpFamily.of(address), link(address)));
     }
-    if (!isPrepared()) {
-      Files.createDirectories(Objects.requireNonNull(BEFORE.getParent()));
-      List<String> ask = new ArrayList<>(List.of("sysctl"));
-      settings.forEach(setting -> ask.add(setting.substring(0, setting.indexOf('='))));
-      ClusterSpec.writeWhole(BEFORE, Program.run(ask.toArray(String[]::new)));
-    }
-    List<String> set = new ArrayList<>(List.of("sysctl", "-qw"));
-    set.addAll(settings);
-    Program.run(set.toArray(String[]::new));
+    SavedSysctls.HOST.apply(settings);
     for (String range : site.serviceRange().split(",")) {
       String own = IpFamily.of(range).among(site.addresses()).getFirst();
       // Where no route leads out of the machine, a connection of its own to a service would fail.
@@ -71,24 +45,6 @@ final class MachineNetwork {
           own,
           "proto",
           PodNetwork.ROUTE_PROTOCOL);
-    }
-  }
-
-  /**
-   * A machine that forwards packets of IPv6 does not listen to routers any more, and loses the
-   * routes that it has from them, unless it is told to listen all the same.
-   */
-  private static List<String> listening() throws IOException {
-    try (Stream<Path> links = Files.list(LINKS)) {
-      List<String> settings = new ArrayList<>();
-      for (Path link : links.toList()) {
-        String setting = "net/ipv6/conf/" + link.getFileName() + "/accept_ra";
-        Path file = SETTINGS.resolve(setting);
-        if (Files.exists(file) && Files.readAllLines(file).getFirst().strip().equals("1")) {
-          settings.add(setting + "=2");
-        }
-      }
-      return settings;
     }
   }
 
@@ -112,10 +68,6 @@ final class MachineNetwork {
     String dns = spec.site().dnsAddress();
     if (!Program.run("ip", "-o", "addr", "show", "to", dns).isBlank()) {
       Program.run("ip", "addr", "del", dns + "/" + IpFamily.of(dns).bits(), "dev", "lo");
-    }
-    if (isPrepared()) {
-      Program.run("sysctl", "-q", "-p", BEFORE.toString());
-      Files.delete(BEFORE);
     }
   }
 }

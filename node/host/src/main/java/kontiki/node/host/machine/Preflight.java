@@ -84,15 +84,28 @@ public final class Preflight {
 
   /** Every problem of the machine, for a cluster of this size and these families of addresses. */
   public static List<String> machine(ClusterSpec spec) throws IOException {
+    List<String> problems = kernel(spec);
+    problems.addAll(resources(spec));
+    return problems;
+  }
+
+  /** What the kernel and nft lack. */
+  public static List<String> kernel(ClusterSpec spec) throws IOException {
     Preflight preflight = new Preflight(spec.dataDirectory(), spec.members(), spec.nodes());
     preflight.checkKernel();
     if (spec.site().families().contains(IpFamily.IPV6)) {
       preflight.checkIpv6();
     }
+    preflight.checkCgroups();
+    return preflight.problems;
+  }
+
+  /** What is short of disk space, memory and inotify instances. */
+  public static List<String> resources(ClusterSpec spec) throws IOException {
+    Preflight preflight = new Preflight(spec.dataDirectory(), spec.members(), spec.nodes());
     preflight.checkDisk();
     preflight.checkMemory();
     preflight.checkInotify();
-    preflight.checkCgroups();
     return preflight.problems;
   }
 

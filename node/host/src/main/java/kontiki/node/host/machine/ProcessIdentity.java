@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import kontiki.node.host.teardown.Patience;
 
 /**
  * A process that cannot be taken for another: process numbers are used again, start times with them
@@ -65,6 +67,15 @@ public record ProcessIdentity(long pid, long startTicks) {
     if (isAlive()) {
       // Every shell has the command; the machine may not.
       new ProcessBuilder("sh", "-c", "kill -QUIT " + pid).start();
+    }
+  }
+
+  /** Sends SIGTERM, and SIGKILL if it still runs after the timeout; waits until it is gone. */
+  public void stop(Duration timeout) {
+    terminate();
+    if (!Patience.until(timeout, () -> !isAlive())) {
+      kill();
+      Patience.until(timeout, () -> !isAlive());
     }
   }
 

@@ -204,7 +204,10 @@ public final class ServerWatch {
             .anyMatch(one -> StoreMembers.votes(one) && one.getPeerURLsList().contains(own));
     if (votes) {
       LOG.info("the store's member here has a vote: the API server goes on with it");
-      spec = spec.withJoined(new JoinedStore(store.get().members(), Optional.empty()));
+      spec =
+          ClusterSpec.read(layout.spec())
+              .orElse(spec)
+              .withJoined(new JoinedStore(store.get().members(), Optional.empty()));
       spec.write(layout.spec());
       spec.write(Layout.POINTER);
       changed.accept(spec);

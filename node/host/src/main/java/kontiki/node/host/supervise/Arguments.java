@@ -4,7 +4,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
@@ -56,6 +58,18 @@ record Arguments(List<String> words) {
         .add("--tls-cert-file", pki.certificate(set, certificate))
         .add("--tls-private-key-file", pki.key(set, certificate))
         .add("--client-ca-file", pki.authority(set));
+  }
+
+  /** These words with the user's flags, each of which replaces one of the same name. */
+  List<String> with(ComponentArguments added) {
+    List<String> flags = added.of(words.getFirst());
+    List<String> names = flags.stream().map(ComponentArguments::name).toList();
+    return Stream.concat(
+            words.stream()
+                .filter(word ->
+                    !word.startsWith("--") || !names.contains(ComponentArguments.name(word))),
+            flags.stream().map(flag -> "--" + flag))
+        .toList();
   }
 
   Arguments flag(String flag) {

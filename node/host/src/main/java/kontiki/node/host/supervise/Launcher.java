@@ -1,10 +1,12 @@
 package kontiki.node.host.supervise;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.Release;
@@ -53,6 +55,15 @@ public final class Launcher {
     SortedMap<String, String> environment = mark(spec, component);
     environment.put(Release.VARIABLE, Release.own().toString());
     environment.put(OPTIONS, options.text(spec.layout().temporary()));
+    return environment;
+  }
+
+  /** Adds the variable by which a supervisor sees that a process has outdated settings. */
+  static SortedMap<String, String> withSettings(
+      SortedMap<String, String> environment, Object settings) {
+    environment.put(
+        ProcessSpec.SETTINGS,
+        UUID.nameUUIDFromBytes(settings.toString().getBytes(StandardCharsets.UTF_8)).toString());
     return environment;
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import kontiki.node.host.machine.Fabric;
+import kontiki.node.host.machine.ProcessIdentity;
 
 /**
  * One process that the supervisor keeps running.
@@ -24,9 +25,17 @@ public record ProcessSpec(
     Path log,
     List<Component> components) {
 
+  /** The variable with a hash of the flags and settings that a process was started with. */
+  static final String SETTINGS = "KONTIKI_SETTINGS";
+
   public ProcessSpec {
     command = List.copyOf(command);
     components = List.copyOf(components);
+  }
+
+  /** Whether a process was started with these settings. */
+  public boolean isFollowedBy(ProcessIdentity process) {
+    return process.variable(SETTINGS).equals(Optional.ofNullable(environment.get(SETTINGS)));
   }
 
   /**

@@ -165,12 +165,18 @@ public final class Supervisor {
   private void change(ProcessSpec plan) {
     for (Kept one : kept) {
       if (one.plan.name().equals(plan.name())
-          && !one.plan.commandLine().equals(plan.commandLine())) {
+          && !(one.plan.commandLine().equals(plan.commandLine())
+              && one.plan.environment().equals(plan.environment()))) {
         one.plan = plan;
-        one.endedBecause = "it has got other flags";
-        one.process().ifPresent(ProcessIdentity::terminate);
+        restartForSettings(one);
       }
     }
+  }
+
+  private static void restartForSettings(Kept one) {
+    one.endedBecause = "its settings have changed";
+    one.watched.forEach(each -> each.tracker.resetBackoff());
+    one.process().ifPresent(ProcessIdentity::terminate);
   }
 
   private void adopt() throws IOException {
@@ -191,6 +197,9 @@ public final class Supervisor {
         String release = process.variable(Release.VARIABLE).orElse("an earlier release");
         if (!release.equals(one.plan.environment().getOrDefault(Release.VARIABLE, release))) {
           one.endedBecause = "it was of " + release + ", and ended";
+        } else if (process.variable(ProcessSpec.SETTINGS).isPresent()
+            && !one.plan.isFollowedBy(process)) {
+          restartForSettings(one);
         }
         LOG.info("adopted: process={} pid={}", one.plan.name(), process.pid());
       }

@@ -195,7 +195,6 @@ public final class Topology {
             .add("--requestheader-client-ca-file", pki.authority(CertificateSet.API_SERVER))
             // That authority signs other clients too, who may speak for nobody.
             .add("--requestheader-allowed-names", "front-proxy-client")
-            .add("--authorization-mode", "Node,RBAC")
             .add("--enable-bootstrap-token-auth", site.isMachine());
     Path secrets = SecretKeys.in(pki.root());
     if (Files.exists(secrets)) {
@@ -317,7 +316,7 @@ public final class Topology {
             .add("--node-ca-file", pki.authority(CertificateSet.NODE))
             .add("--cluster-dns", site.dnsAddress())
             .add("--cluster-domain", site.domain())
-            .add("--upstream-dns", site.isMachine() ? RESOLVER : layout.resolver());
+            .add("--upstream-dns", site.isMachine() ? RESOLVER : layout.nodeResolvConf());
     if (site.isMachine()) {
       arguments.add("--cni-bin-dir", Engine.cniPrograms(layout, node));
     }
@@ -348,7 +347,8 @@ public final class Topology {
 
   /** A process of one role. */
   private ProcessSpec alone(Role role) {
-    return process(role.name(), List.of(role), role.options(), role.arguments().words());
+    return process(
+        role.name(), List.of(role), role.options(), role.arguments().with(spec.arguments()));
   }
 
   /** A process of several roles. */
@@ -358,7 +358,7 @@ public final class Topology {
       if (words.size() > 1) {
         words.add(Launcher.AND);
       }
-      words.addAll(role.arguments().words());
+      words.addAll(role.arguments().with(spec.arguments()));
     }
     return process(name, roles, options, words);
   }
@@ -369,7 +369,7 @@ public final class Topology {
         name,
         namespace(name),
         Launcher.command(options, layout, arguments),
-        Launcher.environment(spec, name, options),
+        Launcher.withSettings(Launcher.environment(spec, name, options), arguments),
         layout.log(name),
         roles.stream().map(role -> new Component(role.name(), role.probe())).toList());
   }

@@ -81,6 +81,12 @@ final class Tracker {
     enter(Phase.RESTARTING, now);
   }
 
+  /** It has new settings: earlier failures no longer delay its start. */
+  void resetBackoff() {
+    endsInARow = 0;
+    notBefore = since;
+  }
+
   /** A probe has found it well. */
   void isHealthy(Instant now) {
     badAnswers = 0;

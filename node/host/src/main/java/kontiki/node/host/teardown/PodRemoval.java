@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
 import kontiki.node.cri.CriClient;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.pb.PodSandbox;
@@ -13,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops and removes every pod of one engine. What fails is left to those who clean up by force: a
- * teardown never stops half way because an engine is ill.
+ * Stops every pod of one container runtime, gracefully first. What fails is left to those who clean
+ * up by force: a teardown never stops half way because an engine is ill.
  */
 final class PodRemoval implements Runnable {
 
@@ -23,13 +24,19 @@ final class PodRemoval implements Runnable {
   private final Path socket;
   private final Set<String> sandboxes = new ConcurrentSkipListSet<>();
 
-  PodRemoval(Path socket) {
+  private final long graceLimitSeconds;
+  private final Consumer<String> progress;
+
+  PodRemoval(Path socket, long graceLimitSeconds, Consumer<String> progress) {
     this.socket = socket;
+    this.graceLimitSeconds = graceLimitSeconds;
+    this.progress = progress;
   }
 
   @Override
   public void run() {
     try (CriClient engine = CriClient.open(socket)) {
+      new PodShutdown(engine, graceLimitSeconds).run(progress);
       List<PodSandbox> pods = engine.listPodSandboxes(PodSandboxFilter.getDefaultInstance());
       List<Thread> threads =
           pods.stream()
@@ -48,10 +55,10 @@ final class PodRemoval implements Runnable {
   private void remove(CriClient engine, String sandbox) {
     sandboxes.add(sandbox);
     try {
+      // Not removed: the kubelet continues restart counts from the stopped containers.
       engine.stopPodSandbox(sandbox);
-      engine.removePodSandbox(sandbox);
     } catch (CriException failed) {
-      LOG.debug("pod not removed: sandbox={} reason={}", sandbox, failed.getMessage());
+      LOG.debug("pod not stopped: sandbox={} reason={}", sandbox, failed.getMessage());
     }
   }
 

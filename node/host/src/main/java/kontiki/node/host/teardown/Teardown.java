@@ -14,11 +14,14 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeletFolder;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.NodePlace;
+import kontiki.node.host.firewall.IptablesFirewall;
 import kontiki.node.host.machine.Cgroups;
 import kontiki.node.host.machine.ClusterProcesses;
 import kontiki.node.host.machine.Fabric;
 import kontiki.node.host.machine.Mounts;
 import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.outbound.OutboundAccess;
+import kontiki.node.host.service.ServiceControl;
 import kontiki.node.host.supervise.Topology;
 
 /**
@@ -49,23 +52,39 @@ public final class Teardown {
     this.progress = progress;
   }
 
-  /** Ends everything that runs and removes what is not a file of the data directory. */
+  /** Stops everything that runs and removes what is not a file of the data directory. */
   public void run() throws IOException, InterruptedException {
+    run(Long.MAX_VALUE);
+  }
+
+  /** The same, with no pod getting a longer grace period than this. */
+  public void run(long graceLimitSeconds) throws IOException, InterruptedException {
     stop("supervisor", GRACE, Topology.SUPERVISOR::equals);
     stop(
         "kubelets and proxies",
         kubeletsGrace(),
         name -> name.contains("/") && !name.endsWith("/containerd"));
-    Thread controlPlane = Thread.ofVirtual().start(this::stopControlPlane);
-    TreeSet<String> sandboxes = removePods();
-    controlPlane.join();
+    TreeSet<String> sandboxes = removePods(graceLimitSeconds);
+    stopControlPlane();
     stop("container engines", GRACE, name -> name.endsWith("/containerd"));
     killRest();
     Mounts.detachBelow(layout.root());
     EngineLeftovers.remove(spec, sandboxes);
     Cgroups.remove();
     Fabric.remove(spec);
+    IptablesFirewall.remove();
+    List<String> bridges = OutboundAccess.closeHost();
+    if (!bridges.isEmpty()) {
+      progress.accept("IP forwarding stays on for " + String.join(", ", bridges));
+    }
     progress.accept("network, mounts and control groups removed");
+  }
+
+  /** Stops the components and containerd, and leaves containers and their network running. */
+  public void stopComponents() {
+    stop("supervisor", GRACE, Topology.SUPERVISOR::equals);
+    stop("kubelets, proxies and containerd", GRACE, name -> name.contains("/"));
+    stopControlPlane();
   }
 
   /** When the machine shuts down, a kubelet ends its pods first, in the time that it was given. */
@@ -106,11 +125,16 @@ public final class Teardown {
   }
 
   /** Removes the pods of all nodes at once; the answer names every sandbox that there was. */
-  private TreeSet<String> removePods() throws IOException, InterruptedException {
+  private TreeSet<String> removePods(long graceLimitSeconds)
+      throws IOException, InterruptedException {
     List<PodRemoval> removals = new ArrayList<>();
     List<Thread> threads = new ArrayList<>();
     for (NodePlace place : spec.places()) {
-      PodRemoval removal = new PodRemoval(layout.engineSocket(place.name()));
+      PodRemoval removal =
+          new PodRemoval(
+              layout.engineSocket(place.name()),
+              graceLimitSeconds,
+              step -> progress.accept(place.name() + ": " + step));
       if (processes.component(Topology.engineName(place.name())).isPresent()) {
         threads.add(Thread.ofVirtual().start(removal));
       }
@@ -122,7 +146,7 @@ public final class Teardown {
     TreeSet<String> sandboxes = new TreeSet<>();
     removals.forEach(removal -> sandboxes.addAll(removal.sandboxes()));
     if (!sandboxes.isEmpty()) {
-      progress.accept(sandboxes.size() + " pods removed");
+      progress.accept(sandboxes.size() + " pods stopped");
     }
     for (NodePlace place : spec.places()) {
       sandboxes.addAll(EngineLeftovers.sandboxes(layout, place.name()));
@@ -157,30 +181,14 @@ public final class Teardown {
     }
   }
 
-  /**
-   * Removes the data directory, or with {@code keepData} what the next start makes anew: the store
-   * names the volumes on the nodes' disks, so these stay with it. A machine's own node keeps its
-   * images too: it only stops.
-   */
+  /** Removes the data directory, or with {@code keepData} only its temporary files. */
   public void removeFiles(boolean keepData) throws IOException {
-    boolean onlyStops = keepData && spec.site().isMachine();
-    if (keepData) {
-      Trees.delete(layout.run());
-      if (!onlyStops) {
-        for (NodePlace place : spec.places()) {
-          Trees.deleteAround(layout.volumes(place.name()), layout.node(place.name()));
-        }
-        Trees.delete(layout.images());
-      }
-    } else {
-      Trees.delete(layout.root());
-    }
+    Trees.delete(keepData ? layout.run() : layout.root());
+    Files.deleteIfExists(ServiceControl.PID_FILE);
     Files.deleteIfExists(Layout.POINTER);
     progress.accept(
         keepData
-            ? (onlyStops ? "everything" : "certificates, store and volumes")
-                + " kept in "
-                + layout.root()
+            ? "objects, volumes and images kept in " + layout.root()
             : layout.root() + " removed");
   }
 }

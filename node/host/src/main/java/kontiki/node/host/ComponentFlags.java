@@ -1,0 +1,95 @@
+package kontiki.node.host;
+
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ComponentArguments;
+import kontiki.node.host.configuration.ComponentArgumentCheck;
+import kontiki.node.host.configuration.ComponentRole;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Flags for the components of this machine: a picocli mixin. */
+final class ComponentFlags {
+  private static final String LABEL = "NAME=VALUE";
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--apiserver-arg",
+      paramLabel = LABEL,
+      description = {
+        "A flag for the API server, such as audit-log-path=/var/log/audit.log. Repeatable.",
+        "It is kept for later starts; NAME- removes it."
+      })
+  private List<String> apiServer = new ArrayList<>();
+
+  @Option(
+      names = "--controllers-arg",
+      paramLabel = LABEL,
+      description = "The same for the controllers.")
+  private List<String> controllers = new ArrayList<>();
+
+  @Option(
+      names = "--scheduler-arg",
+      paramLabel = LABEL,
+      description = "The same for the scheduler.")
+  private List<String> scheduler = new ArrayList<>();
+
+  @Option(names = "--kubelet-arg", paramLabel = LABEL, description = "The same for the kubelet.")
+  private List<String> kubelet = new ArrayList<>();
+
+  @Option(names = "--proxy-arg", paramLabel = LABEL, description = "The same for the proxy.")
+  private List<String> proxy = new ArrayList<>();
+
+  @Option(names = "--etcd-arg", paramLabel = LABEL, description = "The same for the store.")
+  private List<String> etcd = new ArrayList<>();
+
+  private List<String> given(ComponentRole role) {
+    return switch (role) {
+      case ETCD -> etcd;
+      case APISERVER -> apiServer;
+      case CONTROLLERS -> controllers;
+      case SCHEDULER -> scheduler;
+      case KUBELET -> kubelet;
+      case PROXY -> proxy;
+    };
+  }
+
+  /**
+   * The cluster with these flags added to those that it has.
+   *
+   * @throws ParameterException if a component would not start with them
+   */
+  ClusterSpec choose(ClusterSpec cluster) {
+    ComponentArguments arguments = cluster.arguments();
+    boolean isNew = !Files.exists(cluster.layout().spec());
+    for (ComponentRole role : ComponentRole.values()) {
+      // Stored flags are not checked again: one missing file must not keep a machine from booting.
+      if (given(role).isEmpty() && (!isNew || arguments.of(role.word()).isEmpty())) {
+        continue;
+      }
+      try {
+        if (role.isOfControlPlane() && !cluster.hasControlPlane()) {
+          throw new IllegalArgumentException("this machine is not a control plane");
+        }
+        arguments =
+            arguments.with(
+                role.word(),
+                given(role).stream()
+                    .map(flag -> ComponentArgumentCheck.normalize(role, flag))
+                    .toList());
+        ComponentArgumentCheck.check(role, arguments.of(role.word()))
+            .forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
+      } catch (IllegalArgumentException wrong) {
+        throw new ParameterException(
+            spec.commandLine(), role.flag() + ": " + wrong.getMessage(), wrong);
+      }
+    }
+    return cluster.withArguments(arguments);
+  }
+}

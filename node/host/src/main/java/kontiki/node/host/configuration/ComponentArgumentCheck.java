@@ -1,0 +1,134 @@
+package kontiki.node.host.configuration;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import kontiki.kvstore.server.EtcdCommand;
+import kontiki.kvstore.server.EtcdFlagCheck;
+import kontiki.kvstore.server.StartException;
+import kontiki.node.host.cluster.Called;
+import kontiki.node.host.cluster.ComponentArguments;
+import kontiki.node.kubelet.settings.SettingsFlags;
+import kontiki.orchestrator.apiserver.audit.AuditPolicy;
+import kontiki.orchestrator.apiserver.options.AuditOptions;
+import kontiki.orchestrator.apiserver.options.AuthenticationOptions;
+import kontiki.orchestrator.apiserver.options.AuthorizationOptions;
+import kontiki.orchestrator.scheduler.profile.SchedulerFile;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * Checks the user's flags for a component before anything starts, with the component's own parser
+ * and its own readers of configuration files.
+ */
+public final class ComponentArgumentCheck {
+  private static final Pattern FLAG = Pattern.compile("(--)?[a-z][a-z0-9-]*(=\\P{Cntrl}*)?");
+
+  /** Flags whose file is written, not read. */
+  private static final Set<String> OUTPUTS = Set.of("--audit-log-path", "--failpoints-file");
+
+  private ComponentArgumentCheck() {}
+
+  /**
+   * Checks the form of one flag, and makes a path in it absolute: components run in {@code /}.
+   *
+   * @throws IllegalArgumentException says what is wrong with it
+   */
+  public static String normalize(ComponentRole role, String flag) {
+    if (!FLAG.matcher(flag).matches()) {
+      throw new IllegalArgumentException("write NAME=VALUE on one line, or NAME- to remove a flag");
+    }
+    String name = ComponentArguments.name(flag);
+    if (role.reserves(name)) {
+      throw new IllegalArgumentException(
+          "Kontiki sets --" + name + " itself, and other components depend on its value");
+    }
+    OptionSpec option = role.parser().getCommandSpec().optionsMap().get("--" + name);
+    String value = flag.contains("=") ? flag.substring(flag.indexOf('=') + 1) : "";
+    boolean isPath = option != null && Set.of("FILE", "DIR", "PATH").contains(option.paramLabel());
+    return isPath && !value.isEmpty() && !value.equals("-")
+        ? name + "=" + Path.of(value).toAbsolutePath().normalize()
+        : flag;
+  }
+
+  /**
+   * Checks all flags of a component together.
+   *
+   * @return warnings
+   * @throws IllegalArgumentException says why the component would not start
+   */
+  public static List<String> check(ComponentRole role, List<String> flags) {
+    CommandLine parser = role.parser();
+    try {
+      ParseResult parsed =
+          parser.parseArgs(flags.stream().map(flag -> "--" + flag).toArray(String[]::new));
+      parsed.matchedOptions().forEach(ComponentArgumentCheck::checkValue);
+      for (CommandSpec mixin : parser.getCommandSpec().mixins().values()) {
+        checkGroup(mixin.userObject());
+      }
+      if (role == ComponentRole.SCHEDULER && parsed.hasMatchedOption("--config")) {
+        var _ = SchedulerFile.load(parsed.matchedOption("--config").getValue());
+      }
+      return parser.getCommand() instanceof EtcdCommand etcd
+          ? EtcdFlagCheck.check(etcd)
+          : List.of();
+    } catch (UnmatchedArgumentException unknown) {
+      String name = "--" + ComponentArguments.name(unknown.getUnmatched().getFirst());
+      throw new IllegalArgumentException(
+          "there is no flag %s: '%s %s --help' lists them"
+              .formatted(name, Called.NAME, role.word()),
+          unknown);
+    } catch (ParameterException | StartException | IOException wrong) {
+      throw new IllegalArgumentException(wrong.getMessage(), wrong);
+    }
+  }
+
+  private static void checkValue(OptionSpec option) {
+    String name = option.longestName();
+    for (String value : option.originalStringValues()) {
+      if (option.paramLabel().equals("FILE")
+          && !OUTPUTS.contains(name)
+          && !value.isEmpty()
+          && !Files.isRegularFile(Path.of(value))) {
+        throw new IllegalArgumentException(name + ": there is no file " + value);
+      }
+    }
+  }
+
+  private static void checkGroup(Object flags) throws IOException {
+    switch (flags) {
+      case AuditOptions options -> {
+        var audit = options.audit();
+        if (audit != null) {
+          checkPolicy(audit.policy());
+        }
+      }
+      case AuthenticationOptions options -> {
+        var _ = options.settings();
+      }
+      case AuthorizationOptions options -> {
+        var _ = options.deciders();
+      }
+      case SettingsFlags options -> {
+        var _ = options.read(options.files());
+      }
+      default -> {}
+    }
+  }
+
+  private static void checkPolicy(Path file) throws IOException {
+    try {
+      var _ = AuditPolicy.parse(Files.readAllBytes(file));
+    } catch (IllegalArgumentException wrong) {
+      throw new IllegalArgumentException(
+          "--audit-policy-file " + file + ": " + wrong.getMessage(), wrong);
+    }
+  }
+}

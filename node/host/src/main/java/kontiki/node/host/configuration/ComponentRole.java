@@ -1,0 +1,96 @@
+package kontiki.node.host.configuration;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import kontiki.kvstore.server.EtcdCommand;
+import kontiki.node.kubelet.KubeletCommand;
+import kontiki.node.proxy.ProxyCommand;
+import kontiki.orchestrator.apiserver.ApiServerCommand;
+import kontiki.orchestrator.controllers.ControllersCommand;
+import kontiki.orchestrator.scheduler.SchedulerCommand;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The components that take flags from the user, and which flags those may be. */
+public enum ComponentRole {
+  ETCD("etcd.local.extraArgs", () -> new EtcdCommand()),
+  APISERVER("apiServer.extraArgs", () -> new ApiServerCommand()),
+  CONTROLLERS("controllerManager.extraArgs", () -> new ControllersCommand()),
+  SCHEDULER("scheduler.extraArgs", () -> new SchedulerCommand()),
+  KUBELET("nodeRegistration.kubeletExtraArgs", () -> new KubeletCommand()),
+  PROXY("", () -> new ProxyCommand());
+
+  /** Addresses, identities and paths by which the components find each other. */
+  private static final Pattern RESERVED =
+      Pattern.compile(
+          String.join(
+              "|",
+              "help|version|cleanup|name|data-dir|root-dir|config-(file|dir)|(node-)?kubeconfig",
+              "listen-(client|peer|client-http)-urls|advertise-.*|initial-(advertise-.*|cluster.*)",
+              "(peer-)?(cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls)",
+              "etcd-(servers|cafile|certfile|keyfile)|bind-address|(secure-)?port|tls-.*-file",
+              "(node-|requestheader-)?client-ca-file|root-ca-file|node-(cert|key|ca)-file",
+              "service-account-(signing-|private-)?key-file|cluster-signing-.*-file",
+              "kubelet-(client-.*|certificate-authority)|proxy-client-.*|encryption-provider-.*",
+              "service-cluster-ip-range|cluster-(cidr|domain)|load-balancer-pool",
+              "leader-elect-identity|node-(name|ip)|hostname-override|container-runtime-.*",
+              "cgroup-root|pod-infra-container-image|proxy-mode|pod-network|cni-.*"));
+
+  private final String kubeadmPath;
+  private final Supplier<Object> command;
+
+  ComponentRole(String kubeadmPath, Supplier<Object> command) {
+    this.kubeadmPath = kubeadmPath;
+    this.command = command;
+  }
+
+  /** The name of its command, such as {@code apiserver}. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** The flag of {@code up}, {@code init} and {@code join} that passes one on to it. */
+  public String flag() {
+    return "--" + word() + "-arg";
+  }
+
+  public boolean isOfControlPlane() {
+    return this != KUBELET && this != PROXY;
+  }
+
+  /** The role whose flags are at this path of a kubeadm configuration. */
+  static Optional<ComponentRole> atKubeadmPath(String path) {
+    return Arrays.stream(values())
+        .filter(role -> !path.isEmpty() && role.kubeadmPath.equals(path))
+        .findFirst();
+  }
+
+  /** A new parser for its command line, which demands no flag. */
+  CommandLine parser() {
+    CommandLine line = new CommandLine(command.get()).setExpandAtFiles(false);
+    CommandSpec spec = line.getCommandSpec();
+    for (OptionSpec option : List.copyOf(spec.options())) {
+      if (option.required()) {
+        spec.remove(option);
+      }
+    }
+    return line;
+  }
+
+  /** Whether Kontiki sets this flag itself, to a value that other components depend on. */
+  public boolean reserves(String name) {
+    return RESERVED.matcher(name).matches()
+        || name.equals("config") && this == KUBELET
+        || name.equals("cluster-dns") && this != KUBELET;
+  }
+
+  /** Whether the component has this flag, and the user may set it. */
+  boolean accepts(String name) {
+    return !reserves(name) && parser().getCommandSpec().optionsMap().containsKey("--" + name);
+  }
+}

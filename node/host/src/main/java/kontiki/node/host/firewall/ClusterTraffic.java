@@ -1,0 +1,67 @@
+package kontiki.node.host.firewall;
+
+import java.util.ArrayList;
+import java.util.List;
+import kontiki.node.host.cluster.Addresses;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.proxy.network.PodNetwork;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/** The traffic that a host's firewall must accept for a cluster. Pure. */
+final class ClusterTraffic {
+  /**
+   * A port.
+   *
+   * @param protocol tcp or udp
+   */
+  record Port(String protocol, int number) {
+    @Override
+    public String toString() {
+      return number + "/" + protocol;
+    }
+  }
+
+  private static final int DNS = 53;
+  private static final int VXLAN = 8472;
+  private static final int WIREGUARD = 51820;
+
+  private ClusterTraffic() {}
+
+  /** The interface by which the nodes of {@code up}, or a machine's pods, reach the host. */
+  static String link(ClusterSpec spec) {
+    return spec.site().isMachine() ? PodNetwork.BRIDGE : Addresses.MACHINE_LINK;
+  }
+
+  static String podCidr(ClusterSpec spec, IpFamily family) {
+    return family.among(List.of(spec.site().podRange().split(","))).getFirst();
+  }
+
+  /** The ports that must be open on {@link #link}. */
+  static List<Port> fromInside(ClusterSpec spec) {
+    boolean isMachine = spec.site().isMachine();
+    int dns = isMachine ? DNS : Addresses.DNS_FORWARDER_PORT;
+    List<Port> ports = new ArrayList<>(List.of(new Port("udp", dns), new Port("tcp", dns)));
+    if (spec.hasControlPlane()) {
+      ports.add(new Port("tcp", spec.site().serverPort()));
+    }
+    if (isMachine) {
+      ports.add(new Port("tcp", Addresses.KUBELET_PORT));
+    }
+    return ports;
+  }
+
+  /** The ports that must be open to the other machines of the cluster. */
+  static List<Port> fromOtherMachines(ClusterSpec spec) {
+    List<Port> ports = new ArrayList<>();
+    if (spec.hasControlPlane()) {
+      ports.add(new Port("tcp", spec.site().serverPort()));
+      ports.add(new Port("tcp", Addresses.clientPort(1)));
+      ports.add(new Port("tcp", Addresses.peerPort(1)));
+    }
+    ports.add(new Port("tcp", Addresses.KUBELET_PORT));
+    ports.add(new Port("tcp", Addresses.PROXY_PORT));
+    ports.add(new Port("udp", VXLAN));
+    ports.add(new Port("udp", WIREGUARD));
+    return ports;
+  }
+}

@@ -1,0 +1,213 @@
+package kontiki.node.host.firewall;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.rules.NftFamily;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/**
+ * Finds firewalls that Kontiki does not change, and writes the commands that let the cluster's
+ * traffic through. These are firewalld and tables written for nftables, whose owners would
+ * overwrite foreign rules, and any port that faces other machines. It reads rules and sends no
+ * packet, so a finding is likely, not certain.
+ *
+ * @param problem what is probably blocked, and by what
+ * @param commands to run as root
+ */
+public record FirewallAdvice(String problem, List<String> commands) {
+
+  /** A chain on the input or forward hook that drops what no rule accepts. */
+  record DroppingChain(String table, String name, String hook, String tableText) {
+    boolean isFirewalld() {
+      return table.equals("inet firewalld");
+    }
+  }
+
+  private static final Pattern TABLE =
+      Pattern.compile(
+          "^table ((?:ip|ip6|inet) [\\w.-]+) \\{.*?^}", Pattern.MULTILINE | Pattern.DOTALL);
+  private static final Pattern CHAIN =
+      Pattern.compile("^\tchain ([\\w.-]+) \\{(.*?)^\t}", Pattern.MULTILINE | Pattern.DOTALL);
+  private static final Pattern HOOK = Pattern.compile("type filter hook (input|forward) ");
+  private static final Pattern DROPS =
+      Pattern.compile(
+          "policy drop;|^\t\t(counter packets \\d+ bytes \\d+ )?(drop|reject)\\b",
+          Pattern.MULTILINE);
+
+  /** The problem and its commands, one a line. */
+  public String text() {
+    return problem + ". Run as root:\n    " + String.join("\n    ", commands);
+  }
+
+  /** What blocks traffic between this host and its own nodes or pods. */
+  public static List<FirewallAdvice> internal(ClusterSpec spec) throws IOException {
+    return internal(spec, droppingChains(ruleset()));
+  }
+
+  static List<FirewallAdvice> internal(ClusterSpec spec, List<DroppingChain> chains) {
+    String link = ClusterTraffic.link(spec);
+    boolean isMachine = spec.site().isMachine();
+    List<String> podCidrs = List.of(spec.site().podRange().split(","));
+    Map<String, SequencedSet<String>> byTable = new LinkedHashMap<>();
+    for (DroppingChain chain : chains) {
+      boolean isNeeded = chain.hook().equals("input") || isMachine || spec.outbound();
+      boolean isAllowed =
+          chain.tableText().contains("\"" + link + "\"")
+              || isMachine && podCidrs.stream().allMatch(chain.tableText()::contains);
+      if (isNeeded && !isAllowed && isOfFamily(spec, chain)) {
+        byTable
+            .computeIfAbsent(chain.table(), _ -> new LinkedHashSet<>())
+            .addAll(chain.isFirewalld() ? forFirewalld(spec) : forNftables(spec, chain));
+      }
+    }
+    String who = isMachine ? "pods" : "the nodes";
+    return byTable.entrySet().stream()
+        .map(table ->
+            new FirewallAdvice(
+                name(table.getKey()) + " drops traffic from " + who + keep(table.getKey()),
+                List.copyOf(table.getValue())))
+        .toList();
+  }
+
+  private static boolean isOfFamily(ClusterSpec spec, DroppingChain chain) {
+    return chain.table().startsWith("inet ")
+        || spec.site().families().stream()
+            .anyMatch(family -> chain.table().startsWith(NftFamily.of(family).word() + " "));
+  }
+
+  private static String name(String table) {
+    return table.equals("inet firewalld") ? "firewalld" : "the nftables table '" + table + "'";
+  }
+
+  private static String keep(String table) {
+    return table.equals("inet firewalld") ? "" : " (add the rules to /etc/nftables.conf too)";
+  }
+
+  private static List<String> forFirewalld(ClusterSpec spec) {
+    String trust = "firewall-cmd --permanent --zone=trusted ";
+    List<String> commands = new ArrayList<>();
+    commands.add(trust + "--add-interface=" + ClusterTraffic.link(spec));
+    if (spec.site().isMachine()) {
+      for (String cidr : spec.site().podRange().split(",")) {
+        commands.add(trust + "--add-source=" + cidr);
+      }
+    }
+    commands.add("firewall-cmd --reload");
+    return commands;
+  }
+
+  private static List<String> forNftables(ClusterSpec spec, DroppingChain chain) {
+    String insert = "nft insert rule " + chain.table() + " " + chain.name() + " ";
+    String link = ClusterTraffic.link(spec);
+    List<String> commands = new ArrayList<>(List.of(insert + "iifname " + link + " accept"));
+    if (chain.hook().equals("forward")) {
+      commands.add(insert + "oifname " + link + " accept");
+      if (spec.site().isMachine()) {
+        commands.add(insert + "ct status dnat accept");
+      }
+    }
+    return commands;
+  }
+
+  /** What keeps the other machines of the cluster from this one; nothing for {@code up}. */
+  public static List<FirewallAdvice> external(ClusterSpec spec) throws IOException {
+    if (!spec.site().isMachine()) {
+      return List.of();
+    }
+    List<FirewallAdvice> advice = new ArrayList<>();
+    for (DroppingChain chain : droppingChains(ruleset())) {
+      if (chain.hook().equals("input") && isOfFamily(spec, chain)) {
+        closedPorts(spec, name(chain.table()), chain.tableText(), port -> open(chain, port))
+            .ifPresent(advice::add);
+      }
+    }
+    IpFamily family = spec.site().families().getFirst();
+    if (IptablesFirewall.dropsByDefault(family, IptablesFirewall.Chain.INPUT)) {
+      String program = IptablesFirewall.program(family);
+      String rules =
+          Program.run(program, "-w", "-S")
+              .lines()
+              .filter(line -> !line.contains("KONTIKI"))
+              .collect(Collectors.joining("\n"));
+      boolean isUfw = rules.contains("-j ufw");
+      closedPorts(
+              spec,
+              isUfw ? "ufw" : program,
+              rules,
+              port ->
+                  isUfw
+                      ? "ufw allow " + port
+                      : "%s -I INPUT -p %s --dport %d -j ACCEPT"
+                          .formatted(program, port.protocol(), port.number()))
+          .ifPresent(advice::add);
+    }
+    return advice;
+  }
+
+  private static String open(DroppingChain chain, ClusterTraffic.Port port) {
+    return chain.isFirewalld()
+        ? "firewall-cmd --add-port=%1$s && firewall-cmd --permanent --add-port=%1$s".formatted(port)
+        : "nft insert rule %s %s %s dport %d accept"
+            .formatted(chain.table(), chain.name(), port.protocol(), port.number());
+  }
+
+  static Optional<FirewallAdvice> closedPorts(
+      ClusterSpec spec, String firewall, String rules, Function<ClusterTraffic.Port, String> open) {
+    List<String> commands =
+        ClusterTraffic.fromOtherMachines(spec).stream()
+            .filter(port -> !Pattern.compile("\\b" + port.number() + "\\b").matcher(rules).find())
+            .map(open)
+            .toList();
+    return commands.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new FirewallAdvice(
+                firewall
+                    + " has no rule for ports that other machines of the cluster need"
+                    + " (a single machine needs none)",
+                commands));
+  }
+
+  /** The tables of other software. Kontiki's own can be very large, so they are not listed. */
+  private static String ruleset() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (String line : Program.run("nft", "list", "tables").lines().toList()) {
+      String[] words = line.split(" ");
+      if (words.length == 3 && !words[2].startsWith("kontiki")) {
+        text.append(
+            Program.attempt("", List.of("nft", "list", "table", words[1], words[2])).output());
+      }
+    }
+    return text.toString();
+  }
+
+  /** Reads the output of {@code nft list}. Chains of iptables are {@link IptablesFirewall}'s. */
+  static List<DroppingChain> droppingChains(String ruleset) {
+    List<DroppingChain> found = new ArrayList<>();
+    for (MatchResult table : TABLE.matcher(ruleset).results().toList()) {
+      for (MatchResult chain : CHAIN.matcher(table.group()).results().toList()) {
+        Matcher hook = HOOK.matcher(chain.group(2));
+        boolean isIptables =
+            table.group(1).matches("ip6? filter") && chain.group(1).matches("INPUT|FORWARD");
+        if (!isIptables && hook.find() && DROPS.matcher(chain.group(2)).find()) {
+          found.add(
+              new DroppingChain(table.group(1), chain.group(1), hook.group(1), table.group()));
+        }
+      }
+    }
+    return found;
+  }
+}

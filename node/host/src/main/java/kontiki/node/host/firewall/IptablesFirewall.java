@@ -1,0 +1,172 @@
+package kontiki.node.host.firewall;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.Site;
+import kontiki.node.proxy.program.Program;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/**
+ * Lets the cluster's own traffic through iptables where the host drops by default, as it does with
+ * Docker or ufw. One jump to a chain of Kontiki's goes after the administrator's rules and before
+ * the default, so an explicit rule that drops still wins. No port is opened to other machines. A
+ * host that drops nothing is left alone.
+ */
+public final class IptablesFirewall {
+  /** Not {@code KONTIKI-}: the proxy in iptables mode deletes every chain named so. */
+  private static final String PREFIX = "KONTIKI_HOST_";
+
+  private static final String REPLIES = "-m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT";
+
+  /** A rule for all packets that drops them, or logs them as dropped. */
+  private static final Pattern DEFAULT_RULE =
+      Pattern.compile(
+          "-A \\w+ (-m comment --comment (\"[^\"]*\"|\\S+) )?"
+              + "-j (DROP|REJECT( .*)?|ufw6?-after-\\S+)");
+
+  /** The chains of the filter table that the cluster's traffic passes. */
+  public enum Chain {
+    INPUT,
+    FORWARD;
+
+    String own() {
+      return PREFIX + name();
+    }
+
+    String jump() {
+      return "-A " + name() + " -j " + own();
+    }
+  }
+
+  private IptablesFirewall() {}
+
+  /**
+   * Adds the rules where they are needed and missing.
+   *
+   * @return the chains that were changed, such as {@code iptables FORWARD}
+   */
+  public static List<String> allow(ClusterSpec spec) throws IOException {
+    List<String> changed = new ArrayList<>();
+    for (IpFamily family : spec.site().families()) {
+      for (Chain chain : Chain.values()) {
+        String change = change(chain, list(family, chain), rules(spec, family, chain));
+        if (!change.isEmpty()) {
+          restore(family, change);
+          changed.add(program(family) + " " + chain);
+        }
+      }
+    }
+    return changed;
+  }
+
+  /** Whether the chain drops by default, and Kontiki's rules are not in it. */
+  public static boolean blocks(IpFamily family, Chain chain) throws IOException {
+    return !change(chain, list(family, chain), List.of()).isEmpty();
+  }
+
+  /** Whether the chain drops what no rule accepts. */
+  static boolean dropsByDefault(IpFamily family, Chain chain) throws IOException {
+    return dropsByDefault(chain, list(family, chain));
+  }
+
+  private static boolean dropsByDefault(Chain chain, List<String> lines) {
+    return lines.contains("-P " + chain + " DROP")
+        || lines.stream().anyMatch(line -> DEFAULT_RULE.matcher(line).matches() && drops(line));
+  }
+
+  private static boolean drops(String rule) {
+    return !rule.contains("-j ufw");
+  }
+
+  /**
+   * The input for iptables-restore; empty if nothing is to change.
+   *
+   * @param lines the chain as {@code iptables -S} prints it
+   */
+  static String change(Chain chain, List<String> lines, List<String> rules) {
+    if (!dropsByDefault(chain, lines)) {
+      return "";
+    }
+    List<String> before =
+        lines.stream()
+            .filter(line -> line.startsWith("-A "))
+            .takeWhile(line -> !DEFAULT_RULE.matcher(line).matches())
+            .toList();
+    if (before.contains(chain.jump())) {
+      return "";
+    }
+    StringBuilder change = new StringBuilder(":" + chain.own() + " - [0:0]\n");
+    rules.forEach(rule -> change.append("-A " + chain.own() + " " + rule + "\n"));
+    change.append(deleteJumps(chain, lines));
+    return change + "-I %s %d -j %s\n".formatted(chain, before.size() + 1, chain.own());
+  }
+
+  private static String deleteJumps(Chain chain, List<String> lines) {
+    return ("-D" + chain.jump().substring(2) + "\n")
+        .repeat(Collections.frequency(lines, chain.jump()));
+  }
+
+  /** What is accepted. In isolated mode, nodes have no route that these rules would open. */
+  static List<String> rules(ClusterSpec spec, IpFamily family, Chain chain) {
+    Site site = spec.site();
+    String link = ClusterTraffic.link(spec);
+    List<String> rules = new ArrayList<>();
+    if (chain == Chain.INPUT) {
+      rules.add("-i " + link + " " + REPLIES);
+      if (family == IpFamily.IPV6) {
+        rules.add("-i " + link + " -p ipv6-icmp -j ACCEPT");
+      }
+      if (site.isMachine()) {
+        // Services whose endpoints are on this host, the API server among them.
+        rules.add("-i " + link + " -m conntrack --ctstate DNAT -j ACCEPT");
+      }
+      for (ClusterTraffic.Port port : ClusterTraffic.fromInside(spec)) {
+        rules.add(
+            "-i %s -p %s --dport %s -j ACCEPT".formatted(link, port.protocol(), port.number()));
+      }
+    } else if (site.isMachine()) {
+      String pods = ClusterTraffic.podCidr(spec, family);
+      rules.add("-s " + pods + " -j ACCEPT");
+      rules.add("-d " + pods + " -j ACCEPT");
+      // A NodePort whose endpoint is in the host network of another node: the proxy marks it.
+      rules.add("-m conntrack --ctstate DNAT -m mark --mark 0x4000/0x4000 -j ACCEPT");
+      rules.add("-m conntrack --ctstate DNAT " + REPLIES);
+    } else {
+      rules.add("-i " + link + " -j ACCEPT");
+      rules.add("-o " + link + " " + REPLIES);
+    }
+    return rules;
+  }
+
+  /** Removes every rule and chain that {@link #allow} has added. */
+  public static void remove() throws IOException {
+    for (IpFamily family : IpFamily.values()) {
+      for (Chain chain : Chain.values()) {
+        if (Program.attempt("", List.of(program(family), "-w", "-S", chain.own())).isSuccess()) {
+          String own = chain.own();
+          restore(
+              family, deleteJumps(chain, list(family, chain)) + "-F " + own + "\n-X " + own + "\n");
+        }
+      }
+    }
+  }
+
+  private static List<String> list(IpFamily family, Chain chain) throws IOException {
+    Program.Result result = Program.attempt("", List.of(program(family), "-w", "-S", chain.name()));
+    // iptables refuses a table that nft has written; FirewallAdvice covers that one.
+    return result.isSuccess() ? result.output().lines().toList() : List.of();
+  }
+
+  private static void restore(IpFamily family, String change) throws IOException {
+    Program.runWith(
+        "*filter\n" + change + "COMMIT\n", program(family) + "-restore", "-w", "--noflush");
+  }
+
+  static String program(IpFamily family) {
+    return family == IpFamily.IPV4 ? "iptables" : "ip6tables";
+  }
+}

@@ -1,0 +1,45 @@
+package kontiki.node.host.join;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import kontiki.node.host.cluster.ComponentArguments;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Resource;
+
+/**
+ * The control plane's component flags from {@code init}, in the ConfigMap {@code kubeadm-config}.
+ * Control planes that join start with them, so that all API servers audit and authenticate alike.
+ */
+public final class SharedArguments {
+  private static final String KEY = "componentArguments";
+  private static final List<String> ROLES =
+      List.of("etcd", "apiserver", "controllers", "scheduler");
+
+  private SharedArguments() {}
+
+  public static void write(ApiClient api, ComponentArguments arguments) {
+    ComponentArguments shared = ComponentArguments.NONE;
+    for (String role : ROLES) {
+      shared = shared.with(role, arguments.of(role));
+    }
+    String text = new String(Json.writeIndented(shared.toJson()), StandardCharsets.UTF_8);
+    ConfigMap unused =
+        maps(api).mergePatch(ClusterSettings.NAME, Map.of("data", Map.of(KEY, text)));
+  }
+
+  /** The flags that a joining machine inherits: none for a worker. */
+  public static ComponentArguments read(ApiClient api, boolean isControlPlane) {
+    if (!isControlPlane) {
+      return ComponentArguments.NONE;
+    }
+    String text = maps(api).get(ClusterSettings.NAME).getData().getOrDefault(KEY, "{}");
+    return ComponentArguments.of(Json.parseObject(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static Resource<ConfigMap> maps(ApiClient api) {
+    return api.resource(ConfigMap.class).inNamespace(ClusterSettings.NAMESPACE);
+  }
+}

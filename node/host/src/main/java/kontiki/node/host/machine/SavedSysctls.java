@@ -1,0 +1,188 @@
+package kontiki.node.host.machine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.Layout;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/**
+ * Changes kernel settings of the host, and restores them. The earlier values are kept under /run,
+ * so they disappear at a reboot together with the changes.
+ *
+ * @param file the earlier values, in the format of sysctl.conf(5)
+ */
+public record SavedSysctls(Path file) {
+  /** Those of the cluster on this host. */
+  public static final SavedSysctls HOST =
+      new SavedSysctls(Layout.POINTER.resolveSibling("sysctl.before"));
+
+  private static final Path SETTINGS = Path.of("/proc/sys");
+  private static final Path LINKS = Path.of("/sys/class/net");
+  private static final String IPV4_FORWARDING = "net/ipv4/ip_forward";
+  private static final String IPV6_FORWARDING = "net/ipv6/conf/all/forwarding";
+
+  /** Starts a comment that names a bridge which existed before the change. */
+  private static final String BRIDGE = "# bridge ";
+
+  /** Whether settings were changed since the host booted. */
+  public boolean isPresent() {
+    return Files.exists(file);
+  }
+
+  /** The setting that makes the host forward packets of a family. */
+  public static String forwarding(IpFamily family) {
+    return family == IpFamily.IPV4 ? IPV4_FORWARDING : IPV6_FORWARDING;
+  }
+
+  /** The current value of a setting such as {@code net/ipv4/ip_forward}. */
+  public static String read(String name) throws IOException {
+    // Read as lines: the kernel returns a setting in the first read only.
+    return Files.readAllLines(SETTINGS.resolve(name)).getFirst().strip();
+  }
+
+  /** The value that a setting had before it was first changed here. */
+  public String original(String name) throws IOException {
+    String saved = saved().get(name);
+    return saved == null ? read(name) : saved;
+  }
+
+  /** Applies settings of the form {@code name=value}. Only the first change of each is recorded. */
+  public void apply(List<String> settings) throws IOException {
+    List<String> all = new ArrayList<>();
+    if (settings.contains(IPV6_FORWARDING + "=1")) {
+      // A host that forwards IPv6 ignores router advertisements, and would lose its default route.
+      for (String name : ofEachLink("net/ipv6/conf", "accept_ra")) {
+        if (read(name).equals("1")) {
+          all.add(name + "=2");
+        }
+      }
+    }
+    all.addAll(settings);
+    save(all.stream().map(setting -> setting.substring(0, setting.indexOf('='))).toList());
+    for (String setting : all) {
+      String[] parts = setting.split("=", 2);
+      write(parts[0], parts[1]);
+    }
+  }
+
+  private void save(List<String> names) throws IOException {
+    Map<String, String> saved = saved();
+    List<String> lines = new ArrayList<>();
+    if (isPresent()) {
+      lines.addAll(Files.readAllLines(file));
+    } else {
+      bridges().forEach(bridge -> lines.add(BRIDGE + bridge));
+    }
+    for (String name : names) {
+      if (!saved.containsKey(name)) {
+        for (String affected : withSideEffects(name)) {
+          lines.add(affected + " = " + read(affected));
+        }
+      }
+    }
+    Files.createDirectories(Objects.requireNonNull(file.getParent()));
+    ClusterSpec.writeWhole(file, String.join("\n", lines) + "\n");
+  }
+
+  /** A setting, followed by those that the kernel overwrites when it changes. */
+  private static List<String> withSideEffects(String name) throws IOException {
+    List<String> names = new ArrayList<>(List.of(name));
+    if (name.equals(IPV4_FORWARDING)) {
+      names.add("net/ipv4/conf/all/accept_redirects");
+      names.addAll(ofEachLink("net/ipv4/conf", "forwarding"));
+    } else if (name.equals(IPV6_FORWARDING)) {
+      names.addAll(ofEachLink("net/ipv6/conf", "forwarding"));
+    }
+    return names;
+  }
+
+  private static List<String> ofEachLink(String folder, String setting) throws IOException {
+    try (Stream<Path> links = Files.list(SETTINGS.resolve(folder))) {
+      return links
+          .map(link -> link.getFileName().toString())
+          .filter(link -> !link.equals("all"))
+          .sorted()
+          .map(link -> folder + "/" + link + "/" + setting)
+          .toList();
+    }
+  }
+
+  /**
+   * Restores the earlier values. Forwarding and bridge filtering stay on if a bridge has appeared
+   * meanwhile: Docker and libvirt need them, and do not set again what they found on.
+   *
+   * @return the bridges for which they stay on
+   */
+  public List<String> restore() throws IOException {
+    if (!isPresent()) {
+      return List.of();
+    }
+    List<String> newBridges = newBridges();
+    boolean kept = false;
+    for (Map.Entry<String, String> setting : saved().entrySet()) {
+      String name = setting.getKey();
+      if (!Files.exists(SETTINGS.resolve(name)) || read(name).equals(setting.getValue())) {
+        continue;
+      }
+      if (!newBridges.isEmpty() && name.matches(".*/(ip_forward|forwarding|accept_ra|bridge-.*)")) {
+        kept = true;
+      } else {
+        write(name, setting.getValue());
+      }
+    }
+    Files.delete(file);
+    return kept ? newBridges : List.of();
+  }
+
+  /** The bridges that other software has made since the first change. */
+  public List<String> newBridges() throws IOException {
+    if (!isPresent()) {
+      return List.of();
+    }
+    List<String> lines = Files.readAllLines(file);
+    return bridges().stream().filter(bridge -> !lines.contains(BRIDGE + bridge)).toList();
+  }
+
+  private static void write(String name, String value) throws IOException {
+    if (!read(name).equals(value)) {
+      Files.writeString(SETTINGS.resolve(name), value, StandardOpenOption.WRITE);
+    }
+  }
+
+  private Map<String, String> saved() throws IOException {
+    Map<String, String> saved = new LinkedHashMap<>();
+    for (String line : isPresent() ? Files.readAllLines(file) : List.<String>of()) {
+      String[] parts = line.split(" = ", 2);
+      if (!line.startsWith("#") && parts.length == 2) {
+        saved.putIfAbsent(withSlashes(parts[0]), parts[1].strip());
+      }
+    }
+    return saved;
+  }
+
+  /** sysctl(8) prints names with dots, and a dot in the name of an interface as a slash. */
+  private static String withSlashes(String name) {
+    return name.startsWith("net.")
+        ? name.replace('/', '\0').replace('.', '/').replace('\0', '.')
+        : name;
+  }
+
+  private static List<String> bridges() throws IOException {
+    try (Stream<Path> links = Files.list(LINKS)) {
+      return links
+          .filter(link -> Files.exists(link.resolve("bridge")))
+          .map(link -> link.getFileName().toString())
+          .sorted()
+          .toList();
+    }
+  }
+}

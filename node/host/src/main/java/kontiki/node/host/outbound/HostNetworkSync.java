@@ -1,0 +1,111 @@
+package kontiki.node.host.outbound;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import kontiki.node.host.cluster.Addresses;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.firewall.IptablesFirewall;
+import kontiki.node.host.machine.SavedSysctls;
+import kontiki.node.proxy.dns.DnsForwarder;
+import kontiki.orchestrator.api.value.IpFamily;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs in the supervisor and keeps the host's network as the cluster needs it. Docker may start, a
+ * firewall may be reloaded and the name servers may change at any time after the cluster started.
+ * It also runs the DNS forwarder for the nodes of {@code up}. For one thread.
+ */
+public final class HostNetworkSync {
+  private static final Logger LOG = LoggerFactory.getLogger(HostNetworkSync.class);
+  private static final Duration PERIOD = Duration.ofSeconds(5);
+
+  private final Supplier<ClusterSpec> cluster;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final Map<String, String> lastErrors = new HashMap<>();
+  private @Nullable DnsForwarder forwarder;
+
+  private interface Task {
+    void run(ClusterSpec spec) throws IOException;
+  }
+
+  public HostNetworkSync(Supplier<ClusterSpec> cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Syncs now instead of at the end of the period. Any thread. */
+  public void wake() {
+    wakeUps.release();
+  }
+
+  /** Runs until its thread is interrupted. */
+  public void run() {
+    try {
+      while (true) {
+        ClusterSpec spec = cluster.get();
+        attempt("firewall", spec, HostNetworkSync::syncFirewall);
+        if (!spec.site().isMachine()) {
+          attempt("NAT", spec, HostNetworkSync::syncNat);
+          attempt("DNS forwarder", spec, this::syncForwarder);
+          attempt("resolv.conf", spec, NodeResolvConf::write);
+        }
+        boolean unused = wakeUps.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** A task that fails does not hold up the others, and each error is logged once. */
+  private void attempt(String name, ClusterSpec spec, Task task) {
+    try {
+      task.run(spec);
+      lastErrors.remove(name);
+    } catch (IOException failed) {
+      String error = String.valueOf(failed.getMessage());
+      if (!error.equals(lastErrors.put(name, error))) {
+        LOG.error("cannot set up the {}, retrying: reason={}", name, error);
+      }
+    }
+  }
+
+  private static void syncFirewall(ClusterSpec spec) throws IOException {
+    for (String chain : IptablesFirewall.allow(spec)) {
+      LOG.info("the cluster's traffic is now accepted: chain=\"{}\"", chain);
+    }
+  }
+
+  private static void syncNat(ClusterSpec spec) throws IOException {
+    for (IpFamily family : spec.site().families()) {
+      if (spec.outbound()
+          && (!OutboundAccess.isOpen(family)
+              || !SavedSysctls.read(SavedSysctls.forwarding(family)).equals("1"))
+          // The mode may have changed a moment ago, and these rules been removed for that reason.
+          && ClusterSpec.read(spec.layout().spec()).filter(ClusterSpec::outbound).isPresent()) {
+        OutboundAccess.openHost(family);
+        LOG.warn("NAT rules or IP forwarding were removed, and are restored: family={}", family);
+      }
+    }
+  }
+
+  private void syncForwarder(ClusterSpec spec) throws IOException {
+    if (forwarder != null && !(spec.outbound() && forwarder.isOpen())) {
+      forwarder.close();
+      forwarder = null;
+    }
+    if (forwarder == null && spec.outbound()) {
+      InetAddress host = InetAddress.ofLiteral(spec.site().address());
+      forwarder =
+          DnsForwarder.start(
+              new InetSocketAddress(host, Addresses.DNS_FORWARDER_PORT), NodeResolvConf.OF_HOST);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package kontiki.node.host.outbound;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterSpec;
+
+/** The resolv.conf of the nodes of {@code up}, for cluster DNS and for pods. */
+public final class NodeResolvConf {
+  static final Path OF_HOST = Path.of("/etc/resolv.conf");
+
+  private NodeResolvConf() {}
+
+  /** Writes it if its content has changed. The user's own file in the data directory wins. */
+  public static void write(ClusterSpec spec) throws IOException {
+    Path own = spec.layout().resolver();
+    String text = Files.exists(own) ? read(own) : text(spec, read(OF_HOST));
+    Path file = spec.layout().nodeResolvConf();
+    if (!Files.exists(file) || !read(file).equals(text)) {
+      Files.createDirectories(spec.layout().run());
+      ClusterSpec.writeWhole(file, text);
+    }
+  }
+
+  /** The host's search domains and options, with the forwarder on the host as the name server. */
+  static String text(ClusterSpec spec, String host) {
+    Stream<String> server =
+        spec.outbound() ? Stream.of("nameserver " + spec.site().address()) : Stream.empty();
+    Stream<String> rest =
+        host.lines()
+            .map(String::strip)
+            .filter(line -> line.matches("(search|domain|options)\\s.*"));
+    return Stream.concat(server, rest).map(line -> line + "\n").collect(Collectors.joining());
+  }
+
+  private static String read(Path file) throws IOException {
+    return Files.exists(file)
+        ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).replace("\ufeff", "")
+        : "";
+  }
+}

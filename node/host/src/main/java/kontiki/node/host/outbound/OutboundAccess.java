@@ -1,0 +1,103 @@
+package kontiki.node.host.outbound;
+
+import java.io.IOException;
+import java.net.NetworkInterface;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import kontiki.node.host.cluster.Addresses;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.NodePlace;
+import kontiki.node.host.machine.Fabric;
+import kontiki.node.host.machine.SavedSysctls;
+import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.rules.NftFamily;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/**
+ * Gives the nodes of {@code up} a default route and NAT through the host, or takes them away. Each
+ * method can be called again at any time, also after a crash in the middle.
+ */
+public final class OutboundAccess {
+  private OutboundAccess() {}
+
+  /** Makes host and nodes match the cluster's mode. The nodes' namespaces must exist. */
+  public static void apply(ClusterSpec spec) throws IOException {
+    for (IpFamily family : spec.site().families()) {
+      if (spec.outbound()) {
+        openHost(family);
+      }
+      for (NodePlace place : spec.places()) {
+        configureNode(place.name(), family, spec.outbound());
+      }
+    }
+    if (!spec.outbound()) {
+      List<String> unused = closeHost();
+    }
+  }
+
+  /** Whether the host's NAT rules are in place; {@code nft flush ruleset} removes them. */
+  public static boolean isOpen(IpFamily family) throws IOException {
+    List<String> list =
+        List.of("nft", "list", "table", NftFamily.of(family).word(), NatRules.TABLE);
+    return Program.attempt("", list).isSuccess();
+  }
+
+  /** The rules come first, so that the host never forwards without them. */
+  static void openHost(IpFamily family) throws IOException {
+    String forwarding = SavedSysctls.forwarding(family);
+    boolean wasRouter = SavedSysctls.HOST.original(forwarding).equals("1");
+    Program.runWith(NatRules.host(family, wasRouter ? List.of() : uplinks()), "nft", "-f", "-");
+    SavedSysctls.HOST.apply(List.of(forwarding + "=1"));
+  }
+
+  /** The interfaces with an address, but not bridges that were made while the cluster ran. */
+  private static List<Integer> uplinks() throws IOException {
+    List<String> newBridges = SavedSysctls.HOST.newBridges();
+    List<Integer> indexes = new ArrayList<>();
+    for (NetworkInterface link : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+      if (!link.isLoopback()
+          && link.inetAddresses().anyMatch(address -> !address.isLinkLocalAddress())
+          && !link.getName().equals(Addresses.MACHINE_LINK)
+          && !newBridges.contains(link.getName())) {
+        indexes.add(link.getIndex());
+      }
+    }
+    return indexes;
+  }
+
+  private static void configureNode(String node, IpFamily family, boolean outbound)
+      throws IOException {
+    String version = family == IpFamily.IPV4 ? "-4" : "-6";
+    if (outbound) {
+      String host = Addresses.of(family, Addresses.MACHINE);
+      Program.run("ip", "-n", node, version, "route", "replace", "default", "via", host);
+    } else if (Program.run("ip", "-n", node, version, "route", "show", "default").isBlank()) {
+      return;
+    } else {
+      Program.run("ip", "-n", node, version, "route", "del", "default");
+    }
+    if (family == IpFamily.IPV4) {
+      String rules = outbound ? NatRules.node() : NatRules.none(family);
+      Program.runWith(rules, "nsenter", "--net=" + Fabric.namespace(node), "--", "nft", "-f", "-");
+    }
+  }
+
+  /**
+   * Restores the host's kernel settings, then removes its NAT rules.
+   *
+   * @return bridges of other software for which IP forwarding stays on
+   */
+  public static List<String> closeHost() throws IOException {
+    if (!SavedSysctls.HOST.isPresent() && !isOpen(IpFamily.IPV4) && !isOpen(IpFamily.IPV6)) {
+      return List.of();
+    }
+    List<String> bridges = SavedSysctls.HOST.restore();
+    for (IpFamily family : IpFamily.values()) {
+      if (isOpen(family)) {
+        Program.runWith(NatRules.none(family), "nft", "-f", "-");
+      }
+    }
+    return bridges;
+  }
+}

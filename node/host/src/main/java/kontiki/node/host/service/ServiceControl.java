@@ -1,0 +1,136 @@
+package kontiki.node.host.service;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import kontiki.node.host.cluster.Called;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.Layout;
+import kontiki.node.host.machine.BootService;
+import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.proxy.program.Program;
+
+/**
+ * Starts and stops {@code kontiki.service} on behalf of a command that holds the machine's lock.
+ *
+ * <p>The unit runs {@code kontiki up} and {@code kontiki down}, which would wait for that lock and
+ * repeat the command's work. So the command leaves a handover file that names its process. While
+ * that process lives, the unit's {@code up} only starts the supervisor and its {@code down} does
+ * nothing.
+ */
+public final class ServiceControl {
+  /** Set by the unit for the commands that it runs. */
+  public static final String VARIABLE = "KONTIKI_SERVICE";
+
+  /** The unit's {@code PIDFile}: the supervisor is its main process. */
+  public static final Path PID_FILE = Layout.POINTER.resolveSibling("supervisor.pid");
+
+  private static final String UNIT = "kontiki.service";
+  private static final Path HANDOVER = Layout.POINTER.resolveSibling("handover");
+
+  /** Why systemd has stopped the unit's main process. */
+  public enum StopReason {
+    /** {@code systemctl stop}, or a shutdown. */
+    STOP,
+    RESTART,
+    /** The supervisor or the start failed, and systemd will try again. */
+    FAILURE
+  }
+
+  /** Exists until it is closed. */
+  public static final class Handover implements AutoCloseable {
+    private Handover() {}
+
+    /** Starts a new supervisor in the unit, in place of the one that it may have. */
+    public void restart() throws IOException {
+      systemctl("restart");
+    }
+
+    @Override
+    public void close() throws IOException {
+      Files.deleteIfExists(HANDOVER);
+    }
+  }
+
+  private ServiceControl() {}
+
+  /** Whether systemd has started this command. */
+  public static boolean isInside() {
+    return System.getenv(VARIABLE) != null;
+  }
+
+  /** Whether a command outside the unit must have the unit start this cluster's supervisor. */
+  public static boolean isInCharge(Layout layout) throws IOException {
+    return !isInside()
+        && Called.isInstalled()
+        && BootService.HERE.isAvailable()
+        && (BootService.HERE.isBoundTo(layout) || isRunning());
+  }
+
+  /** Whether the unit runs, starts, or waits to be restarted. */
+  public static boolean isRunning() throws IOException {
+    return BootService.HERE.isAvailable()
+        && Program.attempt("", List.of("systemctl", "is-active", UNIT))
+            .output()
+            .strip()
+            .matches("active|activating|reloading");
+  }
+
+  public static Handover handOver() throws IOException {
+    Files.createDirectories(Objects.requireNonNull(HANDOVER.getParent()));
+    ClusterSpec.writeWhole(HANDOVER, identity(ProcessHandle.current().pid()));
+    return new Handover();
+  }
+
+  /** Whether a command outside the unit is at work, and has asked for this start or stop. */
+  public static boolean isHandedOver() throws IOException {
+    try {
+      String owner = Files.readString(HANDOVER);
+      return owner.equals(identity(Long.parseLong(owner.split(" ")[0])));
+    } catch (NoSuchFileException none) {
+      return false;
+    }
+  }
+
+  private static String identity(long pid) {
+    return ProcessIdentity.of(pid).map(one -> one.pid() + " " + one.startTicks()).orElse("");
+  }
+
+  /** Stops the unit and nothing but its supervisor, so that systemd restarts nothing. */
+  public static void release() throws IOException {
+    if (!isInside() && isRunning()) {
+      try (Handover _ = handOver()) {
+        systemctl("stop");
+      }
+    }
+  }
+
+  /** For {@code ExecStopPost}, which runs in all three cases: the queued job tells them apart. */
+  public static StopReason stopReason() throws IOException {
+    return stopReason(Program.run("systemctl", "list-jobs", "--no-legend", "--full", UNIT));
+  }
+
+  static StopReason stopReason(String jobs) {
+    for (String line : jobs.lines().toList()) {
+      List<String> words = List.of(line.strip().split("\\s+"));
+      if (words.contains(UNIT) && words.contains("stop")) {
+        return StopReason.STOP;
+      } else if (words.contains(UNIT) && words.contains("restart")) {
+        return StopReason.RESTART;
+      }
+    }
+    return StopReason.FAILURE;
+  }
+
+  private static void systemctl(String verb) throws IOException {
+    Program.Result result = Program.attempt("", List.of("systemctl", verb, UNIT));
+    if (!result.isSuccess()) {
+      throw new IOException(
+          "'systemctl %s kontiki' failed (%s): 'journalctl -u kontiki' shows why"
+              .formatted(verb, result.errors().strip().lines().findFirst().orElse("")));
+    }
+  }
+}

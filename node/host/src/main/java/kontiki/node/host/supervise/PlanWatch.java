@@ -1,0 +1,67 @@
+package kontiki.node.host.supervise;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.pki.ca.PkiException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the cluster's description and containerd's settings on disk, so that commands can change
+ * a running cluster by writing files. For one thread.
+ */
+public final class PlanWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(PlanWatch.class);
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+
+  private final Consumer<ClusterSpec> changed;
+  private ClusterSpec spec;
+  private List<Object> inputs = List.of();
+  private String lastError = "";
+
+  /**
+   * A watch.
+   *
+   * @param changed is called once at the start, and after each change
+   */
+  public PlanWatch(ClusterSpec spec, Consumer<ClusterSpec> changed) {
+    this.spec = spec;
+    this.changed = changed;
+  }
+
+  /** Runs until its thread is interrupted. */
+  public void run() {
+    try {
+      while (true) {
+        poll();
+        Thread.sleep(PERIOD);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  void poll() {
+    try {
+      ClusterSpec now = ClusterSpec.read(spec.layout().spec()).orElse(spec);
+      List<Object> current = new ArrayList<>(List.of(now));
+      if (!current.equals(inputs)) {
+        spec = now;
+        changed.accept(now);
+        inputs = current;
+      }
+      lastError = "";
+    } catch (IOException | UncheckedIOException | PkiException unreadable) {
+      String error = String.valueOf(unreadable.getMessage());
+      if (!error.equals(lastError)) {
+        LOG.error("components keep their current settings: reason={}", error);
+      }
+      lastError = error;
+    }
+  }
+}
