@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.Service;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
@@ -147,7 +146,7 @@ public final class Kubelet implements AutoCloseable {
                 around.cgroups(),
                 around.mounts(),
                 drivers.volumes(),
-                new ResolvConf(Path.of("/etc/resolv.conf")),
+                ResolvConf.of(config.settings().resolvConf()),
                 new ApiPodEvents(events),
                 mirrors,
                 own,

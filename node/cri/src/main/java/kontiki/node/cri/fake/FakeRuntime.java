@@ -103,6 +103,11 @@ public final class FakeRuntime implements CriRuntime {
     exitCodeOfCommands = code;
   }
 
+  /** What each sandbox was created with. */
+  public synchronized List<PodSandboxConfig> sandboxConfigs() {
+    return sandboxes.values().stream().map(sandbox -> sandbox.config).toList();
+  }
+
   @Override
   public VersionResponse version() {
     return VersionResponse.newBuilder()

@@ -2,34 +2,79 @@ package kontiki.node.kubelet.node;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.kubelet.runtime.SandboxSpec;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The node's resolver settings from a file as in resolv.conf(5), read at each call. */
 public record ResolvConf(Path file) implements SandboxSpec.NodeResolver {
+  private static final Logger LOG = LoggerFactory.getLogger(ResolvConf.class);
+
+  /** Where systemd-resolved listens: in a pod, these are the pod's own loopback addresses. */
+  private static final List<String> STUBS = List.of("127.0.0.53", "127.0.0.54");
+
+  /**
+   * The resolver settings that pods inherit.
+   *
+   * @param resolvConf the kubelet's setting, if given: a file, or the empty string for none
+   */
+  public static SandboxSpec.NodeResolver of(Optional<String> resolvConf) {
+    if (resolvConf.isEmpty()) {
+      return ofHost(Path.of("/etc/resolv.conf"), Path.of("/run/systemd/resolve/resolv.conf"));
+    }
+    return resolvConf.get().isEmpty()
+        ? DNSConfig::getDefaultInstance
+        : new ResolvConf(Path.of(resolvConf.get()));
+  }
+
+  /** The host's file, or systemd-resolved's upstream servers if the former lists only its stub. */
+  static SandboxSpec.NodeResolver ofHost(Path host, Path upstream) {
+    return () -> {
+      DNSConfig config = new ResolvConf(host).read();
+      boolean onlyStub = config.getServersCount() > 0 && STUBS.containsAll(config.getServersList());
+      return onlyStub && Files.isReadable(upstream) ? new ResolvConf(upstream).read() : config;
+    };
+  }
+
   @Override
   public DNSConfig read() {
-    DNSConfig.Builder config = DNSConfig.newBuilder();
+    if (!Files.isRegularFile(file)) {
+      LOG.warn("event=resolv-conf-missing file={} effect=\"pods inherit no DNS settings\"", file);
+      return DNSConfig.getDefaultInstance();
+    }
     try {
-      if (Files.isReadable(file)) {
-        for (String line : Files.readAllLines(file)) {
-          List<String> words = Arrays.asList(line.strip().split("\\s+"));
-          List<String> values = words.subList(1, words.size());
-          switch (words.getFirst()) {
-            case "nameserver" -> config.addAllServers(values);
-            case "search", "domain" -> config.clearSearches().addAllSearches(values);
-            case "options" -> config.addAllOptions(values);
-            default -> {}
-          }
-        }
-      }
+      return parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
     } catch (IOException unreadable) {
       throw new UncheckedIOException("cannot read " + file, unreadable);
     }
+  }
+
+  static DNSConfig parse(String text) {
+    DNSConfig.Builder config = DNSConfig.newBuilder();
+    for (String line : text.replace("\uFEFF", "").lines().toList()) {
+      List<String> words = List.of(line.split("[#;]", 2)[0].strip().split("\\s+"));
+      List<String> values = words.subList(1, words.size());
+      switch (words.getFirst()) {
+        case "nameserver" -> config.addAllServers(values.stream().limit(1).toList());
+        case "search", "domain" -> config.clearSearches().addAllSearches(domains(values));
+        case "options" -> config.addAllOptions(values);
+        default -> {}
+      }
+    }
     return config.build();
+  }
+
+  /** Without trailing dots and the root domain: with "search ." musl resolves no external name. */
+  private static List<String> domains(List<String> values) {
+    return values.stream()
+        .map(domain -> domain.replaceFirst("\\.+$", ""))
+        .filter(domain -> !domain.isEmpty())
+        .toList();
   }
 }

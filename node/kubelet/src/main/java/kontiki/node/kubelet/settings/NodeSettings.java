@@ -16,6 +16,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * @param shutdown how pods end when the machine does
  * @param credentialPrograms where programs are that get credentials of registries
  * @param limits of processes, logs and images
+ * @param resolvConf the file whose DNS settings pods inherit, if set; the empty string for none
  */
 public record NodeSettings(
     Optional<Path> staticPods,
@@ -23,8 +24,20 @@ public record NodeSettings(
     Reserved reserved,
     ShutdownSettings shutdown,
     Optional<CredentialPrograms.Place> credentialPrograms,
-    NodeLimits limits) {
+    NodeLimits limits,
+    Optional<String> resolvConf) {
   public static final NodeSettings DEFAULT = of(new JsonObject());
+
+  /** With the host's DNS settings. */
+  public NodeSettings(
+      Optional<Path> staticPods,
+      PressureSettings pressure,
+      Reserved reserved,
+      ShutdownSettings shutdown,
+      Optional<CredentialPrograms.Place> credentialPrograms,
+      NodeLimits limits) {
+    this(staticPods, pressure, reserved, shutdown, credentialPrograms, limits, Optional.empty());
+  }
 
   /** With the usual limits. */
   public NodeSettings(
@@ -48,13 +61,14 @@ public record NodeSettings(
         Reserved.of(fields),
         ShutdownSettings.of(fields),
         Optional.empty(),
-        NodeLimits.of(fields));
+        NodeLimits.of(fields),
+        Optional.ofNullable(fields.remove("resolvConf")).map(Object::toString));
   }
 
   /** The same with programs that get credentials of registries, of which only flags tell. */
   public NodeSettings with(CredentialPrograms.Place programs) {
     return new NodeSettings(
-        staticPods, pressure, reserved, shutdown, Optional.of(programs), limits);
+        staticPods, pressure, reserved, shutdown, Optional.of(programs), limits, resolvConf);
   }
 
   private static Optional<Path> path(JsonObject fields, String name) {

@@ -34,6 +34,15 @@ public final class SettingsFlags {
   private @Nullable String staticPodPath;
 
   @Option(
+      names = "--resolv-conf",
+      paramLabel = "FILE",
+      description = {
+        "The DNS settings that pods inherit; \"\" for none (resolvConf; default: /etc/resolv.conf,",
+        "or /run/systemd/resolve/resolv.conf if that lists only systemd-resolved's stub)."
+      })
+  private @Nullable String resolvConf;
+
+  @Option(
       names = "--eviction-hard",
       paramLabel = "SIGNAL<AMOUNT,...",
       description = {
@@ -198,6 +207,7 @@ public final class SettingsFlags {
   private JsonObject flags() {
     JsonObject fields = new JsonObject();
     put(fields, "staticPodPath", staticPodPath);
+    put(fields, "resolvConf", resolvConf);
     put(fields, "evictionHard", pairs("--eviction-hard", evictionHard, "<"));
     put(fields, "evictionSoft", pairs("--eviction-soft", evictionSoft, "<"));
     put(
