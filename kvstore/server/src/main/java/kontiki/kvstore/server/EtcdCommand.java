@@ -61,6 +61,7 @@ import picocli.CommandLine.Unmatched;
 public final class EtcdCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdCommand.class);
   private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final int TRIES_PER_WARNING = 30;
 
   @Mixin MemberOptions member = new MemberOptions();
 
@@ -169,8 +170,13 @@ public final class EtcdCommand implements Callable<Integer> {
     Thread closing = Thread.ofPlatform().name("shutdown").unstarted(server::close);
     Runtime.getRuntime().addShutdownHook(closing);
     boolean ready = false;
-    while (!ready && ended.getCount() > 0) { // it may fail before it was ever ready
+    for (long tries = 1;
+        !ready && ended.getCount() > 0;
+        tries++) { // it may fail before it is ready
       ready = server.awaitReady(LOOK);
+      if (!ready && tries % TRIES_PER_WARNING == 0) {
+        LOG.warn("waiting for quorum: a majority of members must be up and reach each other");
+      }
     }
     String manager = System.getenv(ServiceNotice.VARIABLE);
     if (ready && manager != null) {

@@ -56,6 +56,7 @@ import picocli.CommandLine.Spec;
     })
 public final class GatewayCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayCommand.class);
+  private static final Duration CLASS_RETRY = Duration.ofSeconds(5);
   private static final Duration SYNC_REPORT = Duration.ofSeconds(10);
   private static final int LAST_PORT = 65_535;
 
@@ -138,7 +139,6 @@ public final class GatewayCommand implements Callable<Integer> {
     check();
     InstantSource clock = InstantSource.system();
     ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kontiki-gateway");
-    api.awaitServer();
     ClusterView view =
         new ClusterView(
             api,
@@ -151,11 +151,14 @@ public final class GatewayCommand implements Callable<Integer> {
     healthFlags.serve(
         health(view, statuses),
         Map.of(MetricsPage.PATH, exchange -> MetricsPage.answer(exchange, metrics)));
+    api.awaitServer();
     view.start();
     while (!view.awaitSync(SYNC_REPORT)) {
       LOG.warn("still waiting for the API server kinds={}", String.join(",", view.waiting()));
     }
-    makeClass(api, view.classes().store().list());
+    while (!makeClass(api, className, view.classes().store().list())) {
+      Thread.sleep(CLASS_RETRY);
+    }
     if (!published.isEmpty()) {
       statuses.start();
     }
@@ -216,10 +219,14 @@ public final class GatewayCommand implements Callable<Integer> {
                     : Optional.of("waiting for " + String.join(",", view.waiting())));
   }
 
-  /** Makes the class that people name in their Ingresses, or need not name where it is default. */
-  private void makeClass(ApiClient api, List<IngressClass> classes) {
+  /**
+   * Creates the gateway's IngressClass unless it exists.
+   *
+   * @return false if the API server is unavailable and the call should be retried
+   */
+  static boolean makeClass(ApiClient api, String className, List<IngressClass> classes) {
     if (classes.stream().anyMatch(one -> one.getMetadata().getName().equals(className))) {
-      return;
+      return true;
     }
     boolean isDefault = classes.stream().noneMatch(IngressClasses::isDefault);
     try {
@@ -236,10 +243,15 @@ public final class GatewayCommand implements Callable<Integer> {
                   .build());
       LOG.info("made an ingress class name={} default={}", className, isDefault);
     } catch (ApiException e) {
+      if (e.isRetriable()) {
+        LOG.warn("cannot create the ingress class yet name={} cause={}", className, e.getMessage());
+        return false;
+      }
       // Another gateway was faster.
       if (!e.isAlreadyExists()) {
         throw e;
       }
     }
+    return true;
   }
 }

@@ -201,13 +201,18 @@ public final class Kubelet implements AutoCloseable {
    *     taken
    */
   public static Kubelet start(KubeletConfig config, Surroundings around) throws IOException {
-    Kubelet kubelet = new Kubelet(config, around);
-    kubelet.start();
-    LOG.info("node={} event=started port={}", config.nodeName(), config.port());
-    return kubelet;
+    return new Kubelet(config, around).start(config);
   }
 
-  private void start() {
+  /** The same, but it first waits briefly for the API server while it already serves /healthz. */
+  static Kubelet startAfterServer(KubeletConfig config, Surroundings around)
+      throws IOException, InterruptedException {
+    Kubelet kubelet = new Kubelet(config, around);
+    around.client().awaitServer();
+    return kubelet.start(config);
+  }
+
+  private Kubelet start(KubeletConfig config) {
     evictor.start();
     node.start();
     own.start(node::seen);
@@ -220,6 +225,8 @@ public final class Kubelet implements AutoCloseable {
     logs.start();
     images.start();
     sources.start();
+    LOG.info("node={} event=started port={}", config.nodeName(), config.port());
+    return this;
   }
 
   private List<Pod> workingPods() {

@@ -173,7 +173,6 @@ public final class KubeletCommand implements Callable<Integer> {
             settings.read(file));
     try (CriClient runtime = CriClient.open(engine);
         ApiClient client = ApiClient.connect(KubeConfig.load(kubeconfig), "kubelet")) {
-      client.awaitServer();
       Kubelet.Surroundings around =
           new Kubelet.Surroundings(
               runtime,
@@ -183,7 +182,7 @@ public final class KubeletCommand implements Callable<Integer> {
               new LinuxMounts(),
               new Cgroups(Path.of("/sys/fs/cgroup")),
               InstantSource.system());
-      try (Kubelet kubelet = Kubelet.start(config, around)) {
+      try (Kubelet kubelet = Kubelet.startAfterServer(config, around)) {
         Runtime.getRuntime()
             .addShutdownHook(
                 Thread.ofPlatform().unstarted(() -> kubelet.shutDown(MachineEnd.OF_SYSTEMD)));

@@ -131,17 +131,17 @@ public final class NodeProxy implements AutoCloseable {
     return ClusterView.peers(cluster.nodes());
   }
 
-  Health health() {
-    return new Health()
+  void addChecks(Health health) {
+    health
         .live("loop", loop::stuck)
+        .ready("rules", this::behind)
         .ready(
             "informer-sync",
             () ->
                 cluster.informers().stream()
                     .filter(informer -> !informer.hasSynced())
                     .findFirst()
-                    .map(informer -> "waiting for " + informer.name()))
-        .ready("rules", this::behind);
+                    .map(informer -> "waiting for " + informer.name()));
   }
 
   private void apply(Part part, boolean verifies) throws IOException {

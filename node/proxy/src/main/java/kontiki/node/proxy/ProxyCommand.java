@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import kontiki.node.proxy.NetworkCondition.AsNode;
 import kontiki.node.proxy.NodeProxy.Executors;
 import kontiki.node.proxy.dns.ClusterDns;
@@ -24,9 +25,11 @@ import kontiki.node.proxy.program.Program;
 import kontiki.node.proxy.program.Surroundings;
 import kontiki.node.proxy.rules.Ranges;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.MetricsPage;
+import kontiki.pki.transport.HttpHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -167,6 +170,11 @@ public final class ProxyCommand implements Callable<Integer> {
     }
     checkAddress();
     try (ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kube-proxy")) {
+      Health health =
+          new Health().ready("informer-sync", () -> Optional.of("waiting for the API server"));
+      Map<String, HttpHandler> pages = new ConcurrentHashMap<>();
+      // It runs as long as the process; the proxy adds its checks and pages when it exists.
+      healthFlags.serve(health, pages);
       api.awaitServer();
       List<Ranges> ranges = Ranges.all(clusterCidr, serviceRange, dnsFlags.address());
       AsNode asNode = tunnelFlags.asNode(api);
@@ -183,7 +191,8 @@ public final class ProxyCommand implements Callable<Integer> {
       Own node = new Own(nodeName, nodeIp, List.of(clusterCidr.split(",")));
       try (NodeProxy proxy = new NodeProxy(api, node, network, executors)) {
         dns.ifPresent(server -> server.follow(api));
-        run(proxy);
+        proxy.addChecks(health);
+        run(proxy, pages);
       }
     }
     return 0;
@@ -214,7 +223,7 @@ public final class ProxyCommand implements Callable<Integer> {
     }
   }
 
-  private void run(NodeProxy proxy) throws IOException, InterruptedException {
+  private void run(NodeProxy proxy, Map<String, HttpHandler> pages) throws InterruptedException {
     PrometheusRegistry metrics = new PrometheusRegistry();
     PeerWatch peers =
         new PeerWatch(
@@ -224,14 +233,8 @@ public final class ProxyCommand implements Callable<Integer> {
             tunnelFlags::identity,
             InstantSource.system(),
             metrics);
-    // It runs as long as the process.
-    healthFlags.serve(
-        proxy.health(),
-        Map.of(
-            PeerWatch.PATH,
-            peers::answer,
-            MetricsPage.PATH,
-            exchange -> MetricsPage.answer(exchange, metrics)));
+    pages.put(PeerWatch.PATH, peers::answer);
+    pages.put(MetricsPage.PATH, exchange -> MetricsPage.answer(exchange, metrics));
     proxy.awaitSync();
     if (healthFlags.port() > 0) {
       peers.start();

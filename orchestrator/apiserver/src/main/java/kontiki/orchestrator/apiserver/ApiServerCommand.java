@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.LongSupplier;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.options.AccountOptions;
 import kontiki.orchestrator.apiserver.options.AuditOptions;
@@ -22,7 +21,6 @@ import kontiki.orchestrator.apiserver.options.StoreOptions;
 import kontiki.orchestrator.apiserver.registry.AddressRange;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocations.PortRange;
 import kontiki.orchestrator.apiserver.storage.EtcdStorage;
-import kontiki.orchestrator.apiserver.storage.StorageException;
 import kontiki.pki.transport.GrpcChannels;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,10 +49,9 @@ import picocli.CommandLine.Option;
 public final class ApiServerCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(ApiServerCommand.class);
 
-  /** As kube-apiserver's {@code --storage-initialization-timeout} has it. */
-  private static final Duration STORE_PATIENCE = Duration.ofMinutes(1);
+  /** After this the server listens without the store: live, but not ready until it is reached. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final int STORE_RETRY_MILLIS = 200;
   private static final int CONNECT_RETRY_MILLIS = 50;
 
   @Mixin private StoreOptions store = new StoreOptions();
@@ -108,64 +105,43 @@ public final class ApiServerCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}.")
   private String requestTimeout = "";
 
-  /**
-   * Waits until the store answers: after a power cut it starts at the same time, and a new start of
-   * this process would take longer than its election.
-   *
-   * @param revision asks the store for it
-   * @throws StorageException where it has not answered in time
-   */
-  static long awaitStore(LongSupplier revision, Duration patience) throws InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
-    while (true) {
-      try {
-        return revision.getAsLong();
-      } catch (StorageException e) {
-        if (System.nanoTime() >= deadline) {
-          throw e;
-        }
-        LOG.warn("waiting for the store cause={}", e.getMessage());
-        Thread.sleep(STORE_RETRY_MILLIS);
+  /** Without resets, a channel backs off after each refusal, even from a store that is starting. */
+  private static boolean awaitConnection(ManagedChannel channel, Duration timeout)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (channel.getState(true) != ConnectivityState.READY) {
+      if (System.nanoTime() - deadline >= 0) {
+        return false;
       }
-    }
-  }
-
-  /** Of itself a channel waits longer after each refusal, also by a store that just starts. */
-  private static void awaitConnection(ManagedChannel channel) throws InterruptedException {
-    long deadline = System.nanoTime() + STORE_PATIENCE.toNanos();
-    while (channel.getState(true) != ConnectivityState.READY && System.nanoTime() < deadline) {
       Thread.sleep(CONNECT_RETRY_MILLIS);
       channel.resetConnectBackoff();
+    }
+    return true;
+  }
+
+  /** Starts a server whether or not the store is up; it waits for the store indefinitely. */
+  static ApiServer start(ApiServerConfiguration configuration, Duration connectTimeout)
+      throws IOException, InterruptedException {
+    ApiServerConfiguration.Store store = configuration.store();
+    ManagedChannel channel = GrpcChannels.open(store.endpoints(), ApiServer.storeIdentity(store));
+    if (!awaitConnection(channel, connectTimeout)) {
+      LOG.warn(
+          "waiting for the store: check that it runs at {} and trusts {}",
+          store.endpoints(),
+          store.certificate());
+    }
+    EtcdStorage storage = new EtcdStorage(channel);
+    try {
+      return ApiServer.start(configuration, storage);
+    } catch (IOException | RuntimeException e) {
+      storage.close();
+      throw e;
     }
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    ApiServerConfiguration configuration = configuration();
-    ApiServerConfiguration.Store reached = configuration.store();
-    ManagedChannel channel =
-        GrpcChannels.open(reached.endpoints(), ApiServer.storeIdentity(reached));
-    awaitConnection(channel);
-    EtcdStorage storage = new EtcdStorage(channel);
-    ApiServer server;
-    try {
-      // Where the store cannot be reached, saying so is better than never becoming ready.
-      long revision = awaitStore(storage::currentRevision, STORE_PATIENCE);
-      LOG.info("store reached endpoints={} revision={}", reached.endpoints(), revision);
-      server = ApiServer.start(configuration, storage);
-    } catch (StorageException e) {
-      storage.close();
-      throw new IOException(
-          e.getMessage()
-              + ": check that it runs at "
-              + reached.endpoints()
-              + " and trusts "
-              + reached.certificate(),
-          e);
-    } catch (IOException | RuntimeException e) {
-      storage.close();
-      throw e;
-    }
+    ApiServer server = start(configuration(), CONNECT_TIMEOUT);
     CountDownLatch stopped = new CountDownLatch(1);
     Runtime.getRuntime()
         .addShutdownHook(

@@ -1,39 +1,29 @@
 package kontiki.orchestrator.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
-import kontiki.orchestrator.apiserver.storage.StorageException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ApiServerCommandTest {
-  private static final StorageException REFUSED = new StorageException("refused", null);
+  @TempDir Path folder;
 
   @Test
-  void waitsForAStoreThatStartsAtTheSameTime() throws Exception {
-    var asked = new AtomicInteger();
-    long revision =
-        ApiServerCommand.awaitStore(
-            () -> {
-              if (asked.incrementAndGet() < 3) {
-                throw REFUSED;
-              }
-              return 7;
-            },
-            Duration.ofMinutes(1));
-    assertThat(revision).isEqualTo(7);
-  }
-
-  @Test
-  void saysInTheEndThatThereIsNoStore() {
-    assertThatThrownBy(() ->
-            ApiServerCommand.awaitStore(
-                () -> {
-                  throw REFUSED;
-                },
-                Duration.ZERO))
-        .isSameAs(REFUSED);
+  void withoutItsStoreTheServerIsLiveButNotReady() throws Exception {
+    try (Socket notListening = new Socket()) {
+      notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      URI store = URI.create("https://127.0.0.1:" + notListening.getLocalPort());
+      try (TestApiServer server =
+              TestApiServer.withStoreAt(folder, RealEtcd.makePki(folder), store);
+          TestClient client = new TestClient(server)) {
+        assertThat(client.text("/livez")).isEqualTo("ok");
+        assertThat(client.text("/readyz")).contains("[-]etcd failed");
+      }
+    }
   }
 }

@@ -142,33 +142,57 @@ public final class TestApiServer implements AutoCloseable {
       AccessConfiguration access)
       throws IOException {
     ApiServerConfiguration configuration =
-        new ApiServerConfiguration(
-            store(pki, List.of()),
-            encryption,
-            List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
-            ADVERTISED,
-            pki.certificate(CertificateSet.API_SERVER, "apiserver"),
-            pki.key(CertificateSet.API_SERVER, "apiserver"),
-            List.of(pki.authority(CertificateSet.API_SERVER)),
-            List.of(pki.authority(CertificateSet.API_SERVER_NODE)),
-            new ApiServerConfiguration.Accounts(
-                "https://kubernetes.default.svc.cluster.local",
-                null,
-                List.of(pki.serviceAccountPublicKey()),
-                pki.serviceAccountKey()),
-            AddressRange.parseAll(services),
-            PortRange.DEFAULT,
-            new ApiServerConfiguration.Kubelets(
-                pki.authority(CertificateSet.API_SERVER_NODE),
-                pki.certificate(CertificateSet.API_SERVER_NODE, "apiserver"),
-                pki.key(CertificateSet.API_SERVER_NODE, "apiserver")),
-            new ApiServerConfiguration.FrontProxy(
-                pki.authority(CertificateSet.API_SERVER),
-                pki.certificate(CertificateSet.API_SERVER, "front-proxy"),
-                pki.key(CertificateSet.API_SERVER, "front-proxy")),
-            authorization,
-            access);
+        configuration(pki, List.of(), services, encryption, authorization, access);
     return new TestApiServer(ApiServer.start(configuration, storage), pki, folder);
+  }
+
+  /** One that is started as its command does it, and need not be ready. */
+  static TestApiServer withStoreAt(Path folder, PkiDirectory pki, URI store)
+      throws IOException, InterruptedException {
+    ApiServerConfiguration configuration =
+        configuration(
+            pki,
+            List.of(store),
+            SERVICES,
+            Reloadable.fixed(EncryptionSettings.NONE),
+            Reloadable.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
+            AccessConfiguration.DEFAULT);
+    return new TestApiServer(ApiServerCommand.start(configuration, Duration.ZERO), pki, folder);
+  }
+
+  private static ApiServerConfiguration configuration(
+      PkiDirectory pki,
+      List<URI> endpoints,
+      String services,
+      Reloadable<EncryptionSettings> encryption,
+      Reloadable<List<Decider>> authorization,
+      AccessConfiguration access) {
+    return new ApiServerConfiguration(
+        store(pki, endpoints),
+        encryption,
+        List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+        ADVERTISED,
+        pki.certificate(CertificateSet.API_SERVER, "apiserver"),
+        pki.key(CertificateSet.API_SERVER, "apiserver"),
+        List.of(pki.authority(CertificateSet.API_SERVER)),
+        List.of(pki.authority(CertificateSet.API_SERVER_NODE)),
+        new ApiServerConfiguration.Accounts(
+            "https://kubernetes.default.svc.cluster.local",
+            null,
+            List.of(pki.serviceAccountPublicKey()),
+            pki.serviceAccountKey()),
+        AddressRange.parseAll(services),
+        PortRange.DEFAULT,
+        new ApiServerConfiguration.Kubelets(
+            pki.authority(CertificateSet.API_SERVER_NODE),
+            pki.certificate(CertificateSet.API_SERVER_NODE, "apiserver"),
+            pki.key(CertificateSet.API_SERVER_NODE, "apiserver")),
+        new ApiServerConfiguration.FrontProxy(
+            pki.authority(CertificateSet.API_SERVER),
+            pki.certificate(CertificateSet.API_SERVER, "front-proxy"),
+            pki.key(CertificateSet.API_SERVER, "front-proxy")),
+        authorization,
+        access);
   }
 
   static ApiServerConfiguration.Store store(PkiDirectory pki, List<URI> endpoints) {

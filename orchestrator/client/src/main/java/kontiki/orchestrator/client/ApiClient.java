@@ -25,6 +25,7 @@ public final class ApiClient implements AutoCloseable {
   /** After so long without a ready server a client goes on, and is refused where it must be. */
   private static final Duration SERVER_PATIENCE = Duration.ofSeconds(30);
 
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SERVER_INTERVAL = Duration.ofMillis(200);
   private static final Duration MAX_RETRY_WAIT = Duration.ofSeconds(5);
 
@@ -97,7 +98,8 @@ public final class ApiClient implements AutoCloseable {
 
   /**
    * Waits until the server is ready, for those who start at the same time: whoever asks sooner is
-   * refused, and would then wait longer than need be.
+   * refused, and would then wait longer than need be. Returns after 30 s in any case: callers must
+   * go on retrying, and serve their liveness endpoint before they call this.
    */
   public void awaitServer() throws InterruptedException {
     long deadline = System.nanoTime() + SERVER_PATIENCE.toNanos();
@@ -107,7 +109,7 @@ public final class ApiClient implements AutoCloseable {
   }
 
   private boolean isReady() {
-    try (ApiTransport.Answer answer = raw(ApiRequest.get("/readyz"))) {
+    try (ApiTransport.Answer answer = raw(ApiRequest.get("/readyz").withTimeout(READY_TIMEOUT))) {
       return answer.status() == 200;
     } catch (ApiException absent) {
       return false;

@@ -15,6 +15,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Holds a Lease so that one of several processes leads, as client-go's leaderelection does. {@link
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * compared: another's lease lapses when it was not seen to change for its duration.
  */
 public final class LeaderElector implements AutoCloseable {
+  private static final int FAILURES_PER_WARNING = 15;
   private static final Logger LOG = LoggerFactory.getLogger(LeaderElector.class);
 
   /**
@@ -72,6 +74,7 @@ public final class LeaderElector implements AutoCloseable {
   private @Nullable Lease held;
   private volatile @Nullable Thread driver;
   private volatile boolean closed;
+  private long failures;
 
   public LeaderElector(
       Resource<Lease> leases,
@@ -172,7 +175,8 @@ public final class LeaderElector implements AutoCloseable {
       held = soon().update(lease(current));
       return true;
     } catch (ApiException e) {
-      LOG.debug("lease={} event=attempt-failed error={}", name, e.getMessage());
+      LOG.atLevel(++failures % FAILURES_PER_WARNING == 0 ? Level.WARN : Level.DEBUG)
+          .log("lease={} event=attempt-failed error={}", name, e.getMessage());
       return false;
     }
   }

@@ -35,10 +35,7 @@ final class SettingsFollower implements AutoCloseable {
     try {
       maps.find(NAME).ifPresent(follower::take);
     } catch (ApiException refused) {
-      if (!refused.isForbidden()) {
-        throw refused;
-      }
-      // One that has just begun does not know yet who may read what.
+      // The API server is down or still starting; the informer retries.
       LOG.warn(
           "DNS has no settings until the API server shows them to this node: reason={}",
           refused.getMessage());

@@ -57,11 +57,9 @@ public final class PodNetworkSetting implements AutoCloseable {
                 }));
     try {
       maps.find(NAME).ifPresent(setting::take);
-    } catch (ApiException refused) {
-      if (!refused.isForbidden()) {
-        throw refused;
-      }
-      // One that has just begun does not know yet who may read what.
+    } catch (ApiException unavailable) {
+      // The API server is down or still starting; the informer retries.
+      LOG.warn("waiting for the pod network's mode: reason={}", unavailable.getMessage());
       setting.isKnown = () -> setting.isTaken || informer.hasSynced();
     }
     setting.informer = informer.start();

@@ -12,13 +12,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.memory.MemoryApi;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class SettingsFollowerTest {
 
-  /** The API server of a cluster that begins refuses nodes until it has read its roles. */
-  @Test
-  void whoWasRefusedAtFirstFollowsTheClusterAllTheSame() throws InterruptedException {
+  /** The API server may be down, have no store, or not have read its roles yet. */
+  @ParameterizedTest
+  @EnumSource(names = {"FORBIDDEN", "LOST_REQUEST", "SERVER_ERROR"})
+  void whoWasRefusedAtFirstFollowsTheClusterAllTheSame(MemoryApi.Fault fault)
+      throws InterruptedException {
     MemoryApi server = new MemoryApi(InstantSource.system(), new Random(1));
     ApiClient api = new ApiClient(server);
     Map<String, String> data = Map.of("upstreamNameservers", "[\"10.0.0.53\"]");
@@ -33,7 +36,7 @@ class SettingsFollowerTest {
                     .endMetadata()
                     .withData(data)
                     .build());
-    server.faults((method, path) -> MemoryApi.Fault.FORBIDDEN);
+    server.faults((method, path) -> fault);
     BlockingQueue<DnsSettings> told = new LinkedBlockingQueue<>();
     try (SettingsFollower _ = SettingsFollower.start(api, told::add)) {
       assertThat(told).isEmpty();

@@ -10,18 +10,20 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.memory.MemoryApi;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class PodNetworkSettingTest {
 
-  /** The API server of a cluster that begins refuses nodes until it has read its roles. */
-  @Test
-  void aNodeThatWasRefusedAtFirstFollowsTheClusterAllTheSame()
+  /** The API server may be down, have no store, or not have read its roles yet. */
+  @ParameterizedTest
+  @EnumSource(names = {"FORBIDDEN", "LOST_REQUEST", "SERVER_ERROR"})
+  void aNodeThatWasRefusedAtFirstFollowsTheClusterAllTheSame(MemoryApi.Fault fault)
       throws IOException, InterruptedException {
     MemoryApi server = new MemoryApi(InstantSource.system(), new Random(1));
     ApiClient api = new ApiClient(server);
     PodNetworkSetting.write(api, PodNetworkMode.VXLAN);
-    server.faults((method, path) -> MemoryApi.Fault.FORBIDDEN);
+    server.faults((method, path) -> fault);
     CountDownLatch told = new CountDownLatch(1);
     try (PodNetworkSetting setting = PodNetworkSetting.of(api, told::countDown)) {
       assertThatThrownBy(setting::mode).hasMessageContaining("kontiki:network-policies");

@@ -31,6 +31,7 @@ public final class StoreFeed implements AutoCloseable {
 
   static final long RETRY_MILLIS_MIN = 50;
   static final long RETRY_MILLIS_MAX = 2_000;
+  private static final int FAILURES_PER_LOG_LINE = 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreFeed.class);
 
@@ -136,6 +137,7 @@ public final class StoreFeed implements AutoCloseable {
   private void run() {
     long retryMillis = RETRY_MILLIS_MIN;
     boolean complete = false;
+    long failures = 0;
     while (!closed) {
       try {
         if (!complete) {
@@ -144,9 +146,10 @@ public final class StoreFeed implements AutoCloseable {
         }
         retryMillis = RETRY_MILLIS_MIN;
         complete = follow();
+        failures = 0;
       } catch (StorageException e) {
         problem = e.getMessage();
-        if (!closed) {
+        if (!closed && failures++ % FAILURES_PER_LOG_LINE == 0) {
           LOG.warn("store feed interrupted, retry_ms={} cause={}", retryMillis, e.getMessage());
         }
       } catch (InterruptedException e) {

@@ -1,0 +1,26 @@
+package kontiki.node.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Random;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.memory.MemoryApi;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class GatewayCommandTest {
+  @ParameterizedTest
+  @EnumSource(names = {"LOST_REQUEST", "LOST_ANSWER", "SERVER_ERROR"})
+  void creatingTheIngressClassIsRetriedWhileTheApiServerIsUnavailable(MemoryApi.Fault fault) {
+    MemoryApi server = new MemoryApi(InstantSource.system(), new Random(1));
+    ApiClient api = new ApiClient(server);
+    server.faults((method, path) -> fault);
+    assertThat(GatewayCommand.makeClass(api, "kontiki", List.of())).isFalse();
+    server.faults(MemoryApi.Faults.NONE);
+    assertThat(GatewayCommand.makeClass(api, "kontiki", List.of())).isTrue();
+    assertThat(api.resource(IngressClass.class).find("kontiki")).isPresent();
+  }
+}
