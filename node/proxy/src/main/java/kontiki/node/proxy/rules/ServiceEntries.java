@@ -19,10 +19,12 @@ final class ServiceEntries {
    *
    * @param hairpins pairs of addresses, of endpoints that may reach themselves; others may have
    *     them as well
+   * @param picks the shared chains that pick its endpoint
    */
   record Entries(
       List<Element> elements,
       List<String> hairpins,
+      List<String> picks,
       SortedMap<String, Chain> chains,
       SortedMap<String, String> sets) {}
 
@@ -38,6 +40,7 @@ final class ServiceEntries {
     String protocol = plan.service().protocol().word();
     List<Element> elements = new ArrayList<>();
     List<String> hairpins = new ArrayList<>();
+    List<String> picks = new ArrayList<>();
     ServiceChains chains = new ServiceChains(ranges.cluster());
     boolean needsChains = false;
     for (Entrance entrance : plan.entrances()) {
@@ -49,12 +52,13 @@ final class ServiceEntries {
         Door door = entrance.door().get();
         if (isSimple(plan, entrance, door)) {
           List<Endpoint> endpoints = door == Door.INTERNAL ? plan.internal() : plan.cluster();
-          String map =
-              (isAddress ? ServiceFrame.BY_ADDRESS : ServiceFrame.BY_PORT) + endpoints.size();
+          String prefix = isAddress ? ServiceFrame.BY_ADDRESS : ServiceFrame.BY_PORT;
+          picks.add(ServiceFrame.pick(prefix, endpoints.size()));
+          elements.add(new Element(ServiceFrame.BALANCED + suffix, key, "goto " + picks.getLast()));
           for (int i = 0; i < endpoints.size(); i++) {
             Endpoint endpoint = endpoints.get(i);
             elements.add(
-                new Element(map, key + " . " + i, endpoint.address() + " . " + endpoint.port()));
+                new Element(prefix + i, key, endpoint.address() + " . " + endpoint.port()));
             hairpins.add(endpoint.address() + " . " + endpoint.address());
           }
           if (door == Door.EXTERNAL) {
@@ -74,7 +78,7 @@ final class ServiceEntries {
     if (needsChains) {
       chains.add(plan);
     }
-    return new Entries(elements, hairpins, chains.chains(), chains.sets());
+    return new Entries(elements, hairpins, picks, chains.chains(), chains.sets());
   }
 
   /** Whether a random number is all that is needed to find the endpoint. */

@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.rules.RuleSet.Chain;
@@ -13,13 +15,17 @@ import kontiki.node.proxy.rules.ServiceEntries.Element;
 
 /** What the nftables table has whatever the services are. Pure. */
 final class ServiceFrame {
-  /**
-   * How the maps are called in which endpoints stand, before the number of a service's endpoints.
-   */
+  /** Prefix of the map with each service's n-th endpoint by address; n follows. */
   static final String BY_ADDRESS = "endpoints-";
 
-  /** The same for ports of the node. */
+  /** The same by node port. */
   static final String BY_PORT = "node-endpoints-";
+
+  /** Prefix of the maps that say among how many endpoints a service is balanced. */
+  static final String BALANCED = "balanced-";
+
+  /** Prefix of the chains that pick one of n endpoints; the maps' prefix and n follow. */
+  static final String PICK = "pick-";
 
   static final String HAIRPIN_VERDICT = "goto masquerade-it";
 
@@ -42,6 +48,8 @@ final class ServiceFrame {
           "refused-nodeports",
           "masqueraded-services",
           "masqueraded-nodeports",
+          BALANCED + "services",
+          BALANCED + "nodeports",
           HAIRPINS);
 
   private final Ranges ranges;
@@ -64,24 +72,22 @@ final class ServiceFrame {
     return new Element(HAIRPINS, pair, HAIRPIN_VERDICT);
   }
 
-  /** The type of a map, by its name. */
-  String definition(String map) {
-    if (map.startsWith(BY_ADDRESS) || map.startsWith(BY_PORT)) {
-      return "typeof " + random(map) + " : " + ip + " daddr . th dport;";
-    }
-    if (map.equals(HAIRPINS)) {
-      return "type %1$s . %1$s : verdict;".formatted(family.addressType());
-    }
-    return map.endsWith("nodeports")
-        ? "type inet_proto . inet_service : verdict;"
-        : "type " + family.addressType() + " . inet_proto . inet_service : verdict;";
+  /** The chain that picks one of so many endpoints from the maps with this prefix. */
+  static String pick(String prefix, int endpoints) {
+    return PICK + prefix + endpoints;
   }
 
-  /** The key of a map of endpoints: what is asked for, and a number below that of the endpoints. */
-  private String random(String map) {
-    return (map.startsWith(BY_ADDRESS) ? addressKey : PORT_KEY)
-        + " . numgen random mod "
-        + map.substring(map.lastIndexOf('-') + 1);
+  /** The type of a map, by its name. */
+  String definition(String map) {
+    String address = family.addressType();
+    if (map.equals(HAIRPINS)) {
+      return "type %1$s . %1$s : verdict;".formatted(address);
+    }
+    boolean byPort = map.endsWith("nodeports") || map.startsWith(BY_PORT);
+    return "type %sinet_proto . inet_service : %s;"
+        .formatted(
+            byPort ? "" : address + " . ",
+            isAlwaysThere(map) ? "verdict" : address + " . inet_service");
   }
 
   SortedMap<String, VerdictMap> maps() {
@@ -91,10 +97,12 @@ final class ServiceFrame {
   }
 
   /**
-   * The chains that lead a connection to its service, for these maps. Each map of endpoints has one
-   * of its own, made with it and never changed: nft (1.0.6) takes no further rule about such a map.
+   * The chains that forward a connection to an endpoint of its service. The random number selects a
+   * map and is never part of a key: nft 1.0.2 (Ubuntu 22.04) rejects numgen in a concatenation.
+   *
+   * @param picks the chains of {@link #pick} that are in use
    */
-  SortedMap<String, Chain> dispatch(Collection<String> maps) {
+  SortedMap<String, Chain> dispatch(Collection<String> maps, Collection<String> picks) {
     SortedMap<String, Chain> chains = new TreeMap<>();
     List<String> rules = new ArrayList<>();
     rules.add(addressKey + " vmap @services;");
@@ -104,17 +112,32 @@ final class ServiceFrame {
             .formatted(ip, ranges.cluster(), ranges.services()));
     rules.add(addressKey + " vmap @masqueraded-services;");
     rules.add(HERE + PORT_KEY + " vmap @masqueraded-nodeports;");
+    rules.add(addressKey + " vmap @" + BALANCED + "services;");
+    rules.add(HERE + PORT_KEY + " vmap @" + BALANCED + "nodeports;");
+    chains.put("dispatch", new Chain("", rules));
+    picks.forEach(pick -> chains.put(pick, pickChain(pick)));
     for (String map : maps) {
-      if (map.startsWith(BY_ADDRESS) || map.startsWith(BY_PORT)) {
-        rules.add((map.startsWith(BY_PORT) ? HERE : "") + "jump " + LEAD + map + ";");
-        String rule =
-            "meta l4proto { tcp, udp, sctp } dnat %s to %s map @%s;"
-                .formatted(ip, random(map), map);
-        chains.put(LEAD + map, new Chain("", List.of(rule)));
+      if (!isAlwaysThere(map)) {
+        String key = map.startsWith(BY_PORT) ? PORT_KEY : addressKey;
+        String rule = "meta l4proto { tcp, udp, sctp } dnat " + ip + " to " + key + " map @" + map;
+        chains.put(LEAD + map, new Chain("", List.of(rule + ";")));
       }
     }
-    chains.put("dispatch", new Chain("", rules));
     return chains;
+  }
+
+  private static Chain pickChain(String name) {
+    int cut = name.lastIndexOf('-') + 1;
+    int endpoints = Integer.parseInt(name.substring(cut));
+    String verdict = "goto " + LEAD + name.substring(PICK.length(), cut);
+    String rule =
+        endpoints == 1
+            ? verdict + "0;"
+            : IntStream.range(0, endpoints)
+                .mapToObj(i -> i + " : " + verdict + i)
+                .collect(
+                    Collectors.joining(", ", "numgen random mod " + endpoints + " vmap { ", " };"));
+    return new Chain("", List.of(rule));
   }
 
   SortedMap<String, Chain> chains() {

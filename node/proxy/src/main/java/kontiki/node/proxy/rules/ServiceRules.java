@@ -18,11 +18,11 @@ import kontiki.node.proxy.rules.RuleSet.VerdictMap;
  * equal plans, in whatever steps these came, but a step costs what it changes. For one thread; what
  * it hands out never changes.
  *
- * <p>Most services are entries of a few maps: by destination, protocol, port and a random number
- * the kernel finds the endpoint, as fast among ten thousand services as with one. What needs more
- * than that (affinity, traffic that stays on the node, source ranges) has chains of its own. What
- * still carries an address of the service range afterwards belongs to nobody: it is rejected, never
- * forwarded.
+ * <p>Most services are entries of a few maps: a random number selects a map, in which the kernel
+ * finds the endpoint by destination, protocol and port, as fast among ten thousand services as with
+ * one. What needs more than that (affinity, traffic that stays on the node, source ranges) has
+ * chains of its own. What still carries an address of the service range afterwards belongs to
+ * nobody: it is rejected, never forwarded.
  */
 public final class ServiceRules {
 
@@ -34,6 +34,7 @@ public final class ServiceRules {
   private final String family;
   private List<ServicePlan> plans = List.of();
   private final Map<String, Integer> hairpins = new HashMap<>();
+  private final Map<String, Integer> picks = new HashMap<>();
   private SortedMap<String, VerdictMap> maps = new TreeMap<>();
   private SortedMap<String, Chain> chains = new TreeMap<>();
   private SortedMap<String, String> sets = new TreeMap<>();
@@ -91,8 +92,10 @@ public final class ServiceRules {
     added.sort(Comparator.comparing(plan -> plan.service().id()));
     added.forEach(this::add);
     plans = next;
-    chains.keySet().removeIf(name -> name.startsWith(ServiceFrame.LEAD));
-    chains.putAll(frame.dispatch(maps.keySet()));
+    chains
+        .keySet()
+        .removeIf(name -> name.startsWith(ServiceFrame.LEAD) || name.startsWith(ServiceFrame.PICK));
+    chains.putAll(frame.dispatch(maps.keySet(), picks.keySet()));
     return new RuleSet(family, TABLE, sets, maps, chains);
   }
 
@@ -100,6 +103,7 @@ public final class ServiceRules {
     isDisputed = false;
     plans = List.of();
     hairpins.clear();
+    picks.clear();
     maps = frame.maps();
     chains = frame.chains();
     sets = new TreeMap<>();
@@ -118,6 +122,7 @@ public final class ServiceRules {
         elements(ServiceFrame.hairpin(hairpin)).put(hairpin, ServiceFrame.HAIRPIN_VERDICT);
       }
     }
+    made.picks().forEach(pick -> picks.merge(pick, 1, Integer::sum));
     chains.putAll(made.chains());
     sets.putAll(made.sets());
   }
@@ -141,6 +146,7 @@ public final class ServiceRules {
         elements(ServiceFrame.hairpin(hairpin)).remove(hairpin);
       }
     }
+    made.picks().forEach(pick -> picks.computeIfPresent(pick, (_, n) -> n == 1 ? null : n - 1));
     made.chains().keySet().forEach(chains::remove);
     made.sets().keySet().forEach(sets::remove);
   }

@@ -111,7 +111,7 @@ class ManyServicesTest {
     List<ServicePlan> next = view.plans(services, all);
     assertThat(Difference.between(plans, next).come()).hasSize(1);
     String change = rules.update(next).changeFrom(before);
-    assertThat(change.lines()).hasSize(4).allMatch(line -> line.contains(" element "));
+    assertThat(change.lines()).hasSize(6).allMatch(line -> line.contains(" element "));
     assertThat(Pattern.compile("10[.0-9]+").matcher(change).results().map(MatchResult::group))
         .containsOnly(
             address(96, 7),

@@ -1,0 +1,83 @@
+package kontiki.node.proxy;
+
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
+import java.util.List;
+import java.util.Map;
+import kontiki.node.proxy.policy.PolicyPod;
+import kontiki.node.proxy.policy.PolicyRules;
+import kontiki.node.proxy.rules.Balancer;
+import kontiki.node.proxy.rules.Endpoint;
+import kontiki.node.proxy.rules.Protocol;
+import kontiki.node.proxy.rules.Ranges;
+import kontiki.node.proxy.rules.ServicePlan;
+import kontiki.node.proxy.rules.ServicePort;
+import kontiki.node.proxy.rules.ServiceRules;
+
+/**
+ * The nftables rules of a small example cluster, to check that a host's nft and kernel load them.
+ */
+public final class SampleRules {
+  private static final String POD_CIDR = "10.244.0.0/24";
+  private static final String POD = "10.244.0.2";
+
+  private SampleRules() {}
+
+  /**
+   * A script for {@code nft -f} with IPv4 Services of each type and a NetworkPolicy. It replaces
+   * the proxy's tables: load it only in a scratch network namespace.
+   */
+  public static String nftScript() {
+    List<ServicePlan> services = List.of(service(1, false, 0), service(2, true, 60));
+    NetworkPolicy policy =
+        new NetworkPolicyBuilder()
+            .withNewMetadata()
+            .withNamespace("default")
+            .withName("sample")
+            .endMetadata()
+            .withNewSpec()
+            .withNewPodSelector()
+            .endPodSelector()
+            .withPolicyTypes("Ingress", "Egress")
+            .addNewIngress()
+            .addNewFrom()
+            .withNewPodSelector()
+            .endPodSelector()
+            .endFrom()
+            .addNewPort()
+            .withProtocol("TCP")
+            .withNewPort(8080)
+            .endPort()
+            .endIngress()
+            .endSpec()
+            .build();
+    return ServiceRules.of(services, new Ranges(POD_CIDR, "10.96.0.0/16", "10.96.0.10"))
+            .replacement()
+        + PolicyRules.of(
+                List.of(policy),
+                List.of(new PolicyPod("default", Map.of(), "node", POD, List.of())),
+                Map.of("default", Map.of()),
+                "node",
+                POD_CIDR,
+                PolicyRules.Where.FORWARDED)
+            .replacement();
+  }
+
+  private static ServicePlan service(int number, boolean externalLocal, int affinitySeconds) {
+    return ServicePlan.of(
+        new ServicePort(
+            "default/sample-" + number + "/tcp/",
+            Protocol.TCP,
+            List.of("10.96.0." + number),
+            List.of(),
+            new Balancer(List.of("192.0.2." + number), List.of("198.51.100.0/24")),
+            80,
+            30000 + number,
+            false,
+            externalLocal,
+            affinitySeconds,
+            List.of(
+                new Endpoint(POD, 8080, true, true, true, false),
+                new Endpoint("10.244.0.3", 8080, false, true, true, false))));
+  }
+}
