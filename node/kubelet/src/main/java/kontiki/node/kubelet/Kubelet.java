@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.Service;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
@@ -147,7 +146,7 @@ public final class Kubelet implements AutoCloseable {
                 around.cgroups(),
                 around.mounts(),
                 drivers.volumes(),
-                new ResolvConf(Path.of("/etc/resolv.conf")),
+                ResolvConf.of(config.settings().resolvConf()),
                 new ApiPodEvents(events),
                 mirrors,
                 own,
@@ -202,13 +201,18 @@ public final class Kubelet implements AutoCloseable {
    *     taken
    */
   public static Kubelet start(KubeletConfig config, Surroundings around) throws IOException {
-    Kubelet kubelet = new Kubelet(config, around);
-    kubelet.start();
-    LOG.info("node={} event=started port={}", config.nodeName(), config.port());
-    return kubelet;
+    return new Kubelet(config, around).start(config);
   }
 
-  private void start() {
+  /** The same, but it first waits briefly for the API server while it already serves /healthz. */
+  static Kubelet startAfterServer(KubeletConfig config, Surroundings around)
+      throws IOException, InterruptedException {
+    Kubelet kubelet = new Kubelet(config, around);
+    around.client().awaitServer();
+    return kubelet.start(config);
+  }
+
+  private Kubelet start(KubeletConfig config) {
     evictor.start();
     node.start();
     own.start(node::seen);
@@ -221,6 +225,8 @@ public final class Kubelet implements AutoCloseable {
     logs.start();
     images.start();
     sources.start();
+    LOG.info("node={} event=started port={}", config.nodeName(), config.port());
+    return this;
   }
 
   private List<Pod> workingPods() {
