@@ -143,6 +143,14 @@ public final class Introduction {
     readable(ClusterSettings.NAMESPACE, "kontiki:" + name, name, List.of(group(NODES)));
   }
 
+  /** Lets all nodes read one Secret of kube-system, which need not exist yet. */
+  public void letNodesReadSecret(String name) {
+    String namespace = ClusterSettings.NAMESPACE;
+    String role = "kontiki:" + name;
+    role("Role", namespace, role, rule("", "secrets", name, "get"));
+    binding("RoleBinding", namespace, role, "Role", role, List.of(group(NODES)));
+  }
+
   /** A kubeconfig without a user: where the API server is, and who signs for it. */
   private static String info(Site site, PkiDirectory pki) throws IOException {
     String authority =

@@ -1,21 +1,44 @@
 package kontiki.node.host.machine;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
+import kontiki.node.host.cluster.NodePlace;
+import kontiki.node.host.cluster.Site;
+import kontiki.node.host.images.ContainerdConfiguration;
+import kontiki.node.host.images.HostFeatures;
+import kontiki.node.host.registry.HostsDirectory;
+import kontiki.node.host.registry.PrivateFiles;
+import kontiki.node.host.registry.ProxyVariables;
+import kontiki.node.host.registry.RegistryFiles;
+import kontiki.node.host.registry.RegistrySettings;
+import kontiki.node.host.registry.Toml;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.node.proxy.network.OtherPlugins;
 import kontiki.node.proxy.program.Program;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Sha256;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfMade;
 
 /** The container engine of a node: its configuration, and the images that a start needs. */
 public final class Engine {
+
+  /** The variable that identifies the configuration with which a containerd was started. */
+  public static final String CONFIGURATION_HASH = "KONTIKI_CONTAINERD_CONFIGURATION";
+
+  private static final String HEADER =
+      "# Generated; edits are overwritten. Put additions in node-settings/containerd.conf.d.\n";
 
   private static final Path BUSYBOX = Path.of("/bin/busybox");
 
@@ -39,7 +62,7 @@ public final class Engine {
     return layout.node(node).resolve("cni-bin");
   }
 
-  /** Writes the configuration of a node's containerd. */
+  /** Prepares the directories of a node's containerd, and writes its configuration. */
   public static void configure(Layout layout, String node) throws IOException {
     Path engine = layout.engine(node);
     for (String folder : List.of("root", "state", "opt", "runc")) {
@@ -47,70 +70,75 @@ public final class Engine {
     }
     Files.createDirectories(layout.cniConfiguration(node));
     OtherPlugins.prepare(cniPrograms(layout, node), Packages.cniPlugins());
-    Files.createDirectories(layout.node(node).resolve("certs.d"));
-    ClusterSpec.writeWhole(
-        layout.node(node).resolve("containerd.toml"), configuration(layout, node));
+    Files.createDirectories(hosts(layout, node));
+    Site site = ClusterSpec.read(layout.spec()).map(ClusterSpec::site).orElse(Site.DEVELOPMENT);
+    refresh(layout, site, node);
+  }
+
+  /** Rewrites those configuration files of a node's containerd that are out of date. */
+  public static void refresh(ClusterSpec spec, String node) throws IOException {
+    refresh(spec.layout(), spec.site(), node);
+  }
+
+  private static void refresh(Layout layout, Site site, String node) throws IOException {
+    RegistryFiles registries = new RegistryFiles(layout);
+    registries.locked(() -> {
+      RegistrySettings settings = registries.effective();
+      HostsDirectory hosts = new HostsDirectory(hosts(layout, node), settings);
+      hosts.write();
+      HostFeatures host = HostFeatures.of(Path.of("/"));
+      JsonObject own = ContainerdConfiguration.of(layout, node, host, hosts.credentials());
+      String configuration = Toml.write(own);
+      SortedMap<String, String> variables = ProxyVariables.forRuntime(settings, site);
+      variables.put(CONFIGURATION_HASH, Sha256.hex(configuration + variables));
+      // The environment last: a change of it restarts containerd.
+      PrivateFiles.write(layout.node(node).resolve("containerd.toml"), HEADER + configuration);
+      PrivateFiles.write(
+          environmentFile(layout, node),
+          variables.entrySet().stream()
+              .map(variable -> variable.getKey() + "=" + variable.getValue() + "\n")
+              .collect(Collectors.joining()));
+    });
   }
 
   /**
-   * Everything of its own, nothing of the machine's. The score stays as it is, because a process
-   * without CAP_SYS_RESOURCE must not lower it: runc would be killed. Commands and ports of pods
-   * are streamed on the node's own loopback, to the kubelet, which knows the certificate.
+   * The variables to add to the environment of a node's containerd: the proxy, whose URL may
+   * contain a password, and {@link #CONFIGURATION_HASH}. They change exactly when containerd needs
+   * a restart. Reads one small file.
    */
-  private static String configuration(Layout layout, String node) {
-    return """
-    version = 2
-    root = "%1$s/root"
-    state = "%1$s/state"
-    oom_score = 0
-    disabled_plugins = [
-      "io.containerd.snapshotter.v1.btrfs",
-      "io.containerd.snapshotter.v1.zfs",
-      "io.containerd.snapshotter.v1.aufs",
-      "io.containerd.snapshotter.v1.devmapper",
-      "io.containerd.internal.v1.tracing",
-      "io.containerd.tracing.processor.v1.otlp",
-    ]
-    [grpc]
-      address = "%2$s"
-    [plugins."io.containerd.internal.v1.opt"]
-      path = "%1$s/opt"
-    [plugins."io.containerd.nri.v1.nri"]
-      socket_path = "%8$s/nri.sock"
-    [plugins."io.containerd.grpc.v1.cri"]
-      sandbox_image = "%3$s"
-      netns_mounts_under_state_dir = true
-      stream_server_address = "127.0.0.1"
-      stream_server_port = "0"
-      enable_tls_streaming = true
-      disable_apparmor = true
-      restrict_oom_score_adj = true
-      [plugins."io.containerd.grpc.v1.cri".x509_key_pair_streaming]
-        tls_cert_file = "%4$s"
-        tls_key_file = "%5$s"
-      [plugins."io.containerd.grpc.v1.cri".cni]
-        bin_dir = "%6$s"
-        conf_dir = "%7$s"
-      [plugins."io.containerd.grpc.v1.cri".registry]
-        config_path = "%8$s/certs.d"
-      [plugins."io.containerd.grpc.v1.cri".containerd]
-        default_runtime_name = "runc"
-        snapshotter = "overlayfs"
-        [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
-          runtime_type = "io.containerd.runc.v2"
-          [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
-            SystemdCgroup = false
-            Root = "%1$s/runc"
-    """
-        .formatted(
-            layout.engine(node),
-            layout.engineSocket(node),
-            ImageArchive.PAUSE,
-            layout.engineCertificate(node),
-            layout.engineKey(node),
-            cniPrograms(layout, node),
-            layout.cniConfiguration(node),
-            layout.node(node));
+  public static SortedMap<String, String> environment(Layout layout, String node) {
+    SortedMap<String, String> variables = new TreeMap<>();
+    try {
+      PrivateFiles.readText(environmentFile(layout, node))
+          .lines()
+          .map(line -> line.split("=", 2))
+          .filter(parts -> parts.length == 2)
+          .forEach(parts -> variables.put(parts[0], parts[1]));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+    return variables;
+  }
+
+  /** Settings of the nodes on this machine that have no effect, each with the reason. */
+  public static List<String> warnings(ClusterSpec spec) throws IOException {
+    Layout layout = spec.layout();
+    RegistrySettings settings = new RegistryFiles(layout).effective();
+    List<String> warnings = new ArrayList<>();
+    for (NodePlace place : spec.places()) {
+      for (Path file : new HostsDirectory(hosts(layout, place.name()), settings).overrides()) {
+        warnings.add(file + " overrides the settings for its registry: delete it to use them");
+      }
+    }
+    return warnings;
+  }
+
+  private static Path hosts(Layout layout, String node) {
+    return layout.node(node).resolve("certs.d");
+  }
+
+  private static Path environmentFile(Layout layout, String node) {
+    return layout.node(node).resolve("containerd.env");
   }
 
   /** Makes the archives of the images that Kontiki brings, and returns their files. */

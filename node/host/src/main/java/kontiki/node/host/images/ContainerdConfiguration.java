@@ -1,0 +1,94 @@
+package kontiki.node.host.images;
+
+import java.nio.file.Path;
+import kontiki.node.host.cluster.Layout;
+import kontiki.node.host.machine.Engine;
+import kontiki.node.kubelet.image.ImageArchive;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+
+/**
+ * Kontiki's own configuration of a node's containerd, in version 2 of the format, which containerd
+ * 1.6 to 2.x read. It shares no path with a containerd of the host.
+ */
+public final class ContainerdConfiguration {
+  static final String CRI = "io.containerd.grpc.v1.cri";
+  static final String OPT = "io.containerd.internal.v1.opt";
+  static final String NRI = "io.containerd.nri.v1.nri";
+
+  /** As in containerd's own systemd unit. */
+  private static final int OOM_SCORE = -999;
+
+  private ContainerdConfiguration() {}
+
+  /**
+   * The whole configuration.
+   *
+   * @param credentials the table {@code registry.configs}
+   */
+  public static JsonObject of(
+      Layout layout, String node, HostFeatures host, JsonObject credentials) {
+    Path own = layout.engine(node);
+    JsonObject registry =
+        JsonObject.of("config_path", layout.node(node).resolve("certs.d").toString());
+    if (!credentials.isEmpty()) {
+      registry.put("configs", credentials);
+    }
+    return JsonObject.of()
+        .put("version", 2L)
+        .put("root", own.resolve("root").toString())
+        .put("state", own.resolve("state").toString())
+        .put("oom_score", host.canLowerOomScore() ? OOM_SCORE : 0L)
+        .put(
+            "disabled_plugins",
+            JsonArray.of(
+                "io.containerd.snapshotter.v1.btrfs",
+                "io.containerd.snapshotter.v1.zfs",
+                "io.containerd.snapshotter.v1.aufs",
+                "io.containerd.snapshotter.v1.devmapper",
+                "io.containerd.internal.v1.tracing",
+                "io.containerd.tracing.processor.v1.otlp"))
+        .put("grpc", JsonObject.of("address", layout.engineSocket(node).toString()))
+        .put(
+            "plugins",
+            JsonObject.of()
+                .put(OPT, JsonObject.of("path", own.resolve("opt").toString()))
+                .put(
+                    NRI,
+                    JsonObject.of("socket_path", layout.node(node).resolve("nri.sock").toString()))
+                .put(CRI, cri(layout, node, host).put("registry", registry)));
+  }
+
+  /** Exec and port-forward are streamed on the node's loopback, to the kubelet, over TLS. */
+  private static JsonObject cri(Layout layout, String node, HostFeatures host) {
+    JsonObject options =
+        JsonObject.of(
+            "SystemdCgroup", false, "Root", layout.engine(node).resolve("runc").toString());
+    JsonObject runc = JsonObject.of("runtime_type", "io.containerd.runc.v2", "options", options);
+    return JsonObject.of()
+        .put("sandbox_image", ImageArchive.PAUSE)
+        .put("netns_mounts_under_state_dir", true)
+        .put("stream_server_address", "127.0.0.1")
+        .put("stream_server_port", "0")
+        .put("enable_tls_streaming", true)
+        .put("disable_apparmor", !host.appArmor())
+        .put("enable_selinux", host.seLinux())
+        .put("restrict_oom_score_adj", !host.canLowerOomScore())
+        .put(
+            "x509_key_pair_streaming",
+            JsonObject.of(
+                "tls_cert_file", layout.engineCertificate(node).toString(),
+                "tls_key_file", layout.engineKey(node).toString()))
+        .put(
+            "cni",
+            JsonObject.of(
+                "bin_dir", Engine.cniPrograms(layout, node).toString(),
+                "conf_dir", layout.cniConfiguration(node).toString()))
+        .put(
+            "containerd",
+            JsonObject.of(
+                "default_runtime_name", "runc",
+                "snapshotter", "overlayfs",
+                "runtimes", JsonObject.of("runc", runc)));
+  }
+}

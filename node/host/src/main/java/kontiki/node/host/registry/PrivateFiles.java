@@ -1,0 +1,52 @@
+package kontiki.node.host.registry;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Objects;
+
+/** Small files that may contain passwords: only their owner can read them. */
+public final class PrivateFiles {
+  private PrivateFiles() {}
+
+  /** The content; empty if there is no such file. */
+  public static byte[] read(Path file) throws IOException {
+    try {
+      return Files.readAllBytes(file);
+    } catch (NoSuchFileException absent) {
+      return new byte[0];
+    }
+  }
+
+  public static String readText(Path file) throws IOException {
+    return new String(read(file), StandardCharsets.UTF_8);
+  }
+
+  /** Replaces the file atomically, unless it has this content already. Empty content deletes it. */
+  public static void write(Path file, byte[] content) throws IOException {
+    if (content.length == 0) {
+      Files.deleteIfExists(file);
+      return;
+    }
+    if (Arrays.equals(read(file), content)) {
+      return;
+    }
+    Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
+    Path temporary = Files.createTempFile(directory, "." + file.getFileName(), ".new");
+    try {
+      Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  public static void write(Path file, String text) throws IOException {
+    write(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+}

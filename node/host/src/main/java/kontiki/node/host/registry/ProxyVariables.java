@@ -1,0 +1,113 @@
+package kontiki.node.host.registry;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import kontiki.node.host.cluster.Addresses;
+import kontiki.node.host.cluster.Site;
+import kontiki.node.host.registry.RegistrySettings.Kind;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/** HTTP_PROXY, HTTPS_PROXY and NO_PROXY: from a command's environment, and for containerd's. */
+public final class ProxyVariables {
+  private static final String NO_PROXY = "NO_PROXY";
+
+  private ProxyVariables() {}
+
+  /**
+   * The change that stores the proxy of an environment; no change if it has none. Upper case takes
+   * precedence, as it does for containerd.
+   *
+   * @throws IllegalArgumentException if a variable is invalid
+   */
+  public static RegistrySettings capture(Map<String, String> environment) {
+    RegistrySettings change = RegistrySettings.NONE;
+    boolean hasProxy = false;
+    for (String name : RegistrySettings.PROXY_VARIABLES) {
+      String value = environment.getOrDefault(name, "").strip();
+      if (value.isEmpty()) {
+        value = environment.getOrDefault(name.toLowerCase(Locale.ROOT), "").strip();
+      }
+      if (name.equals(NO_PROXY)) {
+        value =
+            value.replaceAll("[^!-~&&[^,]]+", ",").replaceAll(",+", ",").replaceAll("^,|,$", "");
+      } else if (!value.isEmpty()) {
+        try {
+          value = RegistryAddresses.proxy(value);
+        } catch (IllegalArgumentException invalid) {
+          throw new IllegalArgumentException(name + ": " + invalid.getMessage(), invalid);
+        }
+        hasProxy = true;
+      }
+      change = change.with(Kind.PROXY, name, value);
+    }
+    return hasProxy ? change : RegistrySettings.NONE;
+  }
+
+  /**
+   * The variables for containerd. All are set in both cases, if only to nothing, so that it
+   * inherits none from the shell that started the cluster.
+   */
+  public static SortedMap<String, String> forRuntime(RegistrySettings settings, Site site)
+      throws IOException {
+    SortedMap<String, String> stored = settings.all(Kind.PROXY);
+    if (!stored.isEmpty()) {
+      String own = String.join(",", direct(site));
+      stored.merge(NO_PROXY, own, (given, _) -> given.equals("*") ? given : given + "," + own);
+    }
+    SortedMap<String, String> variables = new TreeMap<>();
+    for (String name : RegistrySettings.PROXY_VARIABLES) {
+      variables.put(name, stored.getOrDefault(name, ""));
+      variables.put(name.toLowerCase(Locale.ROOT), stored.getOrDefault(name, ""));
+    }
+    return variables;
+  }
+
+  /** The cluster's own addresses, which are never reached through a proxy. */
+  public static List<String> direct(Site site) throws IOException {
+    List<String> direct = new ArrayList<>(List.of("localhost", "127.0.0.0/8", "::1"));
+    direct.addAll(List.of(site.podRange().split(",")));
+    direct.addAll(List.of(site.serviceRange().split(",")));
+    for (String address : site.addresses()) {
+      direct.add(site.isMachine() ? subnet(address) : bridge(IpFamily.of(address)));
+    }
+    if (site.isMachine()) {
+      direct.add(site.server().replaceAll(":[0-9]+$|[\\[\\]]", ""));
+    }
+    direct.addAll(List.of(".svc", "." + site.domain()));
+    return direct.stream().distinct().collect(Collectors.toList());
+  }
+
+  private static String bridge(IpFamily family) {
+    return cidr(Addresses.of(family, Addresses.MACHINE), family == IpFamily.IPV4 ? 24 : 64);
+  }
+
+  /** Stands for the other nodes too: a list of them would restart containerd at every join. */
+  private static String subnet(String address) throws IOException {
+    InetAddress own = InetAddress.ofLiteral(address);
+    NetworkInterface link = NetworkInterface.getByInetAddress(own);
+    List<InterfaceAddress> assigned = link == null ? List.of() : link.getInterfaceAddresses();
+    return assigned.stream()
+        .filter(one -> own.equals(one.getAddress()))
+        .map(one -> cidr(address, one.getNetworkPrefixLength()))
+        .findFirst()
+        .orElse(address);
+  }
+
+  private static String cidr(String address, int prefix) {
+    IpFamily family = IpFamily.of(address);
+    int hostBits = (family == IpFamily.IPV4 ? 32 : 128) - prefix;
+    BigInteger network = IpAddresses.number(address).shiftRight(hostBits).shiftLeft(hostBits);
+    return IpAddresses.text(network, family) + "/" + prefix;
+  }
+}
