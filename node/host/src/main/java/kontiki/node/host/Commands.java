@@ -98,6 +98,11 @@ final class Commands {
               "kontiki.node.host.DownCommand"),
           new Row(
               CLUSTER,
+              "registry",
+              "Set mirrors, CAs, credentials and a proxy for pulls.",
+              "kontiki.node.host.RegistryCommand"),
+          new Row(
+              CLUSTER,
               "backup",
               "Save all of it in one file, and restore it.",
               "kontiki.node.host.BackupCommand"),

@@ -121,6 +121,7 @@ public final class InitCommand implements Callable<Integer> {
   @Mixin private PodNetworkFlag podNetwork = new PodNetworkFlag();
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
   @Mixin private ComponentFlags components = new ComponentFlags();
+  @Mixin private RegistryFlags registries = new RegistryFlags();
 
   @Option(
       names = "--service-cidr",
@@ -213,6 +214,7 @@ public final class InitCommand implements Callable<Integer> {
     }
     Optional<PodNetworkMode> unusedMode = podNetwork.mode();
     proxyMode.check();
+    registries.check();
     UploadCertsCommand.check(spec, certificateKey);
     if (endpoint != null && !endpoint.matches(ApiServers.HOST + "(:[0-9]{1,5})?")) {
       throw new ParameterException(
@@ -248,6 +250,7 @@ public final class InitCommand implements Callable<Integer> {
         components.choose(
             proxyMode.choose(known.isPresent() ? known.get() : newCluster(folder, site)));
     checkWaysIn(cluster);
+    registries.save(cluster);
     ClusterOpening opening =
         new ClusterOpening(
             out(),

@@ -132,6 +132,7 @@ public final class JoinCommand implements Callable<Integer> {
   @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
   @Mixin private ComponentFlags components = new ComponentFlags();
+  @Mixin private RegistryFlags registries = new RegistryFlags();
   @Mixin private Steps steps = new Steps();
 
   @Option(names = "--yes", description = "Install missing packages without asking.")
@@ -147,6 +148,7 @@ public final class JoinCommand implements Callable<Integer> {
           spec, config, Objects.requireNonNull(ConfigCommand.READ.get(spec.name())));
     }
     proxyMode.check();
+    registries.check();
     if (controlPlane && wants(Step.CERTS) && !wants(Step.START)) {
       throw wrong("a control plane gets its certificates as it enters the store: run 'join' whole");
     }
@@ -198,6 +200,7 @@ public final class JoinCommand implements Callable<Integer> {
   }
 
   private int goOn(ClusterSpec known, Start start) throws IOException, InterruptedException {
+    registries.save(known);
     boolean runs = wants(Step.START) && start.isUnneeded(known);
     if (!runs && !start.isPossible(known, true)) {
       return Main.FAILED;
@@ -247,6 +250,7 @@ public final class JoinCommand implements Callable<Integer> {
       if (!wants(Step.CERTS)) {
         return start.isPossible(planned, false) ? 0 : Main.FAILED;
       }
+      registries.save(cluster);
       new KubeletFolder(cluster, name)
           .takeOver(kubelet.isEmpty() ? KubeletConfigMap.shared(api) : kubelet);
       if (controlPlane) {

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.Site;
+import kontiki.node.host.images.RuntimeWatch;
 import kontiki.node.host.join.RequestedRenewal;
 import kontiki.node.host.outbound.HostNetworkSync;
 import kontiki.node.host.plane.ServerWatch;
@@ -76,6 +77,7 @@ public final class SuperviseCommand implements Callable<Integer> {
                   site.node(),
                   site.addresses(),
                   clock);
+      RuntimeWatch.start(spec);
       Supervisor supervisor =
           new Supervisor(spec, new Topology(spec, pki).processes(), renewal, clock);
       AtomicReference<ClusterSpec> current = new AtomicReference<>(spec);

@@ -101,6 +101,7 @@ public final class UpCommand implements Callable<Integer> {
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
   @Mixin private IpFamilyFlag ipFamily = new IpFamilyFlag();
   @Mixin private ComponentFlags components = new ComponentFlags();
+  @Mixin private RegistryFlags registries = new RegistryFlags();
 
   @Option(
       names = "--isolated",
@@ -137,9 +138,10 @@ public final class UpCommand implements Callable<Integer> {
     }
   }
 
-  private void checkOptions() {
+  private void checkOptions() throws IOException {
     Optional<PodNetworkMode> unusedMode = podNetwork.mode();
     proxyMode.check();
+    registries.check();
     Site unusedSite = ipFamily.site();
     if (nodes != null && (nodes < 1 || nodes > Addresses.NODES_LIMIT)) {
       throw wrong("--nodes " + nodes + ": use 1 to " + Addresses.NODES_LIMIT);
@@ -170,6 +172,9 @@ public final class UpCommand implements Callable<Integer> {
             withMode(
                 proxyMode.choose(
                     known.isPresent() ? withChoices(known.get()) : newCluster(folder))));
+    if (known.isPresent()) {
+      registries.save(cluster);
+    }
     if (known.isPresent() && start.isUnneeded(cluster)) {
       if (ServiceControl.isInside()) {
         SupervisorProcess.replace(cluster);
@@ -182,6 +187,9 @@ public final class UpCommand implements Callable<Integer> {
     }
     if (!start.isPossible(cluster, known.isPresent())) {
       return Main.FAILED;
+    }
+    if (known.isEmpty()) {
+      registries.save(cluster);
     }
     timeline.step(
         (known.isPresent() ? "found" : "starting")

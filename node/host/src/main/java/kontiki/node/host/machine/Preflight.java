@@ -7,8 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.proxy.ProxyMode;
+import kontiki.node.proxy.SampleRules;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.program.Program;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -93,6 +96,9 @@ public final class Preflight {
   public static List<String> kernel(ClusterSpec spec) throws IOException {
     Preflight preflight = new Preflight(spec.dataDirectory(), spec.members(), spec.nodes());
     preflight.checkKernel();
+    if (preflight.problems.isEmpty() && spec.proxyMode() == ProxyMode.NFTABLES) {
+      nftProblem("nft").ifPresent(preflight.problems::add);
+    }
     if (spec.site().families().contains(IpFamily.IPV6)) {
       preflight.checkIpv6();
     }
@@ -157,6 +163,18 @@ public final class Preflight {
               + "): load bridge, veth, nf_tables, nft_masq, nft_numgen, nft_fib_ipv4 and"
               + " nft_reject_ipv4");
     }
+  }
+
+  /** Loads the proxy's own kinds of rules in a scratch network namespace. */
+  static Optional<String> nftProblem(String nft) throws IOException {
+    Program.Result trial =
+        Program.attempt(SampleRules.nftScript(), List.of("unshare", "--net", "--", nft, "-f", "-"));
+    return trial.isSuccess()
+        ? Optional.empty()
+        : Optional.of(
+            "nft or the kernel refuses the rules for Services ("
+                + trial.errors().lines().findFirst().orElse(trial.lastLine())
+                + "): install nftables 1.0.2 or newer, or use --proxy-mode iptables");
   }
 
   private void checkIpv6() throws IOException {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.machine.Engine;
 import kontiki.pki.ca.PkiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,7 @@ public final class PlanWatch {
     try {
       ClusterSpec now = ClusterSpec.read(spec.layout().spec()).orElse(spec);
       List<Object> current = new ArrayList<>(List.of(now));
+      now.places().forEach(place -> current.add(Engine.environment(now.layout(), place.name())));
       if (!current.equals(inputs)) {
         spec = now;
         changed.accept(now);

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -252,11 +253,15 @@ public final class Topology {
 
   private ProcessSpec engine(String node) {
     String name = engineName(node);
+    SortedMap<String, String> settings = Engine.environment(layout, node);
+    SortedMap<String, String> environment =
+        Launcher.withSettings(Launcher.mark(spec, name), settings);
+    environment.putAll(settings);
     return new ProcessSpec(
         name,
         namespace(name),
         List.of("containerd", "-c", layout.node(node).resolve("containerd.toml").toString()),
-        Launcher.mark(spec, name),
+        environment,
         layout.log(name),
         List.of(new Component(name, new Probe.Engine(layout.engineSocket(node)))));
   }
