@@ -3,13 +3,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import kontiki.node.kubelet.image.ImageArchive;
 
-/** Makes an image of one layer: {@code Image NAME LAYER IMAGE}, two files of tar. */
+/**
+ * Makes an image of one layer: {@code Image NAME LAYER IMAGE}, two files of tar. The variable
+ * COMMAND is a shell command for the image to run, without double quotes.
+ */
 class Image {
   public static void main(String[] arguments) throws IOException {
+    String command = System.getenv("COMMAND");
     ImageArchive.of(
             arguments[0],
             Files.readAllBytes(Path.of(arguments[1])),
-            "\"Env\":[\"PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin\"],\"WorkingDir\":\"/\"")
+            "\"Env\":[\"PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin\"],\"WorkingDir\":\"/\""
+                + (command == null ? "" : ",\"Cmd\":[\"sh\",\"-ec\",\"" + command + "\"]"))
         .writeTo(Path.of(arguments[2]));
   }
 }

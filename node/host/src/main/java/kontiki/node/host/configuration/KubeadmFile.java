@@ -157,11 +157,21 @@ public record KubeadmFile(
               + ": it has no "
               + kinds.stream().map(KubeadmKind::text).sorted().collect(Collectors.joining(" or ")));
     }
+    leaveOutUnusedAuditLog(translation);
     others.stream()
         .filter(PASSED_ON::contains)
         .forEach(kind -> translation.withoutMeaning().add("all of " + kind));
     KubeletDocument.translate(kubelet, translation);
     return translation;
+  }
+
+  /** Kubernetes accepts an audit log without a policy, and writes nothing to it. */
+  private static void leaveOutUnusedAuditLog(Translation translation) {
+    if (translation.flags().stream()
+            .noneMatch(flag -> flag.value().startsWith("audit-policy-file="))
+        && translation.flags().removeIf(flag -> flag.value().startsWith("audit-log-path="))) {
+      translation.withoutMeaning().add("ClusterConfiguration.apiServer.extraArgs.audit-log-path");
+    }
   }
 
   /** Goes through the fields of one document. */

@@ -102,6 +102,40 @@ class KubeadmFileTest {
   }
 
   @Test
+  void extraArgsOfBothVersionsReachTheirComponents() throws IOException {
+    String text =
+        """
+        apiVersion: kubeadm.k8s.io/v1beta4
+        kind: ClusterConfiguration
+        apiServer:
+          extraArgs:
+          - {name: anonymous-auth, value: false}
+          - {name: oidc-required-claim, value: a=1}
+          - {name: oidc-required-claim, value: b=2}
+          - {name: profiling, value: "false"}
+        scheduler: {extraArgs: {bind-address: 0.0.0.0, scheduler-name: second}}
+        etcd: {local: {extraArgs: {quota-backend-bytes: 4000000000}}}
+        ---
+        apiVersion: kubeadm.k8s.io/v1beta3
+        kind: InitConfiguration
+        nodeRegistration: {kubeletExtraArgs: {pod-max-pids: "100"}}
+        """;
+    Translation translation = translate(text, INIT);
+    assertThat(words(translation))
+        .containsExactly(
+            "--apiserver-arg=anonymous-auth=false",
+            "--apiserver-arg=oidc-required-claim=a=1",
+            "--apiserver-arg=oidc-required-claim=b=2",
+            "--etcd-arg=quota-backend-bytes=4000000000",
+            "--kubelet-arg=pod-max-pids=100",
+            "--scheduler-arg=scheduler-name=second");
+    assertThat(translation.withoutMeaning())
+        .containsExactly(
+            "ClusterConfiguration.apiServer.extraArgs.profiling",
+            "ClusterConfiguration.scheduler.extraArgs.bind-address");
+  }
+
+  @Test
   void fieldsAreTheFlagsOfJoin() throws IOException {
     String pin = "sha256:" + "0".repeat(64);
     String text =

@@ -116,6 +116,26 @@ class SupervisorTest {
   }
 
   @Test
+  void settingsThatChangedWithoutASupervisorRestartOnlyTheirProcess() throws InterruptedException {
+    ProcessSpec other = withSettings("scheduler", "same");
+    supervise(withSettings("apiserver", "old"), other);
+    await(() -> runs("apiserver") && runs("scheduler"));
+    ProcessIdentity unchanged = report("scheduler").process().orElseThrow();
+    stopSupervisor();
+
+    ProcessSpec changed = withSettings("apiserver", "new");
+    supervise(changed, other);
+    await(() -> report("apiserver").process().filter(changed::isFollowedBy).isPresent());
+    assertThat(unchanged.isAlive()).isTrue();
+  }
+
+  private ProcessSpec withSettings(String name, String settings) {
+    ProcessSpec process = process(name, "exec sleep 1000");
+    var _ = Launcher.withSettings(process.environment(), settings);
+    return process;
+  }
+
+  @Test
   void aKilledComponentIsStartedAgain() {
     supervise(process("kn1/kubelet", "exec sleep 1000"));
     await(() -> runs("kn1/kubelet"));
@@ -213,7 +233,7 @@ class SupervisorTest {
     running.replan(List.of(store, process("apiserver", "exec sleep 1002")));
     await(() -> runs("apiserver") && report("apiserver").restarts() == 1);
     assertThat(report("apiserver").process()).get().isNotEqualTo(before);
-    assertThat(report("apiserver").lastEnd()).isEqualTo("it has got other flags");
+    assertThat(report("apiserver").lastEnd()).isEqualTo("its settings have changed");
     assertThat(report("store-m1").process()).contains(untouched);
   }
 

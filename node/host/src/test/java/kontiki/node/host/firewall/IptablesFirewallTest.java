@@ -1,0 +1,80 @@
+package kontiki.node.host.firewall;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.firewall.IptablesFirewall.Chain;
+import kontiki.orchestrator.api.value.IpFamily;
+import org.junit.jupiter.api.Test;
+
+/** Where the jump goes. The end-to-end test sends packets through such rules. */
+class IptablesFirewallTest {
+  private static String change(Chain chain, String... lines) {
+    return IptablesFirewall.change(chain, List.of(lines), List.of("-i cni0 -j ACCEPT"));
+  }
+
+  @Test
+  void aHostThatDropsNothingByDefaultIsLeftAlone() {
+    assertThat(change(Chain.INPUT, "-P INPUT ACCEPT", "-A INPUT -s 192.0.2.1/32 -j DROP"))
+        .isEmpty();
+    assertThat(change(Chain.INPUT, "-P INPUT ACCEPT", "-A INPUT -j ufw-after-input")).isEmpty();
+  }
+
+  @Test
+  void besideDockerTheAdministratorsRulesComeFirst() {
+    assertThat(
+            change(
+                Chain.FORWARD,
+                "-P FORWARD DROP",
+                "-A FORWARD -j DOCKER-USER",
+                "-A FORWARD -j DOCKER-FORWARD"))
+        .isEqualTo(
+            """
+            :KONTIKI_HOST_FORWARD - [0:0]
+            -A KONTIKI_HOST_FORWARD -i cni0 -j ACCEPT
+            -I FORWARD 3 -j KONTIKI_HOST_FORWARD
+            """);
+  }
+
+  @Test
+  void withUfwTheJumpComesAfterTheUsersRulesAndBeforeLoggingAndRejecting() {
+    assertThat(
+            change(
+                Chain.INPUT,
+                "-P INPUT DROP",
+                "-A INPUT -j ufw-before-logging-input",
+                "-A INPUT -j ufw-before-input",
+                "-A INPUT -j ufw-after-input",
+                "-A INPUT -j ufw-after-logging-input",
+                "-A INPUT -j ufw-reject-input"))
+        .endsWith("-I INPUT 3 -j KONTIKI_HOST_INPUT\n");
+  }
+
+  @Test
+  void aJumpBehindARuleThatRejectsEverythingMovesBeforeIt() {
+    assertThat(
+            change(
+                Chain.INPUT,
+                "-P INPUT ACCEPT",
+                "-A INPUT -i lo -j ACCEPT",
+                "-A INPUT -j REJECT --reject-with icmp-host-prohibited",
+                Chain.INPUT.jump()))
+        .endsWith("-D INPUT -j KONTIKI_HOST_INPUT\n-I INPUT 2 -j KONTIKI_HOST_INPUT\n");
+  }
+
+  @Test
+  void aJumpThatIsInPlaceStays() {
+    assertThat(change(Chain.INPUT, "-P INPUT DROP", Chain.INPUT.jump())).isEmpty();
+  }
+
+  @Test
+  void noInputRuleAcceptsTrafficOfOtherMachines() {
+    for (ClusterSpec spec : List.of(FirewallAdviceTest.UP, FirewallAdviceTest.MACHINE)) {
+      assertThat(IptablesFirewall.rules(spec, IpFamily.IPV4, Chain.INPUT))
+          .isNotEmpty()
+          .allMatch(rule -> rule.matches("-i (khost0|cni0) .*"))
+          .noneMatch(rule -> rule.contains("2379"));
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package kontiki.node.host.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import kontiki.node.proxy.program.Program;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PreflightTest {
+  @TempDir Path folder;
+
+  @Test
+  void anNftThatRefusesTheProxysRulesIsNamedWithAnAlternative() throws IOException {
+    assumeTrue(
+        Program.attempt("", List.of("unshare", "--net", "nft", "list", "tables")).isSuccess(),
+        "needs root and nft");
+    assertThat(Preflight.nftProblem("nft")).isEmpty();
+
+    Path old = folder.resolve("nft");
+    Files.writeString(
+        old, "#!/bin/sh\n! grep -q numgen || { echo 'Error: no numgen' >&2; exit 1; }\n");
+    Files.setPosixFilePermissions(old, PosixFilePermissions.fromString("rwx------"));
+    assertThat(Preflight.nftProblem(old.toString()).orElseThrow())
+        .contains("Error: no numgen", "--proxy-mode iptables");
+  }
+}

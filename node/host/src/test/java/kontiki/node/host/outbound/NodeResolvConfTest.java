@@ -1,0 +1,37 @@
+package kontiki.node.host.outbound;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.Processes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeResolvConfTest {
+  @TempDir Path folder;
+
+  private ClusterSpec cluster() {
+    return new ClusterSpec("i", "m", folder, 1, 1, Processes.SHARED, Optional.empty());
+  }
+
+  @Test
+  void nodesQueryTheHostWithItsSearchDomains() {
+    String host = "# resolved\r\nnameserver 127.0.0.53\r\noptions edns0\r\nsearch corp.example\r\n";
+    assertThat(NodeResolvConf.text(cluster().withOutbound(true), host))
+        .isEqualTo("nameserver 10.200.0.1\noptions edns0\nsearch corp.example\n");
+    assertThat(NodeResolvConf.text(cluster(), host)).doesNotContain("nameserver");
+  }
+
+  @Test
+  void theUsersOwnFileWins() throws IOException {
+    ClusterSpec cluster = cluster().withOutbound(true);
+    NodeResolvConf.write(cluster);
+    Files.writeString(cluster.layout().resolver(), "\ufeffnameserver 192.0.2.53\n");
+    NodeResolvConf.write(cluster);
+    assertThat(cluster.layout().nodeResolvConf()).hasContent("nameserver 192.0.2.53");
+  }
+}
