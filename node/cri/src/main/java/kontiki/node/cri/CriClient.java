@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +14,7 @@ import kontiki.node.cri.pb.*;
 
 /**
  * The {@link CriRuntime} behind a unix socket. Safe for use from any thread; one connection, which
- * comes back by itself after the engine was restarted. Every call has a deadline.
+ * comes back by itself after the engine was restarted. Every call but an image pull has a deadline.
  */
 public final class CriClient implements CriRuntime, AutoCloseable {
   /** Questions about state. */
@@ -25,8 +26,8 @@ public final class CriClient implements CriRuntime, AutoCloseable {
   /** Making a sandbox calls network plugins, which may queue for each other. */
   static final int SANDBOX_SECONDS = 240;
 
-  /** A pull of a large image over a slow line. */
-  static final int PULL_SECONDS = 900;
+  /** A pull may take any time, but not this long without progress. */
+  private static final Duration PULL_PROGRESS_TIMEOUT = Duration.ofMinutes(3);
 
   /** A command without a timeout of its own. */
   static final int EXEC_SECONDS = 600;
@@ -37,8 +38,10 @@ public final class CriClient implements CriRuntime, AutoCloseable {
   private final ManagedChannel channel;
   private final UnixSockets sockets;
   private final Snapshots snapshots;
+  private final Duration pullProgressTimeout;
 
-  private CriClient(ManagedChannel channel, UnixSockets sockets) {
+  private CriClient(ManagedChannel channel, UnixSockets sockets, Duration pullProgressTimeout) {
+    this.pullProgressTimeout = pullProgressTimeout;
     this.channel = channel;
     this.sockets = sockets;
     this.snapshots = new Snapshots(channel);
@@ -55,8 +58,13 @@ public final class CriClient implements CriRuntime, AutoCloseable {
 
   /** Opens a client on a socket file, which need not exist yet. */
   public static CriClient open(Path socket) {
+    return open(socket, PULL_PROGRESS_TIMEOUT);
+  }
+
+  /** The same, with the time after which an image pull that makes no progress fails. */
+  public static CriClient open(Path socket, Duration pullProgressTimeout) {
     UnixSockets sockets = new UnixSockets("cri");
-    return new CriClient(sockets.channel(socket), sockets);
+    return new CriClient(sockets.channel(socket), sockets, pullProgressTimeout);
   }
 
   /** The socket file that an endpoint as in {@code --container-runtime-endpoint} names. */
@@ -242,7 +250,9 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setAuth(auth)
             .setSandboxConfig(sandboxConfig)
             .build();
-    return image(PULL_SECONDS, stub -> stub.pullImage(request)).getImageRef();
+    PullWatchdog watchdog = new PullWatchdog(channel, this::imageFilesystems, pullProgressTimeout);
+    return call(() -> watchdog.await(ImageServiceGrpc.newFutureStub(channel).pullImage(request)))
+        .getImageRef();
   }
 
   @Override

@@ -102,7 +102,10 @@ public interface CriRuntime {
   /** The image, when the engine has it. */
   Optional<Image> imageStatus(ImageSpec image);
 
-  /** Pulls and unpacks an image; answers with the reference by which containers can use it. */
+  /**
+   * Pulls and unpacks an image; answers with the reference by which containers can use it.
+   * Interrupting the thread cancels the pull.
+   */
   String pullImage(ImageSpec image, AuthConfig auth, PodSandboxConfig sandboxConfig);
 
   /** Removes an image and all its names. Idempotent. */

@@ -1,18 +1,24 @@
 package kontiki.node.cri;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.node.cri.pb.FilesystemUsage;
+import kontiki.node.cri.pb.ListSnapshotsRequest;
+import kontiki.node.cri.pb.SnapshotInfo;
 import kontiki.node.cri.pb.SnapshotMounts;
 import kontiki.node.cri.pb.SnapshotRequest;
+import kontiki.node.cri.pb.SnapshotUsage;
 import kontiki.node.cri.pb.SnapshotsGrpc;
 import kontiki.node.cri.pb.ViewSnapshotRequest;
 
@@ -36,12 +42,15 @@ final class Snapshots {
   private final SnapshotsGrpc.SnapshotsBlockingStub stub;
 
   Snapshots(ManagedChannel channel) {
+    this.stub = SnapshotsGrpc.newBlockingStub(channel).withInterceptors(criNamespace());
+  }
+
+  /** Directs calls of containerd's own services to the namespace that its CRI plugin uses. */
+  static ClientInterceptor criNamespace() {
     Metadata headers = new Metadata();
     headers.put(
         Metadata.Key.of("containerd-namespace", Metadata.ASCII_STRING_MARSHALLER), NAMESPACE);
-    this.stub =
-        SnapshotsGrpc.newBlockingStub(channel)
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
   /** What keeps the files of images, by the file systems that the engine names. */
@@ -86,6 +95,23 @@ final class Snapshots {
                     .setParent(layer)
                     .putLabels(KEPT, "kontiki")
                     .build()));
+  }
+
+  /** The size of each layer that is being unpacked, by the name of its snapshot. */
+  Map<String, SnapshotUsage> unpacking(String snapshotter) {
+    Map<String, SnapshotUsage> sizes = new HashMap<>();
+    now()
+        .list(
+            ListSnapshotsRequest.newBuilder()
+                .setSnapshotter(snapshotter)
+                .addFilters("name~=\"^extract-\"")
+                .build())
+        .forEachRemaining(batch -> {
+          for (SnapshotInfo layer : batch.getInfoList()) {
+            sizes.put(layer.getName(), now().usage(request(snapshotter, layer.getName())));
+          }
+        });
+    return sizes;
   }
 
   void release(String snapshotter, String key) {

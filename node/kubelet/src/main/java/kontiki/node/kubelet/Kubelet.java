@@ -142,7 +142,7 @@ public final class Kubelet implements AutoCloseable {
             new PodParts(
                 around.runtime(),
                 objects,
-                credentials(config, objects, clock),
+                credentials(config, new PullSecrets(objects, new ApiPodEvents(events)), clock),
                 around.cgroups(),
                 around.mounts(),
                 drivers.volumes(),
@@ -311,8 +311,7 @@ public final class Kubelet implements AutoCloseable {
   }
 
   private static ImagePulls.Credentials credentials(
-      KubeletConfig config, ApiObjects objects, InstantSource clock) throws IOException {
-    PullSecrets secrets = new PullSecrets(objects);
+      KubeletConfig config, PullSecrets secrets, InstantSource clock) throws IOException {
     Optional<CredentialPrograms.Place> programs = config.settings().credentialPrograms();
     return programs.isEmpty()
         ? secrets

@@ -7,6 +7,7 @@ final class ImageNames {
   /** More than any of the parts may have together; longer ones are not looked at. */
   private static final int MAX_LENGTH = 1024;
 
+  private static final String DEFAULT_REGISTRY = "docker.io";
   private static final String LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
   private static final String HOST =
       "(?:%s(?:\\.%s)*|\\[[a-fA-F0-9:]+])(?::[0-9]+)?".formatted(LABEL, LABEL);
@@ -23,5 +24,30 @@ final class ImageNames {
   /** Whether a registry could have an image of this name. */
   static boolean wellFormed(String name) {
     return name.length() <= MAX_LENGTH && NAME.matcher(name).matches();
+  }
+
+  /** The name with its registry and, unless it has a digest, its tag written out. */
+  static String normalized(String image) {
+    String version = image.substring(withoutVersion(image).length());
+    return repository(image) + (version.isEmpty() ? ":latest" : version);
+  }
+
+  /** The repository with its registry, by the rules of the distribution/reference library. */
+  static String repository(String image) {
+    String name = withoutVersion(image);
+    int slash = name.indexOf('/');
+    String first = slash < 0 ? "" : name.substring(0, slash);
+    boolean isHost = first.equals("localhost") || first.matches(".*[.:A-Z].*");
+    if (isHost && !first.equals(DEFAULT_REGISTRY) && !first.equals("index." + DEFAULT_REGISTRY)) {
+      return name;
+    }
+    String path = isHost ? name.substring(slash + 1) : name;
+    return DEFAULT_REGISTRY + (path.contains("/") ? "/" : "/library/") + path;
+  }
+
+  private static String withoutVersion(String image) {
+    String name = image.split("@", 2)[0];
+    int tag = name.indexOf(':', name.lastIndexOf('/') + 1);
+    return tag < 0 ? name : name.substring(0, tag);
   }
 }

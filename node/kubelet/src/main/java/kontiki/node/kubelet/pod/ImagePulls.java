@@ -7,27 +7,29 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
-import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets images onto the node. A pull runs on a thread of its own, at most {@link #MAX_PARALLEL} at
- * once; whoever wants the image asks again when it was woken. Failed pulls are repeated after 10 s,
- * then after twice as long each time, up to 5 min. Thread-safe.
+ * Gets images onto the node. Pulls run in the background, in {@link SharedPulls}; whoever wants the
+ * image asks again when it was woken. Failed pulls are repeated after 10 s, then after twice as
+ * long each time, up to 5 min. Thread-safe.
  */
 public final class ImagePulls {
   public static final int MAX_PARALLEL = 4;
@@ -59,7 +61,15 @@ public final class ImagePulls {
   /**
    * @param container null for an image that is a volume
    */
-  private record Start(String uid, @Nullable String container, String image, int attempt) {}
+  private record Start(String uid, @Nullable String container, String image, int attempt) {
+    /** Whether the other one is for an image that this container's spec no longer names. */
+    boolean replaces(Start other) {
+      return uid.equals(other.uid)
+          && container != null
+          && container.equals(other.container)
+          && !image.equals(other.image);
+    }
+  }
 
   private record Failure(String message, Duration backoff, Instant until, boolean told) {}
 
@@ -69,7 +79,11 @@ public final class ImagePulls {
   private final PodEvents events;
   private final Credentials credentials;
   private final InstantSource clock;
-  private final Semaphore slots = new Semaphore(MAX_PARALLEL, true);
+  private final SharedPulls shared;
+
+  /** The threads that wait for pulls; guarded by this. */
+  private final Map<Start, Thread> waiting = new HashMap<>();
+
   private final Map<Start, Boolean> pulls = new ConcurrentHashMap<>();
   private final Map<PodImage, Failure> failures = new ConcurrentHashMap<>();
 
@@ -79,6 +93,7 @@ public final class ImagePulls {
     this.events = events;
     this.credentials = credentials;
     this.clock = clock;
+    this.shared = new SharedPulls(runtime, clock);
   }
 
   /** Asks for the image that is a volume of a pod, for one start of a container that mounts it. */
@@ -100,12 +115,13 @@ public final class ImagePulls {
   public State ensure(Pod pod, Container container, int attempt, Runnable wake) {
     String uid = pod.getMetadata().getUid();
     String name = container.getImage();
+    Start start = new Start(uid, container.getName(), name, attempt);
+    cancel(start::replaces);
     if (!ImageNames.wellFormed(name)) {
       String message = "couldn't parse image name \"" + name + "\": invalid reference format";
       events.warning(pod, container.getName(), "InspectFailed", message);
       return new State.Absent("InvalidImageName", message, clock.instant().plus(LONGEST_BACKOFF));
     }
-    Start start = new Start(uid, container.getName(), name, attempt);
     Boolean pulled = pulls.get(start);
     if (pulled != null && !pulled) {
       return new State.Pulling();
@@ -136,8 +152,7 @@ public final class ImagePulls {
     if (failure != null && failure.until().isAfter(clock.instant())) {
       return backingOff(pod, container, key, failure);
     }
-    pulls.put(start, false);
-    Thread.ofVirtual().name("pull-" + name).start(() -> pull(pod, container, start, wake));
+    begin(start, () -> pull(pod, container, start, wake));
     return new State.Pulling();
   }
 
@@ -153,9 +168,9 @@ public final class ImagePulls {
         .orElse(Instant.MAX);
   }
 
-  /** Forgets what is known of a pod that is gone. */
+  /** Forgets a pod that starts no more containers, and cancels pulls that only it waits for. */
   public void forget(String uid) {
-    pulls.keySet().removeIf(start -> start.uid().equals(uid));
+    cancel(start -> start.uid().equals(uid));
     failures.keySet().removeIf(key -> key.uid().equals(uid));
   }
 
@@ -167,68 +182,69 @@ public final class ImagePulls {
     String message = "Back-off pulling image \"" + key.image() + "\"";
     events.normal(pod, container.getName(), "BackOff", message);
     events.warning(pod, container.getName(), "Failed", "Error: ImagePullBackOff");
-    return new State.Absent("ImagePullBackOff", message, failure.until());
+    return new State.Absent(
+        "ImagePullBackOff", message + ": ErrImagePull: " + failure.message(), failure.until());
   }
 
+  /** Runs on the thread in {@link #waiting}, until the pull ends or the thread is interrupted. */
   private void pull(Pod pod, Container container, Start start, Runnable wake) {
     String name = container.getImage();
-    PodImage key = new PodImage(start.uid(), name);
     Instant asked = clock.instant();
     try {
-      slots.acquire();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      pulls.remove(start);
-      return;
-    }
-    try {
       events.normal(pod, container.getName(), "Pulling", "Pulling image \"" + name + "\"");
-      Instant began = clock.instant();
-      pull(name, credentials.of(pod, name));
-      failures.remove(key);
-      Instant ended = clock.instant();
+      Duration pulling = shared.pull(name, credentials.of(pod, name));
+      Duration total = Duration.between(asked, clock.instant());
       events.normal(
           pod,
           container.getName(),
           "Pulled",
           "Successfully pulled image \"%s\" in %s (%s including waiting)"
-              .formatted(
-                  name,
-                  seconds(Duration.between(began, ended)),
-                  seconds(Duration.between(asked, ended))));
-      pulls.put(start, true);
-    } catch (CriException | ApiException failed) {
-      pulls.remove(start);
-      String message = String.valueOf(failed.getMessage());
-      Failure before = failures.get(key);
-      Duration backoff = next(before);
-      failures.put(key, new Failure(message, backoff, clock.instant().plus(backoff), false));
-      events.warning(
-          pod, container.getName(), "Failed", "Failed to pull image \"" + name + "\": " + message);
-      events.warning(pod, container.getName(), "Failed", "Error: ErrImagePull");
+              .formatted(name, seconds(Collections.min(List.of(pulling, total))), seconds(total)));
+      finish(start, null);
+    } catch (InterruptedException cancelled) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | ApiException failed) {
+      Throwable cause = failed instanceof ExecutionException ? failed.getCause() : failed;
+      String message = String.valueOf(Objects.requireNonNullElse(cause, failed).getMessage());
+      if (finish(start, message)) {
+        events.warning(
+            pod,
+            container.getName(),
+            "Failed",
+            "Failed to pull image \"" + name + "\": " + message);
+        events.warning(pod, container.getName(), "Failed", "Error: ErrImagePull");
+      }
     } finally {
-      slots.release();
       wake.run();
     }
   }
 
-  /** Pulls with the first credentials that the registry takes. */
-  private void pull(String name, List<AuthConfig> known) {
-    List<AuthConfig> tried = known.isEmpty() ? List.of(AuthConfig.getDefaultInstance()) : known;
-    for (int i = 0; ; i++) {
-      try {
-        String unused =
-            runtime.pullImage(
-                ImageSpec.newBuilder().setImage(name).build(),
-                tried.get(i),
-                PodSandboxConfig.getDefaultInstance());
-        return;
-      } catch (CriException refused) {
-        boolean last = i + 1 == tried.size();
-        if (last || refused.reason() == CriException.Reason.UNAVAILABLE) {
-          throw refused;
-        }
-      }
+  /** Records the result of a pull, unless it was cancelled; returns whether it did. */
+  private synchronized boolean finish(Start start, @Nullable String error) {
+    if (!waiting.remove(start, Thread.currentThread())) {
+      return false;
+    }
+    PodImage key = new PodImage(start.uid(), start.image());
+    if (error == null) {
+      failures.remove(key);
+      pulls.put(start, true);
+    } else {
+      Duration backoff = next(failures.get(key));
+      failures.put(key, new Failure(error, backoff, clock.instant().plus(backoff), false));
+      pulls.remove(start);
+    }
+    return true;
+  }
+
+  private synchronized void begin(Start start, Runnable pull) {
+    pulls.put(start, false);
+    waiting.put(start, Thread.ofVirtual().name("await-" + start.image()).start(pull));
+  }
+
+  private synchronized void cancel(Predicate<Start> which) {
+    pulls.keySet().removeIf(which);
+    for (Start start : waiting.keySet().stream().filter(which).toList()) {
+      Objects.requireNonNull(waiting.remove(start)).interrupt();
     }
   }
 
@@ -263,16 +279,7 @@ public final class ImagePulls {
 
   /** The repository of an image's name, written out as engines do: docker.io unless it says. */
   public static String repository(String image) {
-    String name = image.split("@", 2)[0];
-    int tag = name.indexOf(':', name.lastIndexOf('/') + 1);
-    name = tag < 0 ? name : name.substring(0, tag);
-    int slash = name.indexOf('/');
-    if (slash < 0) {
-      return "docker.io/library/" + name;
-    }
-    String host = name.substring(0, slash);
-    boolean isHost = host.contains(".") || host.contains(":") || host.equals("localhost");
-    return isHost ? name : "docker.io/" + name;
+    return ImageNames.repository(image);
   }
 
   private static String seconds(Duration duration) {

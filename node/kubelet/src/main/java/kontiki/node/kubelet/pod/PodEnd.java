@@ -43,6 +43,7 @@ final class PodEnd implements AutoCloseable {
       Pod pod, PodRuns runs, boolean gone, StatusFacts.@Nullable Waiting failure) {
     Instant now = tools.clock().instant();
     String uid = pod.getMetadata().getUid();
+    tools.pulls().forget(uid);
     if (!runs.stopped()) {
       String podIp = files.podIp(pod, runs.newestSandbox());
       probes.onlyReadiness();
@@ -72,7 +73,6 @@ final class PodEnd implements AutoCloseable {
     }
     tools.removeLogs(pod.getMetadata());
     tools.statuses().forget(uid);
-    tools.pulls().forget(uid);
     tools.admissions().forget(uid);
     return null;
   }

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.kubelet.runtime.ClusterObjects;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,11 +28,18 @@ public final class PullSecrets implements ImagePulls.Credentials {
   private static final String OLD_FORM = ".dockercfg";
 
   private final ClusterObjects objects;
+  private final PodEvents events;
 
   /** What one entry of a secret is for, and says. */
   private record Entry(RegistryName registry, AuthConfig auth) {}
 
+  /** Records no events. */
   public PullSecrets(ClusterObjects objects) {
+    this(objects, (pod, container, kind, reason, message) -> {});
+  }
+
+  public PullSecrets(ClusterObjects objects, PodEvents events) {
+    this.events = events;
     this.objects = objects;
   }
 
@@ -39,11 +47,17 @@ public final class PullSecrets implements ImagePulls.Credentials {
   public List<AuthConfig> of(Pod pod, String image) {
     RegistryName wanted = RegistryName.of(ImagePulls.repository(image));
     List<Entry> entries = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
     for (LocalObjectReference reference :
         Objects.requireNonNullElse(
             pod.getSpec().getImagePullSecrets(), List.<LocalObjectReference>of())) {
-      Optional<Secret> secret =
-          objects.secret(pod.getMetadata().getNamespace(), reference.getName());
+      if (reference.getName() == null || reference.getName().isEmpty()) {
+        continue;
+      }
+      Optional<Secret> secret = find(pod, reference.getName());
+      if (secret.isEmpty()) {
+        missing.add(reference.getName());
+      }
       Map<String, String> data = secret.map(Secret::getData).orElse(Map.of());
       try {
         read(data, entries);
@@ -54,11 +68,33 @@ public final class PullSecrets implements ImagePulls.Credentials {
             reference.getName());
       }
     }
+    if (!missing.isEmpty()) {
+      events.warning(
+          pod,
+          null,
+          "FailedToRetrieveImagePullSecret",
+          "Unable to retrieve some image pull secrets (%s); attempting to pull the image may not succeed."
+              .formatted(String.join(", ", missing)));
+    }
     return entries.stream()
         .filter(entry -> entry.registry.covers(wanted))
         .sorted(Comparator.comparing(Entry::registry))
         .map(Entry::auth)
         .toList();
+  }
+
+  /** A secret that cannot be read does not prevent the pull: the image may not need it. */
+  private Optional<Secret> find(Pod pod, String name) {
+    try {
+      return objects.secret(pod.getMetadata().getNamespace(), name);
+    } catch (ApiException unreadable) {
+      LOG.warn(
+          "pod={} secret={} event=pull-secret-unreadable error={}",
+          PodExecutor.name(pod),
+          name,
+          unreadable.getMessage());
+      return Optional.empty();
+    }
   }
 
   /** Adds the entries of a secret. */

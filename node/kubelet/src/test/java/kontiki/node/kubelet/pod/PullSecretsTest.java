@@ -13,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
@@ -34,6 +36,7 @@ class PullSecretsTest {
   private final InstantSource clock = InstantSource.system();
   private final MemoryApi api = new MemoryApi(clock, new Random(1));
   private final ApiClient client = new ApiClient(api);
+  private final List<String> events = new ArrayList<>();
   @TempDir private Path directory;
 
   private PullSecrets secrets() {
@@ -42,7 +45,8 @@ class PullSecretsTest {
             client,
             Informer.of(client.resource(Service.class)),
             new Told(directory, new NoMounts()),
-            clock));
+            clock),
+        (pod, container, kind, reason, message) -> events.add(reason + ": " + message));
   }
 
   private static String base64(String text) {
@@ -119,5 +123,20 @@ class PullSecretsTest {
         .isAfter(time.instant());
     assertThat(ask.get()).isInstanceOf(ImagePulls.State.Pulling.class);
     ended.acquire();
+  }
+
+  @Test
+  void secretsThatAreMissingOrUnreadableAreNamedInAnEvent() {
+    create("there", ".dockercfg", "{}");
+    assertThat(secrets().of(naming("there"), IMAGE)).isEmpty();
+    assertThat(events).isEmpty();
+    assertThat(secrets().of(naming("gone", "there", "lost"), IMAGE)).isEmpty();
+    api.faults((method, path) -> MemoryApi.Fault.FORBIDDEN);
+    assertThat(secrets().of(naming("hidden"), IMAGE)).isEmpty();
+    assertThat(events)
+        .hasSize(2)
+        .allMatch(one -> one.startsWith("FailedToRetrieveImagePullSecret"));
+    assertThat(events.getFirst()).contains("(gone, lost)");
+    assertThat(events.getLast()).contains("(hidden)");
   }
 }

@@ -133,6 +133,9 @@ final class ContainerdNode implements AutoCloseable {
                 "nsenter",
                 "--net=/run/netns/" + name,
                 "--",
+                "env",
+                "no_proxy=*",
+                "NO_PROXY=*",
                 "setsid",
                 "containerd",
                 "-c",
@@ -219,6 +222,8 @@ final class ContainerdNode implements AutoCloseable {
           [plugins."io.containerd.grpc.v1.cri".x509_key_pair_streaming]
             tls_cert_file = "%4$s"
             tls_key_file = "%5$s"
+          [plugins."io.containerd.grpc.v1.cri".registry]
+            config_path = "%1$s/certs.d"
           [plugins."io.containerd.grpc.v1.cri".cni]
             bin_dir = "%3$s"
             conf_dir = "%1$s/cni"
