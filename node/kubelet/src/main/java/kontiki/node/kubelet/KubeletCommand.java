@@ -16,6 +16,7 @@ import kontiki.node.kubelet.volume.LinuxMounts;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.client.OomScoreAdj;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -136,6 +137,14 @@ public final class KubeletCommand implements Callable<Integer> {
       description = "The cgroup that holds the pods' cgroups (default: ${DEFAULT-VALUE}).")
   private String cgroupRoot = "";
 
+  @Option(
+      names = "--oom-score-adj",
+      defaultValue = OomScoreAdj.DEFAULT,
+      paramLabel = "NUMBER",
+      description =
+          "This process's OOM score adjustment, -1000 to 1000 (default: ${DEFAULT-VALUE}).")
+  private String oomScoreAdj = "";
+
   @Mixin private SettingsFlags settings = new SettingsFlags();
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -159,6 +168,7 @@ public final class KubeletCommand implements Callable<Integer> {
         engineCa == null ? TlsIdentity.trusting(clients) : TlsIdentity.trusting(engineCa, clients);
     String engine =
         choice.text("--container-runtime-endpoint", endpoint, "containerRuntimeEndpoint");
+    OomScoreAdj.apply(choice.text("--oom-score-adj", oomScoreAdj, "oomScoreAdj"));
     KubeletConfig config =
         new KubeletConfig(
             nodeName,

@@ -29,6 +29,7 @@ import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.MetricsPage;
+import kontiki.orchestrator.client.OomScoreAdj;
 import kontiki.pki.transport.HttpHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -141,6 +142,14 @@ public final class ProxyCommand implements Callable<Integer> {
       })
   private @Nullable Path cniPrograms;
 
+  @Option(
+      names = "--oom-score-adj",
+      defaultValue = OomScoreAdj.DEFAULT,
+      paramLabel = "NUMBER",
+      description =
+          "This process's OOM score adjustment, -1000 to 1000 (default: ${DEFAULT-VALUE}).")
+  private String oomScoreAdj = "";
+
   @Mixin private DnsFlags dnsFlags = new DnsFlags();
   @Mixin private TunnelFlags tunnelFlags = new TunnelFlags();
   @Mixin private HealthFlags healthFlags = new HealthFlags();
@@ -169,6 +178,7 @@ public final class ProxyCommand implements Callable<Integer> {
       return 0;
     }
     checkAddress();
+    OomScoreAdj.apply(oomScoreAdj);
     try (ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kube-proxy")) {
       Health health =
           new Health().ready("informer-sync", () -> Optional.of("waiting for the API server"));

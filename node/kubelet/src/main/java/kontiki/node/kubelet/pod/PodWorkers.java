@@ -20,7 +20,9 @@ import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodRuns;
 import kontiki.node.kubelet.probe.ProbeCounts;
+import kontiki.node.kubelet.runtime.QosCgroups;
 import kontiki.node.kubelet.runtime.RuntimeReader.PodIdentity;
+import kontiki.node.kubelet.runtime.SandboxSpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,7 @@ public final class PodWorkers implements AutoCloseable {
   private static final Duration SWEEP = Duration.ofSeconds(30);
 
   private final PodTools tools;
+  private final QosCgroups qos;
   private final Map<String, PodWorker> workers = new LinkedHashMap<>();
   private final Set<String> orphans = new LinkedHashSet<>();
   private Map<PodIdentity, String> states = Map.of();
@@ -51,10 +54,12 @@ public final class PodWorkers implements AutoCloseable {
 
   public PodWorkers(KubeletConfig config, PodParts parts) {
     this.tools = PodTools.of(config, parts);
+    this.qos = new QosCgroups(parts.cgroups(), SandboxSpec.cgroupOfAll(config));
     this.relist = Thread.ofVirtual().name("relist").unstarted(this::relistUntilClosed);
   }
 
   public void start() {
+    qos.update(pods());
     relist.start();
   }
 
@@ -154,6 +159,9 @@ public final class PodWorkers implements AutoCloseable {
     closing.forEach(PodWorker::close);
     Instant deadline = tools.clock().instant().plus(CLOSING);
     try {
+      if (relist.isAlive() && !relist.join(CLOSING)) {
+        LOG.warn("event=still-relisting");
+      }
       for (PodWorker worker : closing) {
         if (!worker.awaitEnd(Duration.between(tools.clock().instant(), deadline))) {
           LOG.warn("pod={} event=still-worked-on", PodExecutor.name(worker.pod()));
@@ -176,6 +184,7 @@ public final class PodWorkers implements AutoCloseable {
         Thread.sleep(KubeletConfig.RELIST);
         try {
           relistOnce();
+          qos.update(pods());
         } catch (CriException | IOException unreachable) {
           LOG.warn("event=relist-failed error={}", unreachable.getMessage());
         } catch (RuntimeException defect) {

@@ -124,20 +124,20 @@ public final class PodResources {
 
   /** The limits of the whole pod: its own, or else sums, where every container has one. */
   public static PodLimits ofPod(PodSpec spec) {
-    Quantity ownRequest =
-        spec.getResources() == null ? null : of(spec.getResources().getRequests(), "cpu");
-    long cpuRequest =
-        sum(
-            spec,
-            container -> {
-              Quantity request = request(container, "cpu");
-              return millis(request == null ? limit(container, "cpu") : request);
-            });
     Long cpu = wholeLimit(spec, "cpu", PodResources::millis);
     return new PodLimits(
-        shares(ownRequest == null ? cpuRequest : millis(ownRequest)),
+        shares(cpuRequestMillis(spec)),
         cpu == null ? null : quota(cpu),
         wholeLimit(spec, "memory", PodResources::bytes));
+  }
+
+  /** The CPU request of the whole pod. */
+  static long cpuRequestMillis(PodSpec spec) {
+    Quantity own =
+        spec.getResources() == null ? null : of(spec.getResources().getRequests(), "cpu");
+    return own != null
+        ? millis(own)
+        : sum(spec, one -> millis(orElse(request(one, "cpu"), limit(one, "cpu"))));
   }
 
   private static @Nullable Long wholeLimit(
@@ -158,19 +158,29 @@ public final class PodResources {
 
   /** Less is killed later: -997 guaranteed, 1000 best effort, between by the memory asked for. */
   static long oomScore(PodSpec spec, Container container, long nodeMemory) {
-    boolean critical = spec.getPriority() != null && spec.getPriority() >= 2_000_000_000;
-    if (critical) {
+    if ("system-node-critical".equals(spec.getPriorityClassName())) {
       return -997;
     }
     return switch (qos(spec)) {
       case GUARANTEED -> -997;
       case BEST_EFFORT -> 1000;
       case BURSTABLE -> {
-        long request = bytes(request(container, "memory")) + unclaimedMemory(spec);
+        long request = scoredMemory(spec, container) + unclaimedMemory(spec);
         long score = 1000 - 1000 * request / Math.max(1, nodeMemory);
         yield Math.max(3, Math.min(score, 999));
       }
     };
+  }
+
+  /** A sidecar is not killed before the app containers that it serves. */
+  private static long scoredMemory(PodSpec spec, Container container) {
+    long own = bytes(request(container, "memory"));
+    long smallest =
+        spec.getContainers().stream()
+            .mapToLong(app -> bytes(request(app, "memory")))
+            .min()
+            .orElse(0);
+    return Containers.sidecar(container) ? Math.max(own, smallest) : own;
   }
 
   /** An equal part for each container of what the pod requests beyond what they do. */

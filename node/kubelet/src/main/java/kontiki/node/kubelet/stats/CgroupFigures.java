@@ -46,7 +46,7 @@ final class CgroupFigures {
         () -> {
           Map<String, Long> stat = table(memory.resolve("memory.stat"));
           String total = unified ? "" : "total_";
-          long used = memoryBytes(memory);
+          long used = memoryBytes(memory, stat);
           long idle = stat.getOrDefault(total + "inactive_file", 0L);
           return new Usage(
               now,
@@ -128,16 +128,18 @@ final class CgroupFigures {
         : number(directory("cpuacct", cgroup).resolve("cpuacct.usage"));
   }
 
-  private long memoryBytes(Path group) throws IOException {
+  private long memoryBytes(Path group, Map<String, Long> stat) throws IOException {
     if (!unified) {
       return number(group.resolve("memory.usage_in_bytes"));
     }
     if (Files.exists(group.resolve("memory.current"))) {
       return number(group.resolve("memory.current"));
     }
-    // The root of version 2 has no such file.
-    Map<String, Long> machine = table(proc.resolve("meminfo"));
-    return (machine.getOrDefault("MemTotal:", 0L) - machine.getOrDefault("MemFree:", 0L)) * 1024;
+    if (!group.equals(mountPoint)) {
+      throw new NoSuchFileException(group.resolve("memory.current").toString());
+    }
+    // The root of version 2 has no such file. As in version 1, kernel memory is not counted.
+    return stat.getOrDefault("anon", 0L) + stat.getOrDefault("file", 0L);
   }
 
   /** The processes of the group and of all below it. */

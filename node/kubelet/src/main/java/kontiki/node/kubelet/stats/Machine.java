@@ -29,15 +29,25 @@ final class Machine {
 
   /** How many processes and threads there may be, and are. */
   static Map<String, Object> processes(Instant now) {
-    return orFail(() -> {
-      String[] load = Files.readString(PROC.resolve("loadavg")).split("[ /]");
-      Map<String, Object> limit = new LinkedHashMap<>();
-      limit.put("time", now.toString());
-      limit.put(
-          "maxpid", Long.parseLong(Files.readString(PROC.resolve("sys/kernel/pid_max")).strip()));
-      limit.put("curproc", Long.parseLong(load[4]));
-      return limit;
-    });
+    Map<String, Object> limit = new LinkedHashMap<>();
+    limit.put("time", now.toString());
+    limit.put("maxpid", maxProcesses());
+    limit.put("curproc", runningProcesses());
+    return limit;
+  }
+
+  static long maxProcesses() {
+    return Math.min(sysctl("kernel/pid_max"), sysctl("kernel/threads-max"));
+  }
+
+  static long runningProcesses() {
+    return orFail(() -> Long.parseLong(Files.readString(PROC.resolve("loadavg")).split("[ /]")[4]));
+  }
+
+  /** A numeric sysctl must be read in one call; Files.readString would get only its first digit. */
+  private static long sysctl(String name) {
+    return orFail(
+        () -> Long.parseLong(Files.readAllLines(PROC.resolve("sys").resolve(name)).getFirst()));
   }
 
   /** What this process has of the memory. */

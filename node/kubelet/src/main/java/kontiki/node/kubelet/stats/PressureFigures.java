@@ -1,8 +1,6 @@
 package kontiki.node.kubelet.stats;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -82,17 +80,8 @@ public final class PressureFigures implements Evictor.Figures {
   }
 
   private static Supply processes() {
-    try {
-      Path limits = Path.of("/proc/sys/kernel");
-      long most =
-          Math.min(
-              Long.parseLong(Files.readString(limits.resolve("pid_max")).strip()),
-              Long.parseLong(Files.readString(limits.resolve("threads-max")).strip()));
-      String[] load = Files.readString(Path.of("/proc/loadavg")).split("[ /]");
-      return new Supply(most - Long.parseLong(load[4]), most);
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    long most = Machine.maxProcesses();
+    return new Supply(most - Machine.runningProcesses(), most);
   }
 
   @Override

@@ -79,4 +79,34 @@ class PodResourcesTest {
         .as("version 1 has no such file")
         .isEmpty();
   }
+
+  private static Container requestingMemory(String bytes) {
+    return new ContainerBuilder()
+        .withNewResources()
+        .addToRequests("memory", new Quantity(bytes))
+        .endResources()
+        .build();
+  }
+
+  @Test
+  void onlyNodeCriticalPodsGetTheOomScoreOfGuaranteedOnes() {
+    Container app = requestingMemory("100");
+    PodSpecBuilder spec = new PodSpecBuilder().withContainers(app).withPriority(2_000_000_000);
+    spec.withPriorityClassName("system-cluster-critical");
+    assertThat(PodResources.oomScore(spec.build(), app, 1000)).isEqualTo(900);
+    spec.withPriorityClassName("system-node-critical");
+    assertThat(PodResources.oomScore(spec.build(), app, 1000)).isEqualTo(-997);
+  }
+
+  @Test
+  void aSidecarIsNotKilledBeforeItsAppContainers() {
+    Container sidecar = requestingMemory("10");
+    sidecar.setRestartPolicy("Always");
+    PodSpec spec =
+        new PodSpecBuilder()
+            .withInitContainers(sidecar)
+            .withContainers(requestingMemory("300"), requestingMemory("200"))
+            .build();
+    assertThat(PodResources.oomScore(spec, sidecar, 1000)).isEqualTo(800);
+  }
 }

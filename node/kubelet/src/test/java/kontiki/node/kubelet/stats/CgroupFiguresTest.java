@@ -20,7 +20,7 @@ class CgroupFiguresTest {
   void versionTwoHasOneTreeAndNoMemoryOfTheMachine() throws Exception {
     write(groups, "cgroup.controllers", "cpu memory");
     write(groups, "cpu.stat", "usage_usec 9000\n");
-    write(groups, "memory.stat", "anon 1\ninactive_file 24\n");
+    write(groups, "memory.stat", "anon 1\nfile 99\nslab 40000\ninactive_file 24\n");
     write(proc, "meminfo", "MemTotal:  100 kB\nMemFree:  60 kB\n");
     write(groups, "kubepods/podx/cpu.stat", "usage_usec 7\nuser_usec 5\n");
     write(groups, "kubepods/podx/memory.current", "1000\n");
@@ -32,8 +32,7 @@ class CgroupFiguresTest {
     write(groups, "kubepods/podx/c/cgroup.procs", "41\n42\n");
     CgroupFigures figures = new CgroupFigures(groups, proc);
     assertThat(figures.usage(POD, NOW)).contains(new Usage(NOW, 7_000, 1000, 600, 300, 5, 1));
-    assertThat(figures.usage("/", NOW))
-        .contains(new Usage(NOW, 9_000_000, 40 * 1024, 40 * 1024 - 24, 1, 0, 0));
+    assertThat(figures.usage("/", NOW)).contains(new Usage(NOW, 9_000_000, 100, 76, 1, 0, 0));
     assertThat(figures.processes(POD)).containsExactly(41L, 42L);
   }
 
