@@ -49,8 +49,8 @@ public final class PodAdmission {
   /**
    * What not every node can do.
    *
-   * @param appArmor the kernel enforces AppArmor's profiles
-   * @param seLinux the kernel enforces SELinux' labels
+   * @param appArmor the kernel and the container runtime enforce AppArmor profiles
+   * @param seLinux the kernel and the container runtime apply SELinux labels
    * @param strictGroups the engine can run a process without the groups that its image names
    */
   public record Abilities(boolean appArmor, boolean seLinux, boolean strictGroups) {}
@@ -130,7 +130,10 @@ public final class PodAdmission {
             .anyMatch(profile -> profile != null && !"Unconfined".equals(profile.getType()));
     return asked && !node.appArmor
         ? Optional.of(
-            new Waiting("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host"))
+            new Waiting(
+                "AppArmor",
+                "Cannot enforce AppArmor: AppArmor is not enabled on the host or in its container"
+                    + " runtime, which also needs apparmor_parser"))
         : Optional.empty();
   }
 

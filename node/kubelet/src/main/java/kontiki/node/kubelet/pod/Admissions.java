@@ -121,7 +121,8 @@ final class Admissions {
           pod,
           null,
           "SELinuxDisabled",
-          "seLinuxOptions have no effect: SELinux is not enabled on the host");
+          "seLinuxOptions have no effect: SELinux is not enabled on the host or in its container"
+              + " runtime");
     }
     return why.orElse(null);
   }

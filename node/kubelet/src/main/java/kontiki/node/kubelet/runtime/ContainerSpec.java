@@ -34,6 +34,7 @@ public final class ContainerSpec {
   private final ClusterObjects objects;
   private final VolumeParts parts;
   private final Node node;
+  private final SeLinuxRelabeling relabeling;
 
   /**
    * The machine that containers are made for.
@@ -59,6 +60,12 @@ public final class ContainerSpec {
       BooleanSupplier recursiveReadOnly) {}
 
   public ContainerSpec(PodPaths paths, ClusterObjects objects, VolumeParts parts, Node node) {
+    this(paths, objects, parts, node, Path.of("/"));
+  }
+
+  /** For a host whose /sys and /proc are below this root. */
+  ContainerSpec(PodPaths paths, ClusterObjects objects, VolumeParts parts, Node node, Path root) {
+    this.relabeling = new SeLinuxRelabeling(root, objects);
     this.paths = paths;
     this.objects = objects;
     this.parts = parts;
@@ -81,7 +88,11 @@ public final class ContainerSpec {
         Objects.requireNonNullElse(container.getTerminationMessagePath(), "/dev/termination-log");
     makeTerminationFile(words);
     mounts.add(
-        Mount.newBuilder().setContainerPath(wordsPath).setHostPath(words.toString()).build());
+        Mount.newBuilder()
+            .setContainerPath(wordsPath)
+            .setHostPath(words.toString())
+            .setSelinuxRelabel(relabeling.ofPodFiles())
+            .build());
     return ContainerConfig.newBuilder()
         .setMetadata(ContainerMetadata.newBuilder().setName(name).setAttempt(around.attempt()))
         .setImage(
@@ -172,6 +183,7 @@ public final class ContainerSpec {
                       : "/" + mount.getMountPath())
               .setHostPath(source(pod, container, i, volume, variables).toString())
               .setReadonly(isReadOnly(pod, mount))
+              .setSelinuxRelabel(relabeling.ofVolume(pod, mount.getName(), volume))
               .setRecursiveReadOnly(recursiveReadOnly(mount, around))
               .setPropagation(propagation(mount.getMountPropagation()))
               .build());
@@ -181,6 +193,7 @@ public final class ContainerSpec {
           Mount.newBuilder()
               .setContainerPath("/etc/hosts")
               .setHostPath(paths.hosts(pod.getMetadata().getUid()).toString())
+              .setSelinuxRelabel(relabeling.ofPodFiles())
               .build());
     }
     return mounts;

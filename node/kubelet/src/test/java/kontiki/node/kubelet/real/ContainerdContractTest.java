@@ -1,11 +1,13 @@
 package kontiki.node.kubelet.real;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import kontiki.node.cri.CriContract;
 import kontiki.node.cri.CriRuntime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /** The contract of an engine, on a real containerd. */
 class ContainerdContractTest extends CriContract {
@@ -43,5 +45,11 @@ class ContainerdContractTest extends CriContract {
   @Override
   protected String cgroupParent() {
     return node.cgroupRoot();
+  }
+
+  @Test
+  void theVerboseStatusSaysWhichSecurityModulesAreUsed() {
+    assertThat(runtime().status(true).getInfoOrThrow("config"))
+        .contains("\"disableApparmor\":true", "\"enableSelinux\":false");
   }
 }

@@ -5,15 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.Volume;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.cri.pb.Image;
+import kontiki.node.cri.pb.Mount;
 import kontiki.node.cri.pb.SecurityProfile;
 import kontiki.node.kubelet.pod.ApiObjects;
 import kontiki.node.kubelet.pod.Told;
@@ -21,13 +29,18 @@ import kontiki.node.kubelet.volume.NoMounts;
 import kontiki.node.kubelet.volume.SubPaths;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ContainerSpecTest {
   @TempDir private Path directory;
+  private final List<Volume> volumes = new ArrayList<>();
+  private final MemoryApi api = new MemoryApi(new SteppingClock(), new Random(1));
 
   @Test
   void mountsBelowAReadOnlyOneAreReadOnlyWhereThatIsAskedFor() {
@@ -61,9 +74,74 @@ class ContainerSpecTest {
     assertThat(context.getSelinuxOptions().getLevel()).isEqualTo("s0:c1,c2");
   }
 
+  private void hostFile(String path, String text) throws IOException {
+    Files.createDirectories(directory.resolve(path).getParent());
+    Files.writeString(directory.resolve(path), text);
+  }
+
+  /** Of the volume, /etc/hosts and the termination message. */
+  private List<Boolean> relabeled(String volume) {
+    volumes.clear();
+    volumes.add(json("{'name':'data'," + volume + "}", Volume.class));
+    return of(mounting("Disabled"), false).getMountsList().stream()
+        .map(Mount::getSelinuxRelabel)
+        .toList();
+  }
+
+  private static <T> T json(String text, Class<T> type) {
+    return Json.read(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
+  }
+
+  @Test
+  void withSeLinuxThePodsOwnVolumesAreRelabeled() throws IOException {
+    assertThat(relabeled("'emptyDir':{}")).containsExactly(false, false, false);
+    hostFile("sys/fs/selinux/enforce", "1");
+    for (String kind : List.of("emptyDir", "secret", "configMap", "downwardAPI", "projected")) {
+      assertThat(relabeled("'" + kind + "':{}")).as(kind).containsExactly(true, true, true);
+    }
+    for (String kind : List.of("hostPath", "nfs", "image")) {
+      assertThat(relabeled("'" + kind + "':{}")).as(kind).containsExactly(false, true, true);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          local    | false | rw - ext4 /dev/a rw          | true
+          local    | true  | rw - ext4 /dev/a rw,seclabel | false
+          hostPath | false | rw - ext4 /dev/a rw,seclabel | false
+          csi      | false | rw - ext4 /dev/a rw,seclabel | true
+          csi      | false | ro - ext4 /dev/a rw,seclabel | false
+          csi      | false | rw - nfs host:/a rw          | false
+          """)
+  void withSeLinuxWritableLocalAndCsiVolumesAreRelabeled(
+      String kind, boolean readOnly, String mount, boolean relabeled) throws IOException {
+    hostFile("sys/fs/selinux/enforce", "1");
+    hostFile("proc/self/mountinfo", "2 1 8:1 / " + directory.toRealPath() + " " + mount + "\n");
+    ApiClient client = new ApiClient(api);
+    client
+        .resource(PersistentVolumeClaim.class)
+        .inNamespace("default")
+        .create(
+            json(
+                "{'metadata':{'name':'c','annotations':{'pv.kubernetes.io/bind-completed':'yes'}},'spec':{'volumeName':'v'},'status':{'phase':'Bound'}}",
+                PersistentVolumeClaim.class));
+    client
+        .resource(PersistentVolume.class)
+        .create(
+            json(
+                "{'metadata':{'name':'v'},'spec':{'%s':{},'claimRef':{'namespace':'default','name':'c'}}}"
+                    .formatted(kind),
+                PersistentVolume.class));
+    assertThat(relabeled("'persistentVolumeClaim':{'claimName':'c','readOnly':" + readOnly + "}"))
+        .startsWith(relabeled);
+  }
+
   private ContainerConfig of(Container container, boolean recursiveReadOnly) {
     SteppingClock clock = new SteppingClock();
-    ApiClient client = new ApiClient(new MemoryApi(clock, new Random(1)));
+    ApiClient client = new ApiClient(api);
     Informer<Service> services = Informer.of(client.resource(Service.class));
     while (!services.hasSynced()) {
       assertThat(services.poll()).isTrue();
@@ -80,13 +158,15 @@ class ContainerSpecTest {
             .endMetadata()
             .withNewSpec()
             .addToContainers(container)
+            .withVolumes(volumes)
             .endSpec()
             .build();
     return new ContainerSpec(
             paths,
             objects,
             new SubPaths(new NoMounts()),
-            new ContainerSpec.Node(directory, 1L << 30, false))
+            new ContainerSpec.Node(directory, 1L << 30, false),
+            directory)
         .of(
             pod,
             container,

@@ -1,0 +1,86 @@
+package kontiki.node.kubelet.runtime;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import kontiki.orchestrator.client.volume.Claims;
+
+/**
+ * Decides which mounts the container runtime gives the container's SELinux label, as Kubernetes
+ * does: what the kubelet creates for the pod, and writable local and CSI volumes. Never hostPath,
+ * NFS or image volumes, which others use too.
+ *
+ * @param root of the host's file system
+ */
+public record SeLinuxRelabeling(Path root, ClusterObjects objects) {
+  /** Whether the kernel of the host with this root has SELinux, enforcing or permissive. */
+  public static boolean isEnabled(Path root) {
+    return Files.exists(root.resolve("sys/fs/selinux/enforce"));
+  }
+
+  /** For the pod's /etc/hosts and termination message files. */
+  boolean ofPodFiles() {
+    return isEnabled(root);
+  }
+
+  /** For the pod's volume of this name, which is at this path on the node. */
+  boolean ofVolume(Pod pod, String name, Path path) {
+    return isEnabled(root)
+        && pod.getSpec().getVolumes().stream()
+            .anyMatch(volume -> volume.getName().equals(name) && relabels(pod, volume, path));
+  }
+
+  private boolean relabels(Pod pod, Volume volume, Path path) {
+    Optional<String> claim = Claims.name(pod, volume);
+    if (claim.isPresent()) {
+      var source = volume.getPersistentVolumeClaim();
+      return (source == null || !Boolean.TRUE.equals(source.getReadOnly()))
+          && objects
+              .volumeOf(pod.getMetadata().getNamespace(), claim.get())
+              .map(PersistentVolume::getSpec)
+              .filter(spec -> relabels(spec, path))
+              .isPresent();
+    }
+    if (volume.getCsi() != null) {
+      return supportsLabels(path);
+    }
+    return Stream.of(
+            volume.getEmptyDir(),
+            volume.getConfigMap(),
+            volume.getSecret(),
+            volume.getDownwardAPI(),
+            volume.getProjected())
+        .anyMatch(source -> source != null);
+  }
+
+  private boolean relabels(PersistentVolumeSpec spec, Path path) {
+    return spec.getLocal() != null || spec.getCsi() != null && supportsLabels(path);
+  }
+
+  /** Whether the file system that a driver mounted there is writable and stores labels. */
+  private boolean supportsLabels(Path mountPoint) {
+    try {
+      String escaped = mountPoint.toRealPath().toString().replace(" ", "\\040");
+      byte[] table = Files.readAllBytes(root.resolve("proc/self/mountinfo"));
+      return new String(table, StandardCharsets.UTF_8)
+          .lines()
+          .map(line -> List.of(line.split(" ", -1)))
+          .filter(fields -> fields.size() > 5 && fields.get(4).equals(escaped))
+          .reduce((covered, top) -> top)
+          .filter(fields -> fields.get(5).startsWith("rw"))
+          .filter(fields -> List.of(fields.getLast().split(",", -1)).contains("seclabel"))
+          .isPresent();
+    } catch (IOException unreadable) {
+      throw new ContainerConfigException(
+          "cannot tell whether " + mountPoint + " supports SELinux labels: " + unreadable);
+    }
+  }
+}
