@@ -25,6 +25,7 @@ import kontiki.node.cri.pb.LinuxContainerConfig;
 import kontiki.node.cri.pb.LinuxContainerResources;
 import kontiki.node.cri.pb.Mount;
 import kontiki.node.cri.pb.MountPropagation;
+import kontiki.node.kubelet.plan.Containers;
 import kontiki.node.kubelet.plan.SpecHash;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +127,7 @@ public final class ContainerSpec {
         .putAnnotations(
             Labels.GRACE_PERIOD,
             Objects.toString(pod.getSpec().getTerminationGracePeriodSeconds(), "30"))
+        .putAllAnnotations(sidecarAnnotation(pod, container))
         .setLogPath(PodPaths.logFile(name, around.attempt()))
         .setStdin(Boolean.TRUE.equals(container.getStdin()))
         .setStdinOnce(Boolean.TRUE.equals(container.getStdinOnce()))
@@ -139,6 +141,14 @@ public final class ContainerSpec {
                         SecurityContexts.of(
                             pod.getSpec(), container, around.image(), node.seccompDir()))))
         .build();
+  }
+
+  private static Map<String, String> sidecarAnnotation(Pod pod, Container container) {
+    List<String> inits = Containers.inits(pod.getSpec()).stream().map(Container::getName).toList();
+    int index = inits.indexOf(container.getName());
+    return index >= 0 && Containers.sidecar(container)
+        ? Map.of(Labels.SIDECAR_INDEX, Integer.toString(index))
+        : Map.of();
   }
 
   /** What the container is limited to. */

@@ -21,5 +21,11 @@ public final class Labels {
   /** On the container: the file of its last words on the node. */
   public static final String TERMINATION_FILE = "kontiki.dev/termination-message-file";
 
+  /**
+   * Annotation of a sidecar container: its index among the pod's init containers. Sidecars are
+   * stopped after the other containers, the highest index first.
+   */
+  public static final String SIDECAR_INDEX = "kontiki.dev/sidecar-index";
+
   private Labels() {}
 }
