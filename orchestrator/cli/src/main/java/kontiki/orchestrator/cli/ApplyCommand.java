@@ -1,16 +1,16 @@
 package kontiki.orchestrator.cli;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code kontiki ctl apply}: makes objects be as files say, by server-side apply (KEP-555), so that
@@ -19,23 +19,19 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "apply",
     mixinStandardHelpOptions = true,
+    preprocessor = VerbPreprocessor.class,
     description = "Make objects be as files say (server-side apply).",
     footer = {
       "",
       "Examples:",
       "  kontiki ctl apply -f app.yaml",
-      "  kontiki ctl apply -f manifests/ --force-conflicts"
+      "  kontiki ctl apply -f manifests/ --force-conflicts",
+      "  kontiki ctl apply -R -f manifests/ --dry-run=server"
     })
 final class ApplyCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
-
-  @Option(
-      names = {"-f", "--filename"},
-      required = true,
-      paramLabel = "FILE",
-      description = "Files, folders, or - for standard input.")
-  private List<String> files = List.of();
+  @Mixin private final FileOptions files = new FileOptions();
+  @Mixin private final WriteOptions write = new WriteOptions();
 
   @Option(names = "--force-conflicts", description = "Take fields over that another manager owns.")
   private boolean force;
@@ -48,17 +44,18 @@ final class ApplyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<JsonObject> documents = Documents.read(files);
+    List<JsonObject> documents = files.readRequired();
     try (Session session = cluster.open()) {
+      List<JsonObject> results = new ArrayList<>();
       for (JsonObject document : documents) {
-        apply(session, document);
+        results.add(apply(session, document));
       }
-      spec.commandLine().getOut().flush();
+      write.printAll(results);
       return 0;
     }
   }
 
-  private void apply(Session session, JsonObject document) {
+  private JsonObject apply(Session session, JsonObject document) {
     Discovery.Resource resource = Documents.resource(session, document);
     String namespace = Documents.namespace(session, document, resource, cluster.namesNamespace());
     String name = Documents.name(document);
@@ -66,26 +63,34 @@ final class ApplyCommand implements Callable<Integer> {
       throw new IllegalArgumentException("an object that is applied must have metadata.name");
     }
     String path = resource.path(namespace, name);
-    String before = version(session, path);
-    JsonObject after =
-        session.send(
-            "PATCH",
-            path
-                + "?fieldValidation=Strict&fieldManager="
-                + Session.escaped(manager)
-                + "&force="
-                + force,
-            "application/apply-patch+yaml",
-            document);
-    String now = after.stringAt("metadata", "resourceVersion");
-    String outcome = before == null ? "created" : before.equals(now) ? "unchanged" : "configured";
-    spec.commandLine().getOut().println(resource.qualified() + "/" + name + " " + outcome);
+    JsonObject before = existing(session, path);
+    JsonObject after = document;
+    if (!write.isClientDryRun()) {
+      String query = write.query(manager) + "&fieldValidation=Strict&force=" + force;
+      after = session.send("PATCH", path + query, "application/apply-patch+yaml", document);
+    } else if (resource.namespaced()) {
+      document.ensureObject("metadata").put("namespace", namespace);
+    }
+    if (!write.printsObjects()) {
+      write.report(
+          after, before == null ? "created" : isSame(before, after) ? "unchanged" : "configured");
+    }
+    return after;
   }
 
-  /** The object's version before; null where there is none. */
-  private static @Nullable String version(Session session, String path) {
+  /** A dry run keeps the resource version, so there the content is compared. */
+  private boolean isSame(JsonObject before, JsonObject after) {
+    return write.isDryRun()
+        ? before.equals(after)
+        : Objects.equals(
+            before.stringAt("metadata", "resourceVersion"),
+            after.stringAt("metadata", "resourceVersion"));
+  }
+
+  /** The object before the change; null if there is none. */
+  private static @Nullable JsonObject existing(Session session, String path) {
     try {
-      return session.get(path, "application/json").stringAt("metadata", "resourceVersion");
+      return session.get(path);
     } catch (ApiException refused) {
       if (refused.isNotFound()) {
         return null;

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.cli;
 
 import java.io.IOException;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.KubeConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -37,6 +38,13 @@ public final class ClusterOptions {
   /** Whether the user named a namespace, as opposed to taking the context's. */
   boolean namesNamespace() {
     return namespace != null;
+  }
+
+  /** Writes the namespace into a new object if the user named one, as kubectl does. */
+  void setNamespace(JsonObject object) {
+    if (namespace != null) {
+      object.ensureObject("metadata").put("namespace", namespace);
+    }
   }
 
   /**

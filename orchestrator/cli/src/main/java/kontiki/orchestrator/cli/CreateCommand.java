@@ -6,46 +6,38 @@ import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl create}: makes objects that are not there yet. */
+/** {@code kontiki ctl create}: creates the objects of files, or one object from flags. */
 @Command(
     name = "create",
     mixinStandardHelpOptions = true,
-    description = "Make the objects of files; one that exists already is refused.",
-    footer = {"", "Examples:", "  kontiki ctl create -f pod.yaml", "  kontiki ctl create -f -"})
+    preprocessor = VerbPreprocessor.class,
+    description = "Create objects from files or flags; an existing object is an error.",
+    footer = {
+      "",
+      "Examples:",
+      "  kontiki ctl create -f pod.yaml",
+      "  kontiki ctl create deployment web --image nginx"
+    },
+    subcommands = {CreateDeploymentCommand.class, CreateNamespaceCommand.class})
 final class CreateCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
-
-  @Option(
-      names = {"-f", "--filename"},
-      required = true,
-      paramLabel = "FILE",
-      description = "Files, folders, or - for standard input.")
-  private List<String> files = List.of();
+  @Mixin private final FileOptions files = new FileOptions();
+  @Mixin private final WriteOptions write = new WriteOptions();
 
   @Override
   public Integer call() throws IOException {
-    List<JsonObject> documents = Documents.read(files);
+    List<JsonObject> documents = files.readRequired();
     try (Session session = cluster.open()) {
       for (JsonObject document : documents) {
         Discovery.Resource resource = Documents.resource(session, document);
         String namespace =
             Documents.namespace(session, document, resource, cluster.namesNamespace());
-        JsonObject made =
-            session.send(
-                "POST",
-                resource.path(namespace) + "?fieldValidation=Strict&fieldManager=kontiki-create",
-                "application/json",
-                document);
-        spec.commandLine()
-            .getOut()
-            .println(resource.qualified() + "/" + Documents.name(made) + " created");
+        if (resource.namespaced()) {
+          document.ensureObject("metadata").put("namespace", namespace);
+        }
+        write.report(write.create(session, resource.path(namespace), document), "created");
       }
-      spec.commandLine().getOut().flush();
       return 0;
     }
   }

@@ -9,6 +9,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ctl",
     mixinStandardHelpOptions = true,
+    preprocessor = VerbPreprocessor.class,
     description = "Work with the cluster's objects.",
     footer = {
       "",
@@ -32,7 +33,9 @@ import picocli.CommandLine.Spec;
       CreateCommand.class,
       ApplyCommand.class,
       DeleteCommand.class,
+      ExposeCommand.class,
       ScaleCommand.class,
+      RolloutCommand.class,
       LogsCommand.class,
       TreeCommand.class,
       ClaimsCommand.class,

@@ -27,25 +27,22 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  kontiki ctl delete pod web-0 web-1",
       "  kontiki ctl delete -f app.yaml",
-      "  kontiki ctl delete pods -l app=web --wait=false"
+      "  kontiki ctl delete pods -l app=web --wait=false",
+      "  kontiki ctl delete pod web-0 --force --grace-period=0"
     })
 final class DeleteCommand implements Callable<Integer> {
   private static final Duration POLL = Duration.ofMillis(200);
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final FileOptions files = new FileOptions();
+  @Mixin private final WriteOptions write = new WriteOptions();
 
   @Parameters(
       arity = "0..*",
       paramLabel = "TYPE NAME... | TYPE/NAME",
       description = "What to delete.")
   private List<String> words = List.of();
-
-  @Option(
-      names = {"-f", "--filename"},
-      paramLabel = "FILE",
-      description = "Delete the objects of these files, folders, or - for standard input.")
-  private List<String> files = List.of();
 
   @Option(
       names = {"-l", "--selector"},
@@ -61,6 +58,11 @@ final class DeleteCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       description = "How long the object may take to end (default: its own wish).")
   private @Nullable Integer gracePeriodSeconds;
+
+  @Option(
+      names = "--force",
+      description = "Remove the object at once, without waiting for its containers to stop.")
+  private boolean force;
 
   @Option(
       names = "--wait",
@@ -82,14 +84,23 @@ final class DeleteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (force && gracePeriodSeconds != null && gracePeriodSeconds > 0) {
+      throw new IllegalArgumentException(
+          "--force and --grace-period greater than 0 cannot be specified together");
+    }
+    if (force && !write.isDryRun()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "Warning: a forced deletion does not wait for containers; they may keep running.");
+    }
     try (Session session = cluster.open()) {
       List<Victim> deleted = new ArrayList<>();
       boolean missing = false;
       for (Victim victim : victims(session)) {
         try {
-          session.send("DELETE", victim.path(), "application/json", options());
+          delete(session, victim);
           deleted.add(victim);
-          out().println(victim.resource().qualified() + " \"" + victim.name() + "\" deleted");
         } catch (ApiException refused) {
           if (!refused.isNotFound()) {
             throw refused;
@@ -101,12 +112,26 @@ final class DeleteCommand implements Callable<Integer> {
         }
       }
       out().flush();
-      if (wait) {
+      if (wait && !write.isDryRun()) {
         for (Victim victim : deleted) {
           awaitGone(session, victim);
         }
       }
       return missing ? 1 : 0;
+    }
+  }
+
+  private void delete(Session session, Victim victim) {
+    JsonObject object =
+        write.isClientDryRun() || write.printsObjects() ? session.get(victim.path()) : null;
+    if (!write.isClientDryRun()) {
+      session.send("DELETE", victim.path(), Session.JSON, options());
+    }
+    if (object != null && write.printsObjects()) {
+      write.report(object, "deleted");
+    } else {
+      String outcome = (force ? "force deleted" : "deleted") + write.suffix();
+      out().println(victim.resource().qualified() + " \"" + victim.name() + "\" " + outcome);
     }
   }
 
@@ -116,7 +141,7 @@ final class DeleteCommand implements Callable<Integer> {
 
   private List<Victim> victims(Session session) throws IOException {
     List<Victim> out = new ArrayList<>();
-    for (JsonObject document : Documents.read(files)) {
+    for (JsonObject document : files.read()) {
       Discovery.Resource resource = Documents.resource(session, document);
       out.add(
           new Victim(
@@ -144,20 +169,21 @@ final class DeleteCommand implements Callable<Integer> {
   }
 
   private List<Victim> selected(Session session, Discovery.Resource resource) {
-    String query = selector == null ? "" : "?labelSelector=" + Session.escaped(selector);
-    return session
-        .get(resource.path(session.namespace()) + query, "application/json")
-        .objects("items")
-        .stream()
-        .map(item -> new Victim(resource, session.namespace(), Documents.name(item)))
+    return ApiObject.list(session, resource, session.namespace(), selector).stream()
+        .map(item -> new Victim(resource, session.namespace(), item.name()))
         .toList();
   }
 
   private JsonObject options() {
     JsonObject options = JsonObject.of("apiVersion", "v1", "kind", "DeleteOptions");
     options.put("propagationPolicy", "Background");
-    if (gracePeriodSeconds != null) {
+    if (force) {
+      options.put("gracePeriodSeconds", 0L);
+    } else if (gracePeriodSeconds != null && gracePeriodSeconds >= 0) {
       options.put("gracePeriodSeconds", (long) gracePeriodSeconds);
+    }
+    if (write.isDryRun()) {
+      options.put("dryRun", List.of("All"));
     }
     return options;
   }

@@ -16,6 +16,14 @@ final class Discovery {
   private static final String AGGREGATED =
       "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
+  static final Resource PODS = builtIn("", "Pod");
+  static final Resource SERVICES = builtIn("", "Service");
+  static final Resource CONFIG_MAPS = builtIn("", "ConfigMap");
+  static final Resource SECRETS = builtIn("", "Secret");
+  static final Resource NAMESPACES = builtIn("", "Namespace");
+  static final Resource NODES = builtIn("", "Node");
+  static final Resource DEPLOYMENTS = builtIn("apps", "Deployment");
+
   /**
    * One kind.
    *
@@ -54,6 +62,18 @@ final class Discovery {
       return path(namespace) + "/" + Session.escaped(name);
     }
 
+    /** A new object of this kind with only a name. */
+    JsonObject newObject(String name) {
+      return typed(JsonObject.of("metadata", JsonObject.of("name", name)));
+    }
+
+    /** Adds apiVersion and kind, which the items of a list do not have. */
+    JsonObject typed(JsonObject item) {
+      JsonObject out = JsonObject.of("apiVersion", apiVersion(), "kind", kind);
+      item.forEach(out::put);
+      return out;
+    }
+
     private boolean isCalled(String word) {
       return word.equals(plural)
           || word.equals(singular)
@@ -66,6 +86,14 @@ final class Discovery {
 
   private Discovery(List<Resource> resources) {
     this.resources = resources;
+  }
+
+  /** A resource that every server has, so that using it needs no discovery request. */
+  private static Resource builtIn(String group, String kind) {
+    String singular = kind.toLowerCase(Locale.ROOT);
+    boolean namespaced = !kind.equals("Namespace") && !kind.equals("Node");
+    return new Resource(
+        group, "v1", kind, singular + "s", singular, List.of(), namespaced, List.of(), List.of());
   }
 
   static Discovery of(Session session) {

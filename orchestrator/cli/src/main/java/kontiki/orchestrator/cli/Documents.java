@@ -2,6 +2,10 @@ package kontiki.orchestrator.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,7 +29,7 @@ final class Documents {
    *
    * @throws IOException when one cannot be read or is no YAML; the message names it
    */
-  static List<JsonObject> read(List<String> names) throws IOException {
+  static List<JsonObject> read(List<String> names, boolean recursive) throws IOException {
     List<JsonObject> out = new ArrayList<>();
     for (String name : names) {
       if (name.equals("-")) {
@@ -34,14 +38,28 @@ final class Documents {
         }
         continue;
       }
-      for (Path file : filesOf(Path.of(name))) {
+      for (Path file : filesOf(Path.of(name), recursive)) {
         addAll(out, file.toString(), bytesOf(file));
       }
     }
     return out;
   }
 
-  private static byte[] bytesOf(Path file) throws IOException {
+  /** Reads a UTF-8 text file, without its byte order mark. */
+  static String text(String file) throws IOException {
+    byte[] bytes = bytesOf(Path.of(file));
+    try {
+      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    } catch (CharacterCodingException malformed) {
+      throw new IOException(file + " is not UTF-8 text; save it as UTF-8", malformed);
+    }
+  }
+
+  static byte[] bytesOf(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException("\"" + file + "\" is a directory; specify a file");
+    }
     try {
       return Files.readAllBytes(file);
     } catch (NoSuchFileException absent) {
@@ -49,13 +67,15 @@ final class Documents {
     }
   }
 
-  private static List<Path> filesOf(Path path) throws IOException {
+  private static List<Path> filesOf(Path path, boolean recursive) throws IOException {
     if (!Files.isDirectory(path)) {
       return List.of(path);
     }
-    try (Stream<Path> files = Files.list(path)) {
+    try (Stream<Path> files =
+        Files.walk(path, recursive ? Integer.MAX_VALUE : 1, FileVisitOption.FOLLOW_LINKS)) {
       return files
           .filter(file -> file.toString().matches(".*\\.(yaml|yml|json)"))
+          .filter(file -> !Files.isDirectory(file))
           .sorted()
           .toList();
     }

@@ -6,9 +6,11 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
-import kontiki.orchestrator.api.tree.Json;
+import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiTransport;
@@ -17,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -31,26 +34,20 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl get pods",
       "  kontiki ctl get deploy,rs,pods -l app=web --show-labels",
       "  kontiki ctl get pod web-0 -o yaml",
-      "  kontiki ctl get pods -w"
+      "  kontiki ctl get pods -w",
+      "  kontiki ctl get service web -o 'jsonpath={.spec.ports[0].nodePort}'",
+      "  kontiki ctl get pods -o custom-columns=POD:.metadata.name,IP:.status.podIP",
+      "  kontiki ctl get events --sort-by .lastTimestamp",
+      "  kontiki ctl get --raw /readyz"
     })
 final class GetCommand implements Callable<Integer> {
   static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
-  private static final String JSON = "application/json";
-
-  /** How objects are written. */
-  enum Output {
-    table,
-    wide,
-    yaml,
-    json,
-    name
-  }
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "TYPE [NAME...] | TYPE/NAME",
       description = "Kinds by name, short name or category (all), and names.")
   private List<String> words = List.of();
@@ -58,8 +55,14 @@ final class GetCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
-      description = "One of ${COMPLETION-CANDIDATES}.")
-  private Output output = Output.table;
+      description = "wide, " + ObjectPrinter.FORMATS + ", custom-columns=NAME:PATH,...")
+  private String output = "table";
+
+  @Option(names = "--sort-by", paramLabel = "JSONPATH", description = "Sort by this field.")
+  private @Nullable String sortBy;
+
+  @Option(names = "--raw", paramLabel = "PATH", description = "Print the response for a URL path.")
+  private @Nullable String raw;
 
   @Option(
       names = {"-A", "--all-namespaces"},
@@ -89,17 +92,31 @@ final class GetCommand implements Callable<Integer> {
       description = "Go on showing objects as they change, until interrupted.")
   private boolean watch;
 
+  /** Keeps the column widths from the first rows to those of the watch. */
+  private TableText columnWidths = new TableText();
+
   @Override
   public Integer call() throws IOException {
+    if (words.isEmpty() == (raw == null)) {
+      throw new ParameterException(
+          spec.commandLine(), "specify either a resource type, such as pods, or --raw PATH");
+    }
+    boolean tables = output.equals("table") || output.equals("wide");
+    ObjectPrinter printer = tables ? null : new ObjectPrinter(output, !noHeaders);
     try (Session session = cluster.open()) {
+      if (raw != null) {
+        session.print(raw.startsWith("/") ? raw : "/" + raw);
+        return 0;
+      }
       List<Target> targets = Target.parse(session.discovery(), words);
       if (watch && targets.size() != 1) {
         throw new IllegalArgumentException("watch one kind or object at a time");
       }
-      Shown shown = isTable() ? tables(session, targets) : documents(session, targets);
+      Shown shown =
+          printer == null ? tables(session, targets) : documents(session, targets, printer);
       if (watch) {
-        follow(session, targets.getFirst(), shown);
-      } else if (!shown.found() && isTable()) {
+        follow(session, targets.getFirst(), shown, printer);
+      } else if (!shown.found() && tables) {
         spec.commandLine().getErr().println(nothingFound(session));
       }
       return 0;
@@ -114,10 +131,6 @@ final class GetCommand implements Callable<Integer> {
    */
   private record Shown(boolean found, String version) {}
 
-  private boolean isTable() {
-    return output == Output.table || output == Output.wide;
-  }
-
   private String nothingFound(Session session) {
     return allNamespaces
         ? "No resources found"
@@ -129,20 +142,35 @@ final class GetCommand implements Callable<Integer> {
     boolean found = false;
     String version = "";
     boolean several = targets.stream().map(Target::resource).distinct().count() > 1;
-    for (Target target : targets) {
-      JsonObject table = session.get(path(session, target, ""), TABLE);
+    Map<Discovery.Resource, List<Target>> byKind = new LinkedHashMap<>();
+    targets.forEach(one -> byKind.computeIfAbsent(one.resource(), _ -> new ArrayList<>()).add(one));
+    for (List<Target> ofKind : byKind.values()) {
+      JsonObject table = new JsonObject();
+      List<JsonObject> rows = new ArrayList<>();
+      for (Target target : ofKind) {
+        table =
+            session.get(
+                path(session, target, sortBy == null ? "" : "includeObject=Object&"), TABLE);
+        rows.addAll(table.objects("rows"));
+      }
       version = version(table);
-      if (table.objects("rows").isEmpty()) {
+      if (rows.isEmpty()) {
         continue;
       }
-      if (found && several) {
+      if (found && !noHeaders) {
         out.println();
       }
-      out.print(TableText.of(table, style(target, several)));
+      table.put("rows", sorted(rows, row -> row.ensureObject("object")));
+      columnWidths = new TableText();
+      out.print(columnWidths.next(table, style(ofKind.getFirst(), several)));
       found = true;
     }
     out.flush();
     return new Shown(found, version);
+  }
+
+  private List<JsonObject> sorted(List<JsonObject> items, UnaryOperator<JsonObject> object) {
+    return sortBy == null ? items : SortOrder.sort(items, sortBy, object);
   }
 
   private static String version(JsonObject answer) {
@@ -152,79 +180,47 @@ final class GetCommand implements Callable<Integer> {
 
   private TableText.Style style(Target target, boolean several) {
     return new TableText.Style(
-        output == Output.wide,
+        output.equals("wide"),
         allNamespaces && target.resource().namespaced(),
         showLabels,
         !noHeaders,
         several ? target.resource().qualified() + "/" : "");
   }
 
-  private Shown documents(Session session, List<Target> targets) {
+  private Shown documents(Session session, List<Target> targets, ObjectPrinter printer) {
     List<JsonObject> items = new ArrayList<>();
     String version = "";
     for (Target target : targets) {
-      JsonObject answer = session.get(path(session, target, ""), JSON);
+      JsonObject answer = session.get(path(session, target, ""));
       version = version(answer);
       if (target.name().isPresent()) {
         items.add(answer);
         continue;
       }
       for (JsonObject item : answer.objects("items")) {
-        items.add(typed(item, target.resource()));
+        items.add(target.resource().typed(item));
       }
     }
     boolean single = items.size() == 1 && targets.getFirst().name().isPresent();
     PrintWriter out = spec.commandLine().getOut();
-    if (output == Output.name) {
-      items.forEach(item -> out.println(nameOf(session, item)));
+    List<JsonObject> ordered = sorted(items, item -> item);
+    if (single || (watch && output.startsWith("jsonpath"))) {
+      ordered.forEach(item -> out.print(printer.text(item)));
     } else {
-      out.print(text(single ? items.getFirst() : list(items)));
+      out.print(printer.text(ordered));
     }
     out.flush();
     return new Shown(!items.isEmpty(), version);
   }
 
-  /** List items carry no type of their own on the wire. */
-  private static JsonObject typed(JsonObject item, Discovery.Resource resource) {
-    JsonObject out = JsonObject.of("apiVersion", resource.apiVersion(), "kind", resource.kind());
-    item.forEach(out::put);
-    return out;
-  }
-
-  private static JsonObject list(List<JsonObject> items) {
-    return JsonObject.of(
-        "apiVersion",
-        "v1",
-        "items",
-        JsonArray.copyOf(items),
-        "kind",
-        "List",
-        "metadata",
-        JsonObject.of("resourceVersion", ""));
-  }
-
-  private String text(JsonObject document) {
-    return output == Output.yaml
-        ? Documents.yaml(document)
-        : new String(Json.writeIndented(document), StandardCharsets.UTF_8) + "\n";
-  }
-
-  private static String nameOf(Session session, JsonObject item) {
-    return session
-            .discovery()
-            .kind(item.string("apiVersion", ""), item.string("kind", ""))
-            .qualified()
-        + "/"
-        + item.stringAt("metadata", "name");
-  }
-
-  private void follow(Session session, Target target, Shown shown) throws IOException {
+  private void follow(Session session, Target target, Shown shown, @Nullable ObjectPrinter printer)
+      throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     TableText.Style first = style(target, false);
     TableText.Style style = shown.found() ? first.withoutHeadings() : first;
     List<JsonObject> columns = List.of();
     String path = path(session, target, "watch=1&resourceVersion=" + shown.version() + "&");
-    try (ApiTransport.Answer answer = session.stream(path, isTable() ? TABLE : JSON);
+    try (ApiTransport.Answer answer = session.stream(path, printer == null ? TABLE : Session.JSON);
         BufferedReader lines =
             new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -236,27 +232,19 @@ final class GetCommand implements Callable<Integer> {
         if ("ERROR".equals(event.string("type"))) {
           throw new IOException("the watch ended: " + object.string("message", ""));
         }
-        if (isTable()) {
+        if (printer == null) {
           // Kubernetes says only once what the columns are.
           List<JsonObject> told = object.objects("columnDefinitions");
           columns = told.isEmpty() ? columns : told;
           object.put("columnDefinitions", JsonArray.copyOf(columns));
-          out.print(TableText.of(object, style));
+          out.print(columnWidths.next(object, style));
           style = style.withoutHeadings();
         } else {
-          out.print(changed(session, object));
+          out.print(printer.text(object));
         }
         out.flush();
       }
     }
-  }
-
-  private String changed(Session session, JsonObject object) {
-    return switch (output) {
-      case name -> nameOf(session, object) + "\n";
-      case yaml -> "---\n" + text(object);
-      case table, wide, json -> text(object);
-    };
   }
 
   private String path(Session session, Target target, String query) {

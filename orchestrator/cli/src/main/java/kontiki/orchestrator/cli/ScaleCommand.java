@@ -3,14 +3,14 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import kontiki.orchestrator.api.patch.MergePatch;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.PatchType;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl scale}: sets how many replicas an object has, through its scale. */
 @Command(
@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl scale rs web --current-replicas=3 --replicas=2"
     })
 final class ScaleCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final WriteOptions write = new WriteOptions();
 
   @Parameters(arity = "1..*", paramLabel = "TYPE NAME... | TYPE/NAME")
   private List<String> words = List.of();
@@ -53,10 +53,17 @@ final class ScaleCommand implements Callable<Integer> {
           checkCurrent(session, path);
         }
         JsonObject patch = JsonObject.of("spec", JsonObject.of("replicas", (long) replicas));
-        session.send("PATCH", path, "application/merge-patch+json", patch);
-        spec.commandLine().getOut().println(target.resource().qualified() + "/" + name + " scaled");
+        boolean read = write.isClientDryRun() || write.printsObjects();
+        JsonObject object =
+            read
+                ? ApiObject.get(session, target.resource(), name).json()
+                : target.resource().newObject(name);
+        if (!write.isClientDryRun()) {
+          session.send(
+              "PATCH", path + write.query("kontiki"), PatchType.MERGE.contentType(), patch);
+        }
+        write.report(MergePatch.apply(object, patch), "scaled");
       }
-      spec.commandLine().getOut().flush();
       return 0;
     }
   }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * One command's connection to a cluster: requests by path, answers as trees. Used by one thread.
  */
 final class Session implements AutoCloseable {
+  static final String JSON = "application/json";
   private static final int MAX_ANSWER_BYTES = 256 << 20;
 
   private final ApiClient client;
@@ -56,6 +57,11 @@ final class Session implements AutoCloseable {
    */
   JsonObject get(String path, String accept) {
     return send(ApiRequest.get(path).withHeader("Accept", accept));
+  }
+
+  /** Reads a path as JSON. */
+  JsonObject get(String path) {
+    return get(path, JSON);
   }
 
   /**
@@ -104,6 +110,20 @@ final class Session implements AutoCloseable {
   @Override
   public void close() {
     client.close();
+  }
+
+  /** Copies a stream to standard output as it arrives, until either is closed. */
+  void print(String path) throws IOException {
+    try (ApiTransport.Answer response = stream(path, "*/*");
+        InputStream body = response.body()) {
+      byte[] buffer = new byte[16 << 10];
+      for (int n = body.read(buffer); n >= 0; n = body.read(buffer)) {
+        System.out.write(buffer, 0, n);
+        if (System.out.checkError()) {
+          throw new IOException("cannot write to standard output");
+        }
+      }
+    }
   }
 
   /** A query parameter's value, escaped. */

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.cli;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -29,10 +30,16 @@ final class TableText {
 
   private static final int GAP = 3;
 
-  private TableText() {}
+  /** The column widths so far. They only grow, so the rows of a watch stay under the headings. */
+  private int[] widths = new int[0];
 
   /** The lines of a table, each ending in a newline. */
   static String of(JsonObject table, Style style) {
+    return new TableText().next(table, style);
+  }
+
+  /** The lines of a table, aligned with those that this instance has returned before. */
+  String next(JsonObject table, Style style) {
     List<JsonObject> columns = table.objects("columnDefinitions");
     List<List<String>> lines = new ArrayList<>();
     if (style.headings()) {
@@ -95,8 +102,19 @@ final class TableText {
     return style.wide() || column.integer("priority", 0) == 0;
   }
 
-  private static String aligned(List<List<String>> lines) {
-    int[] widths = new int[lines.stream().mapToInt(List::size).max().orElse(0)];
+  /** Replaces control characters, so that a value cannot send escape sequences to a terminal. */
+  static String printable(String text) {
+    char[] characters = text.toCharArray();
+    for (int i = 0; i < characters.length; i++) {
+      characters[i] = Character.isISOControl(characters[i]) ? ' ' : characters[i];
+    }
+    return new String(characters);
+  }
+
+  /** Rows of cells as lines, aligned with those that this instance has returned before. */
+  String aligned(List<List<String>> lines) {
+    widths =
+        Arrays.copyOf(widths, lines.stream().mapToInt(List::size).reduce(widths.length, Math::max));
     for (List<String> line : lines) {
       for (int i = 0; i < line.size(); i++) {
         widths[i] = Math.max(widths[i], line.get(i).length());
@@ -105,7 +123,7 @@ final class TableText {
     StringBuilder out = new StringBuilder();
     for (List<String> line : lines) {
       for (int i = 0; i < line.size(); i++) {
-        out.append(line.get(i));
+        out.append(printable(line.get(i)));
         if (i < line.size() - 1) {
           out.append(" ".repeat(widths[i] - line.get(i).length() + GAP));
         }

@@ -1,0 +1,49 @@
+package kontiki.orchestrator.cli;
+
+import java.io.IOException;
+import java.util.List;
+import kontiki.orchestrator.api.tree.JsonObject;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options that name manifest files. */
+final class FileOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = {"-f", "--filename"},
+      paramLabel = "FILE",
+      description = "A file, a directory, or - for standard input.")
+  private List<String> files = List.of();
+
+  @Option(
+      names = {"-R", "--recursive"},
+      description = "Read the subdirectories of -f too.")
+  private boolean recursive;
+
+  @Option(
+      names = {"-k", "--kustomize"},
+      hidden = true)
+  private @Nullable String kustomization;
+
+  /** The objects in the files; none without {@code -f}. */
+  List<JsonObject> read() throws IOException {
+    if (kustomization != null) {
+      throw VerbPreprocessor.kubectlOnly(spec, spec.name() + " -k");
+    }
+    return Documents.read(files, recursive);
+  }
+
+  /** The objects in the files, for a command that needs {@code -f}. */
+  List<JsonObject> readRequired() throws IOException {
+    if (files.isEmpty() && kustomization == null) {
+      throw new ParameterException(
+          spec.commandLine(), "Missing required option: '--filename=FILE'");
+    }
+    return read();
+  }
+}

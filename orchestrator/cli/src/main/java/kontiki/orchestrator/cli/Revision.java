@@ -1,0 +1,100 @@
+package kontiki.orchestrator.cli;
+
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import kontiki.orchestrator.api.tree.JsonObject;
+
+/**
+ * One revision of a workload: a ReplicaSet of a Deployment, or a ControllerRevision of a
+ * StatefulSet or DaemonSet.
+ *
+ * @param template the pod template, without what the controller adds
+ */
+record Revision(long number, JsonObject template, JsonObject annotations) {
+  static final String CHANGE_CAUSE = "kubernetes.io/change-cause";
+  private static final String DEPLOYMENT_ANNOTATIONS = "deployment.kubernetes.io/";
+
+  /** The revisions of a workload, oldest first. */
+  static List<Revision> of(Session session, ApiObject workload) {
+    boolean deployment = workload.kind().equals("Deployment");
+    Discovery.Resource kind =
+        session.discovery().kind("apps/v1", deployment ? "ReplicaSet" : "ControllerRevision");
+    String uid = workload.string("metadata", "uid");
+    return ApiObject.list(session, kind, workload.namespace(), workload.selector()).stream()
+        .filter(one ->
+            one.object("metadata").objects("ownerReferences").stream()
+                .anyMatch(owner -> uid.equals(owner.string("uid"))))
+        .map(one -> deployment ? ofReplicaSet(one) : ofControllerRevision(one))
+        .sorted(Comparator.comparingLong(Revision::number))
+        .toList();
+  }
+
+  private static Revision ofReplicaSet(ApiObject set) {
+    JsonObject template = set.object("spec", "template");
+    template.ensureObject("metadata").ensureObject("labels").remove("pod-template-hash");
+    return new Revision(deploymentRevision(set), template, set.object("metadata", "annotations"));
+  }
+
+  private static Revision ofControllerRevision(ApiObject revision) {
+    JsonObject template = revision.object("data", "spec", "template");
+    template.remove("$patch");
+    return new Revision(
+        revision.number("revision"), template, revision.object("metadata", "annotations"));
+  }
+
+  /** The revision number of a Deployment or ReplicaSet; 0 if it has none. */
+  static long deploymentRevision(ApiObject object) {
+    String number = object.string("metadata", "annotations", DEPLOYMENT_ANNOTATIONS + "revision");
+    return number.matches("\\d{1,18}") ? Long.parseLong(number) : 0;
+  }
+
+  /** Finds a revision by number. */
+  static Revision numbered(List<Revision> revisions, long number) {
+    return revisions.stream()
+        .filter(one -> one.number() == number)
+        .findFirst()
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "unable to find specified revision " + number + " in history"));
+  }
+
+  /** The merge patch that rolls a workload back to this revision; empty if it is there already. */
+  JsonObject rollback(ApiObject workload) {
+    JsonObject changes = difference(workload.object("spec", "template"), template);
+    if (changes.isEmpty()) {
+      return changes;
+    }
+    JsonObject patch = JsonObject.of("spec", JsonObject.of("template", changes));
+    if (workload.kind().equals("Deployment")) {
+      JsonObject restored = difference(workload.object("metadata", "annotations"), annotations);
+      for (String key : List.copyOf(restored.keys())) {
+        if (key.startsWith(DEPLOYMENT_ANNOTATIONS)
+            || key.equals("kubectl.kubernetes.io/last-applied-configuration")) {
+          restored.remove(key);
+        }
+      }
+      patch.put("metadata", JsonObject.of("annotations", restored));
+    }
+    return patch;
+  }
+
+  private static JsonObject difference(JsonObject from, JsonObject to) {
+    JsonObject patch = new JsonObject();
+    Set<String> keys = new LinkedHashSet<>(from.keys());
+    keys.addAll(to.keys());
+    for (String key : keys) {
+      if (from.get(key) instanceof JsonObject a && to.get(key) instanceof JsonObject b) {
+        JsonObject inner = difference(a, b);
+        if (!inner.isEmpty()) {
+          patch.put(key, inner);
+        }
+      } else if (!Objects.equals(from.get(key), to.get(key))) {
+        patch.put(key, to.get(key));
+      }
+    }
+    return patch;
+  }
+}

@@ -1,0 +1,125 @@
+package kontiki.orchestrator.cli;
+
+import java.io.IOException;
+import java.util.List;
+import kontiki.orchestrator.api.patch.MergePatch;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.PatchType;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The {@code --dry-run} and {@code -o} options of the commands that change objects. */
+final class WriteOptions {
+  /** The values of {@code --dry-run}. */
+  enum DryRun {
+    none,
+    client,
+    server
+  }
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--dry-run",
+      arity = "0..1",
+      fallbackValue = "client",
+      paramLabel = "client|server",
+      description = "Change nothing: only print the object, or let the server check it too.")
+  private DryRun dryRun = DryRun.none;
+
+  private @Nullable ObjectPrinter printer;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      description = "Print the object: " + ObjectPrinter.FORMATS + ".")
+  void output(String format) {
+    try {
+      printer = new ObjectPrinter(format, true);
+    } catch (IOException | IllegalArgumentException wrong) {
+      throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+    }
+  }
+
+  boolean isDryRun() {
+    return dryRun != DryRun.none;
+  }
+
+  boolean isClientDryRun() {
+    return dryRun == DryRun.client;
+  }
+
+  boolean printsObjects() {
+    return printer != null;
+  }
+
+  /** The query of a write request. */
+  String query(String fieldManager) {
+    return "?fieldManager=" + Session.escaped(fieldManager) + (isDryRun() ? "&dryRun=All" : "");
+  }
+
+  /** Creates an object; returns the result, which in a client dry run is the object itself. */
+  JsonObject create(Session session, String collection, JsonObject object) {
+    String path = collection + query("kontiki-create") + "&fieldValidation=Strict";
+    return isClientDryRun() ? object : session.send("POST", path, Session.JSON, object);
+  }
+
+  /**
+   * Creates and reports an object that a command has built from its flags. A client dry run needs
+   * neither a cluster nor a kubeconfig.
+   */
+  void create(ClusterOptions cluster, Discovery.Resource resource, JsonObject object)
+      throws IOException {
+    if (resource.namespaced()) {
+      cluster.setNamespace(object);
+    }
+    if (isClientDryRun()) {
+      report(object, "created");
+      return;
+    }
+    try (Session session = cluster.open()) {
+      report(create(session, resource.path(session.namespace()), object), "created");
+    }
+  }
+
+  /** Applies a merge patch and returns the result. */
+  JsonObject patch(Session session, ApiObject target, JsonObject patch) {
+    return isClientDryRun()
+        ? MergePatch.apply(target.json(), patch)
+        : session.send(
+            "PATCH", target.path() + query("kontiki"), PatchType.MERGE.contentType(), patch);
+  }
+
+  /** Prints the object if {@code -o} is given, or else a line such as {@code pod/web created}. */
+  void report(JsonObject object, String outcome) {
+    print(
+        printer == null
+            ? ObjectPrinter.name(object) + " " + outcome + suffix() + "\n"
+            : printer.text(object));
+  }
+
+  /** Prints the objects in the format of {@code -o}, if it is given: several as one List. */
+  void printAll(List<JsonObject> objects) {
+    if (printer != null) {
+      print(objects.size() == 1 ? printer.text(objects.getFirst()) : printer.text(objects));
+    }
+  }
+
+  /** What follows the outcome in a dry run. */
+  String suffix() {
+    return switch (dryRun) {
+      case none -> "";
+      case client -> " (dry run)";
+      case server -> " (server dry run)";
+    };
+  }
+
+  private void print(String text) {
+    spec.commandLine().getOut().print(text);
+    spec.commandLine().getOut().flush();
+  }
+}
