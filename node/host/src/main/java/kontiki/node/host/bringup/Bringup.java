@@ -26,6 +26,7 @@ import kontiki.node.host.cluster.Site;
 import kontiki.node.host.cluster.UserKubeconfig;
 import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.firewall.IptablesFirewall;
+import kontiki.node.host.machine.Cgroups;
 import kontiki.node.host.machine.Engine;
 import kontiki.node.host.machine.Fabric;
 import kontiki.node.host.outbound.NodeResolvConf;
@@ -86,6 +87,7 @@ public final class Bringup {
       for (NodePlace place : spec.places()) {
         Engine.configure(layout, place.name());
       }
+      Cgroups.setCpuWeight();
       supervisor.begin();
       try {
         new Ascent(spec, certificates, timeline).follow(() -> result(images));

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.node.kubelet.runtime.PodResources.PodLimits;
 
 /**
  * The control groups of a cluster's pods, in every hierarchy: those of version 1, of version 2, and
@@ -41,6 +42,16 @@ public final class Cgroups {
             .allMatch(
                 controller -> Files.exists(MOUNT.resolve(controller).resolve("cgroup.procs")));
     return complete ? Version.V1 : Version.NONE;
+  }
+
+  /**
+   * Gives all pods together the CPU weight of all cores, as Kubernetes gives its top-level cgroup.
+   * With the default weight they would get no more than one other service under contention.
+   */
+  public static void setCpuWeight() throws IOException {
+    long shares = Math.min(1024L * Runtime.getRuntime().availableProcessors(), 262_144);
+    new kontiki.node.kubelet.runtime.Cgroups(MOUNT)
+        .make("/" + ROOT, new PodLimits(shares, null, null));
   }
 
   /** What version 2 lacks here: a controller that version 1 has taken is not in version 2. */

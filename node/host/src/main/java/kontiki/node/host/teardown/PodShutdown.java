@@ -1,5 +1,6 @@
 package kontiki.node.host.teardown;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
@@ -14,13 +16,15 @@ import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.ContainerState;
 import kontiki.node.kubelet.runtime.Labels;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops the containers of one node as a kubelet would, without changing any API object: SIGTERM,
- * then SIGKILL after the pod's grace period. Pods stop in parallel; in each, sidecars stop last.
- * Their restart policy starts them again when the node comes back.
+ * Stops the containers of one node as a kubelet would, without changing any API object: the preStop
+ * hook, SIGTERM, then SIGKILL after the pod's grace period. Pods stop in parallel; in each,
+ * sidecars stop last. Their restart policy starts them again when the node comes back.
  */
 final class PodShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(PodShutdown.class);
@@ -71,30 +75,49 @@ final class PodShutdown {
   private void stopPod(List<Container> pod) {
     long grace = graceSeconds(pod);
     long started = System.nanoTime();
-    inParallel(pod.stream().filter(one -> !isSidecar(one)).toList(), one -> stop(one, grace));
-    List<Container> sidecars =
-        pod.stream()
-            .filter(PodShutdown::isSidecar)
-            .sorted(Comparator.comparingLong(Container::getCreatedAt).reversed())
-            .toList();
-    for (Container sidecar : sidecars) {
-      long left = grace - TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - started);
-      stop(sidecar, Math.max(left, Math.min(grace, LAST_SECONDS)));
-    }
+    LongSupplier left =
+        () ->
+            Math.max(
+                grace - TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - started),
+                Math.min(grace, LAST_SECONDS));
+    inParallel(pod.stream().filter(one -> sidecarIndex(one) < 0).toList(), one -> stop(one, left));
+    pod.stream()
+        .filter(one -> sidecarIndex(one) >= 0)
+        .sorted(Comparator.comparingInt(PodShutdown::sidecarIndex).reversed())
+        .forEachOrdered(sidecar -> stop(sidecar, left));
   }
 
-  private static boolean isSidecar(Container container) {
-    return container.containsAnnotations("kontiki.dev/sidecar");
+  private static int sidecarIndex(Container container) {
+    return Integer.parseInt(container.getAnnotationsOrDefault(Labels.SIDECAR_INDEX, "-1"));
   }
 
-  private void stop(Container container, long seconds) {
+  private void stop(Container container, LongSupplier secondsLeft) {
     try {
-      runtime.stopContainer(container.getId(), seconds);
+      runPreStopHook(container, secondsLeft.getAsLong());
+    } catch (CriException failed) {
+      LOG.warn("preStop hook failed: id={} reason={}", container.getId(), failed.getMessage());
+    }
+    try {
+      runtime.stopContainer(container.getId(), secondsLeft.getAsLong());
     } catch (CriException failed) {
       LOG.warn(
           "container did not stop, and is killed: id={} reason={}",
           container.getId(),
           failed.getMessage());
+    }
+  }
+
+  private void runPreStopHook(Container container, long seconds) {
+    String text = container.getAnnotationsOrDefault(Labels.PRE_STOP, "{}");
+    JsonObject hook = Json.parseObject(text.getBytes(StandardCharsets.UTF_8));
+    List<String> command = hook.ensureObject("exec").strings("command");
+    if (!command.isEmpty() && seconds > 0) {
+      var _ = runtime.execSync(container.getId(), command, seconds);
+    }
+    try {
+      TimeUnit.SECONDS.sleep(Math.min(hook.ensureObject("sleep").integer("seconds", 0), seconds));
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -2,11 +2,13 @@ package kontiki.node.kubelet.runtime;
 
 import com.google.protobuf.ByteString;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeDevice;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,6 +29,9 @@ import kontiki.node.cri.pb.Mount;
 import kontiki.node.cri.pb.MountPropagation;
 import kontiki.node.kubelet.plan.Containers;
 import kontiki.node.kubelet.plan.SpecHash;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the configuration of a container's next run. */
@@ -128,6 +133,7 @@ public final class ContainerSpec {
             Labels.GRACE_PERIOD,
             Objects.toString(pod.getSpec().getTerminationGracePeriodSeconds(), "30"))
         .putAllAnnotations(sidecarAnnotation(pod, container))
+        .putAllAnnotations(preStopAnnotation(container))
         .setLogPath(PodPaths.logFile(name, around.attempt()))
         .setStdin(Boolean.TRUE.equals(container.getStdin()))
         .setStdinOnce(Boolean.TRUE.equals(container.getStdinOnce()))
@@ -141,6 +147,20 @@ public final class ContainerSpec {
                         SecurityContexts.of(
                             pod.getSpec(), container, around.image(), node.seccompDir()))))
         .build();
+  }
+
+  private static Map<String, String> preStopAnnotation(Container container) {
+    LifecycleHandler hook =
+        container.getLifecycle() == null ? null : container.getLifecycle().getPreStop();
+    JsonObject json = new JsonObject();
+    if (hook != null && hook.getExec() != null) {
+      json.put("exec", JsonObject.of("command", JsonArray.copyOf(hook.getExec().getCommand())));
+    } else if (hook != null && hook.getSleep() != null) {
+      json.put("sleep", JsonObject.of("seconds", hook.getSleep().getSeconds()));
+    }
+    return json.isEmpty()
+        ? Map.of()
+        : Map.of(Labels.PRE_STOP, new String(Json.write(json), StandardCharsets.UTF_8));
   }
 
   private static Map<String, String> sidecarAnnotation(Pod pod, Container container) {

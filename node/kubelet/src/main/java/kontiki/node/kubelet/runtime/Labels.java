@@ -27,5 +27,8 @@ public final class Labels {
    */
   public static final String SIDECAR_INDEX = "kontiki.dev/sidecar-index";
 
+  /** Annotation of a container with an exec or sleep preStop hook: the hook as JSON. */
+  public static final String PRE_STOP = "io.kubernetes.container.preStopHandler";
+
   private Labels() {}
 }
