@@ -55,6 +55,11 @@ record ApiObject(Discovery.Resource resource, JsonObject json) {
     return resource.path(namespace(), name());
   }
 
+  /** False for a later object of the same name. */
+  boolean hasSameUid(ApiObject other) {
+    return string("metadata", "uid").equals(other.string("metadata", "uid"));
+  }
+
   /** A string field; empty if it is not set. */
   String string(String... path) {
     return Objects.requireNonNullElse(json.stringAt(path), "");

@@ -19,7 +19,12 @@ import picocli.CommandLine.Mixin;
       "  kontiki ctl create -f pod.yaml",
       "  kontiki ctl create deployment web --image nginx"
     },
-    subcommands = {CreateDeploymentCommand.class, CreateNamespaceCommand.class})
+    subcommands = {
+      CreateDeploymentCommand.class,
+      CreateNamespaceCommand.class,
+      CreateConfigMapCommand.class,
+      CreateSecretCommand.class
+    })
 final class CreateCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
   @Mixin private final FileOptions files = new FileOptions();

@@ -23,6 +23,13 @@ final class JsonPathExpression {
   private static final Pattern COMPARISON =
       Pattern.compile("([^!<>=]+)(==|!=|<=|>=|<|>)(.+)", Pattern.DOTALL);
 
+  /** An index or slice lies outside its array. */
+  static final class OutOfBoundsException extends IllegalArgumentException {
+    OutOfBoundsException(String message) {
+      super(message);
+    }
+  }
+
   /** Adds what one step selects from a value. */
   @FunctionalInterface
   private interface Step {
@@ -216,7 +223,7 @@ final class JsonPathExpression {
       int end = single ? start + 1 : last == null ? size : last < 0 ? last + size : last;
       if (start != end && (start < 0 || start > end || end > size)) {
         int index = start < 0 || start >= size ? start : end - 1;
-        throw new IllegalArgumentException(
+        throw new OutOfBoundsException(
             "array index out of bounds: index " + index + ", length " + size);
       }
       for (int i = start; i < end; i += stride) {

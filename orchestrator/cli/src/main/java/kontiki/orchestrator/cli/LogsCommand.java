@@ -1,15 +1,28 @@
 package kontiki.orchestrator.cli;
 
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.stream.Stream;
 import kontiki.orchestrator.client.ApiTransport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl logs}: prints what a container wrote. */
 @Command(
@@ -21,18 +34,52 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  kontiki ctl logs web-0",
       "  kontiki ctl logs -f --tail=20 web-0 -c sidecar",
-      "  kontiki ctl logs --previous web-0"
+      "  kontiki ctl logs --previous web-0",
+      "  kontiki ctl logs deployment/web --since 10m",
+      "  kontiki ctl logs -l app=web --prefix"
     })
 final class LogsCommand implements Callable<Integer> {
+  private static final int SELECTOR_TAIL_LINES = 10;
+  private static final int MAX_LINE_BYTES = 1 << 20;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(paramLabel = "POD", description = "The pod's name, or pod/NAME.")
-  private String pod = "";
+  @Parameters(arity = "0..1", paramLabel = "POD | TYPE/NAME", description = "A pod or a workload.")
+  private @Nullable String word;
+
+  @Option(
+      names = {"-l", "--selector"},
+      paramLabel = "LABELS",
+      description = "All pods with these labels; by default the last 10 lines of each.")
+  private @Nullable String selector;
+
+  @Option(names = "--all-containers", description = "All containers of the pod.")
+  private boolean allContainers;
+
+  @Option(names = "--prefix", description = "Start each line with its pod and container.")
+  private boolean prefix;
+
+  @Option(
+      names = "--since",
+      paramLabel = "DURATION",
+      converter = GoDurationConverter.class,
+      description = "Only lines newer than this, for example 5m.")
+  private Duration since = Duration.ZERO;
+
+  @Option(names = "--since-time", paramLabel = "TIME", description = "The same, in RFC 3339.")
+  private @Nullable String sinceTime;
+
+  @Option(
+      names = "--max-log-requests",
+      paramLabel = "N",
+      description = "The most logs to follow at once (default: 5).")
+  private int maxRequests = 5;
 
   @Option(
       names = {"-c", "--container"},
       paramLabel = "NAME",
-      description = "The container (default: the pod's only one).")
+      description = "The container (default: the first).")
   private @Nullable String container;
 
   @Option(
@@ -51,37 +98,124 @@ final class LogsCommand implements Callable<Integer> {
   @Option(names = "--tail", paramLabel = "N", description = "Only the last N lines.")
   private @Nullable Integer tailLines;
 
+  /** One container's log. */
+  private record Source(String path, String prefix) {}
+
   @Override
-  public Integer call() throws IOException {
-    String name = pod.startsWith("pod/") ? pod.substring(4) : pod;
+  public Integer call() throws IOException, InterruptedException {
+    if ((word == null) == (selector == null)) {
+      throw new ParameterException(spec.commandLine(), "specify either a pod or -l LABELS");
+    }
+    if (since.isNegative()) {
+      throw new IllegalArgumentException("--since must be greater than 0");
+    }
     try (Session session = cluster.open()) {
-      Discovery.Resource pods = session.discovery().named("pods").getFirst();
-      String path = pods.path(session.namespace(), name) + "/log?" + query();
-      try (ApiTransport.Answer answer = session.stream(path, "*/*");
-          InputStream text = answer.body()) {
-        copy(text, System.out);
+      List<Source> sources = sources(session);
+      if (sources.isEmpty()) {
+        notice("No resources found in " + session.namespace() + " namespace.");
+      } else if (sources.size() == 1 && !prefix) {
+        session.print(sources.getFirst().path());
+      } else if (follow) {
+        followAll(session, sources);
+      } else {
+        for (Source source : sources) {
+          printLines(session, source);
+        }
       }
       return 0;
     }
   }
 
-  private String query() {
-    StringBuilder query = new StringBuilder("follow=").append(follow);
-    query.append("&previous=").append(previous).append("&timestamps=").append(timestamps);
-    if (container != null) {
-      query.append("&container=").append(Session.escaped(container));
+  private List<Source> sources(Session session) throws InterruptedException {
+    // With a pod and a container, the permission for pods/log is enough.
+    if (word != null && container != null && word.matches("(pod/)?[^/]+")) {
+      return List.of(source(session, word.substring(word.indexOf('/') + 1), container));
     }
-    if (tailLines != null) {
-      query.append("&tailLines=").append(tailLines);
+    List<ApiObject> pods =
+        word == null
+            ? ApiObject.list(session, Discovery.PODS, session.namespace(), selector)
+            : List.of(PodFinder.pod(session, PodFinder.object(session, word)));
+    List<Source> sources = new ArrayList<>();
+    for (ApiObject pod : pods) {
+      containers(pod).forEach(name -> sources.add(source(session, pod.name(), name)));
     }
-    return query.toString();
+    return sources;
   }
 
-  private static void copy(InputStream from, OutputStream to) throws IOException {
-    byte[] buffer = new byte[16 << 10];
-    for (int n = from.read(buffer); n >= 0; n = from.read(buffer)) {
-      to.write(buffer, 0, n);
-      to.flush();
+  private List<String> containers(ApiObject pod) {
+    if (container != null) {
+      return List.of(container);
     }
+    return allContainers
+        ? Stream.of("initContainers", "containers", "ephemeralContainers")
+            .flatMap(list -> PodFinder.containers(pod, list).stream())
+            .toList()
+        : List.of(PodFinder.defaultContainer(pod, this::notice));
+  }
+
+  private Source source(Session session, String pod, String name) {
+    StringBuilder path = new StringBuilder(Discovery.PODS.path(session.namespace(), pod));
+    path.append("/log?container=").append(Session.escaped(name)).append("&follow=").append(follow);
+    path.append("&previous=").append(previous).append("&timestamps=").append(timestamps);
+    int tail = tailLines != null ? tailLines : selector != null ? SELECTOR_TAIL_LINES : -1;
+    if (tail >= 0) {
+      path.append("&tailLines=").append(tail);
+    }
+    if (since.isPositive()) {
+      path.append("&sinceSeconds=").append(Math.ceilDiv(since.toNanos(), 1_000_000_000));
+    }
+    if (sinceTime != null) {
+      path.append("&sinceTime=").append(Session.escaped(sinceTime));
+    }
+    return new Source(path.toString(), prefix ? "[pod/" + pod + "/" + name + "] " : "");
+  }
+
+  private void followAll(Session session, List<Source> sources)
+      throws IOException, InterruptedException {
+    if (sources.size() > maxRequests) {
+      throw new IllegalArgumentException(
+          "cannot follow %s logs: the limit is %s; raise it with --max-log-requests"
+              .formatted(sources.size(), maxRequests));
+    }
+    CompletionService<Boolean> streams =
+        new ExecutorCompletionService<>(Thread::startVirtualThread);
+    for (Source source : sources) {
+      var unused =
+          streams.submit(() -> {
+            printLines(session, source);
+            return true;
+          });
+    }
+    try {
+      for (int i = 0; i < sources.size(); i++) {
+        streams.take().get();
+      }
+    } catch (ExecutionException failed) {
+      throw new IOException(
+          Objects.requireNonNullElse(failed.getCause(), failed).getMessage(), failed);
+    }
+  }
+
+  /** Writes whole lines, so that the logs of several containers do not mix within a line. */
+  private static void printLines(Session session, Source source) throws IOException {
+    byte[] start = source.prefix().getBytes(StandardCharsets.UTF_8);
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    try (ApiTransport.Answer response = session.stream(source.path(), "*/*");
+        InputStream text = new BufferedInputStream(response.body())) {
+      for (int next = text.read(); next >= 0 || line.size() > 0; next = text.read()) {
+        if (line.size() == 0) {
+          line.writeBytes(start);
+        }
+        line.write(next < 0 ? '\n' : next);
+        if (next < 0 || next == '\n' || line.size() >= MAX_LINE_BYTES) {
+          Session.write(System.out, line.toByteArray(), line.size());
+          line.reset();
+        }
+      }
+    }
+  }
+
+  private void notice(String line) {
+    spec.commandLine().getErr().println(line);
   }
 }

@@ -2,6 +2,8 @@ package kontiki.orchestrator.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import kontiki.orchestrator.api.tree.Json;
@@ -11,28 +13,40 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.Connection;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.HttpsClient;
+import kontiki.pki.transport.UpgradedConnection;
+import kontiki.pki.transport.streams.SpdyConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command's connection to a cluster: requests by path, answers as trees. Used by one thread.
+ * One command's connection to a cluster: requests by path, answers as trees. Any thread may send
+ * requests; only one uses discovery.
  */
 final class Session implements AutoCloseable {
   static final String JSON = "application/json";
   private static final int MAX_ANSWER_BYTES = 256 << 20;
 
   private final ApiClient client;
+  private final Connection connection;
   private final String namespace;
   private @Nullable Discovery discovery;
+  private @Nullable HttpsClient upgrades;
 
-  private Session(ApiClient client, String namespace) {
+  private Session(ApiClient client, Connection connection, String namespace) {
+    this.connection = connection;
     this.client = client;
     this.namespace = namespace;
   }
 
   static Session open(KubeConfig config, @Nullable String namespace) {
+    Connection connection = config.connection();
     return new Session(
-        ApiClient.connect(config), namespace == null ? config.connection().namespace() : namespace);
+        ApiClient.connect(config),
+        connection,
+        namespace == null ? connection.namespace() : namespace);
   }
 
   /** The namespace of what names none itself. */
@@ -118,12 +132,52 @@ final class Session implements AutoCloseable {
         InputStream body = response.body()) {
       byte[] buffer = new byte[16 << 10];
       for (int n = body.read(buffer); n >= 0; n = body.read(buffer)) {
-        System.out.write(buffer, 0, n);
-        if (System.out.checkError()) {
-          throw new IOException("cannot write to standard output");
-        }
+        write(System.out, buffer, n);
       }
     }
+  }
+
+  /** Writes and flushes; a PrintStream alone would ignore a closed pipe or a full disk. */
+  static void write(PrintStream out, byte[] bytes, int length) throws IOException {
+    out.write(bytes, 0, length);
+    if (out.checkError()) {
+      throw new IOException("cannot write the output: the pipe is closed or the disk is full");
+    }
+  }
+
+  /**
+   * Opens a SPDY connection to a pod's exec, attach or portforward subresource.
+   *
+   * @throws ApiException when the server refuses
+   */
+  SpdyConnection upgrade(String path, String protocol) throws IOException {
+    Headers.Builder headers =
+        Headers.builder()
+            .add("connection", "Upgrade")
+            .add("upgrade", "SPDY/3.1")
+            .add("x-stream-protocol-version", protocol)
+            .add("user-agent", "kontiki")
+            .add("content-length", "0");
+    String token = connection.bearer();
+    if (token != null) {
+      headers.add("authorization", "Bearer " + token);
+    }
+    URI uri = URI.create(client.server() + path);
+    UpgradedConnection upgraded =
+        upgrades().upgrade(new UpgradedConnection.Request("POST", uri, headers.build()));
+    if (upgraded.isAgreed()) {
+      return new SpdyConnection(upgraded);
+    }
+    try (upgraded) {
+      throw ApiClient.refusal(upgraded.status(), upgraded.refusal());
+    }
+  }
+
+  private synchronized HttpsClient upgrades() throws IOException {
+    if (upgrades == null) {
+      upgrades = HttpsClient.createHttp1(connection.identity());
+    }
+    return upgrades;
   }
 
   /** A query parameter's value, escaped. */

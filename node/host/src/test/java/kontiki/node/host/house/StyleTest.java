@@ -28,6 +28,9 @@ class StyleTest {
           "kontiki.node.proxy.relay.TcpRelay",
           // Strangers come in there, with and without TLS: docs/decisions/0018-gateway.md.
           "kontiki.node.gateway.wire.GatewayServer",
+          // The local ports of 'ctl port-forward' carry the user's own protocol, on loopback by
+          // default.
+          "kontiki.orchestrator.cli.PortForwarder",
           // A unix socket, where a container engine is pretended while AOT caches are recorded.
           "kontiki.node.host.record.PretendedEngine",
           // A byte-level proxy between members, on loopback, that cuts and delays their traffic.

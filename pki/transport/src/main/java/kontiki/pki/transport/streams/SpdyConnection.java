@@ -15,6 +15,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
+import java.util.Map;
 import kontiki.pki.transport.UpgradedConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -52,10 +53,15 @@ public final class SpdyConnection implements Closeable {
    * data away.
    */
   public int open(String header, String value) throws IOException {
+    return open(Map.of(header, value));
+  }
+
+  /** Opens a stream with several headers, whose names are in lower case. */
+  public int open(Map<String, String> headers) throws IOException {
     lastStream += 2;
     DefaultSpdySynStreamFrame opening =
         new DefaultSpdySynStreamFrame(lastStream, 0, NORMAL_PRIORITY);
-    opening.headers().set(header, value);
+    headers.forEach(opening.headers()::set);
     frames.write(opening);
     for (Object frame = frames.read(); frame != null; frame = frames.read()) {
       try {
@@ -63,7 +69,7 @@ public final class SpdyConnection implements Closeable {
           return lastStream;
         }
         if (frame instanceof SpdyRstStreamFrame || frame instanceof SpdyDataFrame) {
-          throw new IOException("the server refuses the stream " + value);
+          throw new IOException("the server refuses the stream " + headers);
         }
         answer(frame);
       } finally {

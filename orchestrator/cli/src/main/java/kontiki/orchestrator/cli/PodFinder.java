@@ -1,0 +1,79 @@
+package kontiki.orchestrator.cli;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Chooses the pod and container that {@code POD} or {@code TYPE/NAME} refers to. */
+final class PodFinder {
+  /** How long a workload may take to get its first pod. */
+  private static final Duration POD_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Duration POLL = Duration.ofMillis(250);
+
+  private PodFinder() {}
+
+  /** Reads the object itself; a plain name is that of a pod. */
+  static ApiObject object(Session session, String word) {
+    String[] parts = word.split("/", 2);
+    return parts.length == 1
+        ? ApiObject.get(session, Discovery.PODS, word)
+        : ApiObject.get(session, session.discovery().named(parts[0]).getFirst(), parts[1]);
+  }
+
+  /** The pod itself, or the best pod of a workload or Service: ready if possible, and newest. */
+  static ApiObject pod(Session session, ApiObject object) throws InterruptedException {
+    if (object.kind().equals("Pod")) {
+      return object;
+    }
+    Comparator<ApiObject> better =
+        Comparator.comparing((ApiObject pod) -> !pod.object("metadata").has("deletionTimestamp"))
+            .thenComparing(pod -> phase(pod).equals("Running"))
+            .thenComparing(pod -> "True".equals(pod.condition("Ready").string("status")))
+            .thenComparing(pod -> pod.string("metadata", "creationTimestamp"));
+    long deadline = System.nanoTime() + POD_TIMEOUT.toNanos();
+    while (System.nanoTime() - deadline < 0) {
+      Optional<ApiObject> best =
+          ApiObject.list(session, Discovery.PODS, object.namespace(), object.selector()).stream()
+              .max(better);
+      if (best.isPresent()) {
+        return best.get();
+      }
+      Thread.sleep(POLL);
+    }
+    throw new IllegalStateException(ObjectPrinter.name(object.json()) + " has no pods");
+  }
+
+  static String phase(ApiObject pod) {
+    return pod.string("status", "phase");
+  }
+
+  static boolean isCompleted(ApiObject pod) {
+    return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
+  }
+
+  /** The names in one of a pod's lists of containers, such as {@code initContainers}. */
+  static List<String> containers(ApiObject pod, String list) {
+    return pod.object("spec").objects(list).stream().map(one -> one.string("name", "")).toList();
+  }
+
+  /** The annotated default container, or else the first; reports a choice among several. */
+  static String defaultContainer(ApiObject pod, Consumer<String> notices) {
+    List<String> names = containers(pod, "containers");
+    String annotated =
+        pod.string("metadata", "annotations", "kubectl.kubernetes.io/default-container");
+    if (names.contains(annotated)) {
+      return annotated;
+    }
+    List<String> all = new ArrayList<>(names);
+    containers(pod, "initContainers").forEach(name -> all.add(name + " (init)"));
+    if (all.size() > 1) {
+      notices.accept(
+          "Defaulted container \"" + names.getFirst() + "\" out of: " + String.join(", ", all));
+    }
+    return names.getFirst();
+  }
+}

@@ -1,0 +1,222 @@
+package kontiki.orchestrator.cli;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Quantity;
+import kontiki.orchestrator.client.ApiException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki ctl top}: CPU and memory usage from the Metrics API. */
+@Command(
+    name = "top",
+    mixinStandardHelpOptions = true,
+    preprocessor = VerbPreprocessor.class,
+    description = "Show the CPU and memory usage of nodes or pods.",
+    footer = {"", "Examples:", "  kontiki ctl top nodes", "  kontiki ctl top pods -A"},
+    subcommands = {TopCommand.Nodes.class, TopCommand.Pods.class})
+final class TopCommand {
+  private static final String METRICS = "/apis/metrics.k8s.io/v1beta1";
+  private static final String CPU = "CPU(cores)";
+  private static final String MEMORY = "MEMORY(bytes)";
+
+  private TopCommand() {}
+
+  /** The values of {@code --sort-by}. */
+  enum SortBy {
+    cpu,
+    memory
+  }
+
+  /** One line of the table, with the usage that it is sorted by. */
+  private record Row(List<String> cells, Usage usage) {}
+
+  private record Usage(long milliCpu, long bytes) {
+    static Usage of(JsonObject quantities) {
+      return new Usage(
+          Quantity.parse(quantities.string("cpu", "0")).milli(),
+          Quantity.parse(quantities.string("memory", "0")).units());
+    }
+
+    Usage plus(Usage other) {
+      return new Usage(milliCpu + other.milliCpu, bytes + other.bytes);
+    }
+
+    String cpu() {
+      return milliCpu + "m";
+    }
+
+    String memory() {
+      return (bytes >> 20) + "Mi";
+    }
+  }
+
+  /** The options and the table that nodes and pods share. */
+  abstract static class AbstractSubcommand {
+    @Spec CommandSpec spec = CommandSpec.create();
+    @Mixin final ClusterOptions cluster = new ClusterOptions();
+
+    @Parameters(arity = "0..1", paramLabel = "NAME")
+    @Nullable String name;
+
+    @Option(
+        names = {"-l", "--selector"},
+        paramLabel = "LABELS",
+        description = "Only objects with these labels.")
+    @Nullable String selector;
+
+    @Option(names = "--sort-by", paramLabel = "cpu|memory", description = "Highest usage first.")
+    private @Nullable SortBy sortBy;
+
+    @Option(names = "--no-headers", description = "Leave the headings out.")
+    private boolean noHeaders;
+
+    /** The items of a collection that NAME or the selector chooses. */
+    List<JsonObject> read(Session session, String collection) {
+      if (name != null) {
+        return List.of(session.get(collection + "/" + Session.escaped(name)));
+      }
+      String query = selector == null ? "" : "?labelSelector=" + Session.escaped(selector);
+      try {
+        return session.get(collection + query).objects("items");
+      } catch (ApiException refused) {
+        if (refused.isNotFound()) {
+          throw new IllegalStateException(
+              "Metrics API not available: install metrics-server in this cluster", refused);
+        }
+        throw refused;
+      }
+    }
+
+    void print(List<String> headings, List<Row> rows) {
+      Comparator<Row> order =
+          Comparator.comparingLong(row ->
+              switch (sortBy) {
+                case null -> 0;
+                case cpu -> -row.usage().milliCpu();
+                case memory -> -row.usage().bytes();
+              });
+      List<List<String>> lines = new ArrayList<>(noHeaders ? List.of() : List.of(headings));
+      rows.stream()
+          .sorted(order.thenComparing(row -> String.join(" ", row.cells())))
+          .forEach(row -> lines.add(row.cells()));
+      spec.commandLine().getOut().print(new TableText().aligned(lines));
+      spec.commandLine().getOut().flush();
+    }
+  }
+
+  @Command(
+      name = "node",
+      aliases = {"nodes", "no"},
+      mixinStandardHelpOptions = true,
+      description = "Show the usage of nodes, also as a share of what is allocatable.",
+      footer = {"", "Examples:", "  kontiki ctl top nodes --sort-by memory"})
+  static final class Nodes extends AbstractSubcommand implements Callable<Integer> {
+    @Override
+    public Integer call() throws IOException {
+      try (Session session = cluster.open()) {
+        List<JsonObject> nodes = read(session, Discovery.NODES.path(""));
+        Map<String, Usage> usage = new HashMap<>();
+        for (JsonObject metrics : read(session, METRICS + "/nodes")) {
+          usage.put(Documents.name(metrics), Usage.of(metrics.ensureObject("usage")));
+        }
+        if (usage.isEmpty()) {
+          throw new IllegalStateException("metrics not available yet");
+        }
+        print(
+            List.of("NAME", CPU, "CPU(%)", MEMORY, "MEMORY(%)"),
+            nodes.stream().map(node -> row(node, usage.get(Documents.name(node)))).toList());
+        return 0;
+      }
+    }
+
+    private static Row row(JsonObject node, @Nullable Usage used) {
+      List<String> cells = new ArrayList<>(List.of(Documents.name(node)));
+      if (used == null) {
+        cells.addAll(Collections.nCopies(4, "<unknown>"));
+        return new Row(cells, new Usage(0, 0));
+      }
+      Usage all = Usage.of(node.ensureObject("status").ensureObject("allocatable"));
+      cells.addAll(List.of(used.cpu(), percent(used.milliCpu(), all.milliCpu())));
+      cells.addAll(List.of(used.memory(), percent(used.bytes(), all.bytes())));
+      return new Row(cells, used);
+    }
+
+    private static String percent(long part, long whole) {
+      return whole == 0 ? "<unknown>" : part * 100 / whole + "%";
+    }
+  }
+
+  @Command(
+      name = "pod",
+      aliases = {"pods", "po"},
+      mixinStandardHelpOptions = true,
+      description = "Show the usage of pods.",
+      footer = {"", "Examples:", "  kontiki ctl top pods -l app=web --containers"})
+  static final class Pods extends AbstractSubcommand implements Callable<Integer> {
+    @Option(
+        names = {"-A", "--all-namespaces"},
+        description = "In all namespaces.")
+    private boolean allNamespaces;
+
+    @Option(names = "--containers", description = "One line for each container.")
+    private boolean containers;
+
+    @Override
+    public Integer call() throws IOException {
+      try (Session session = cluster.open()) {
+        String scope = allNamespaces ? "" : "/namespaces/" + Session.escaped(session.namespace());
+        List<Row> rows = new ArrayList<>();
+        read(session, METRICS + scope + "/pods").forEach(pod -> addRows(pod, rows));
+        if (!rows.isEmpty()) {
+          print(cells("NAMESPACE", containers ? "POD" : "NAME", "NAME", CPU, MEMORY), rows);
+        } else if (read(session, "/api/v1" + scope + "/pods").isEmpty()) {
+          String where = allNamespaces ? "" : " in " + session.namespace() + " namespace.";
+          spec.commandLine().getErr().println("No resources found" + where);
+        } else {
+          throw new IllegalStateException("metrics not available yet");
+        }
+        return 0;
+      }
+    }
+
+    private void addRows(JsonObject pod, List<Row> rows) {
+      Map<String, Usage> usage = new TreeMap<>();
+      for (JsonObject container : pod.objects("containers")) {
+        String key = containers ? container.string("name", "") : "";
+        usage.merge(key, Usage.of(container.ensureObject("usage")), Usage::plus);
+      }
+      String namespace = pod.ensureObject("metadata").string("namespace", "");
+      usage.forEach((container, used) ->
+          rows.add(
+              new Row(
+                  cells(namespace, Documents.name(pod), container, used.cpu(), used.memory()),
+                  used)));
+    }
+
+    private List<String> cells(
+        String namespace, String pod, String container, String cpu, String memory) {
+      List<String> cells = new ArrayList<>(List.of(pod, cpu, memory));
+      if (containers) {
+        cells.add(1, container);
+      }
+      if (allNamespaces) {
+        cells.addFirst(namespace);
+      }
+      return cells;
+    }
+  }
+}

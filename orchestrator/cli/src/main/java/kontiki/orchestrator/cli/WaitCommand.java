@@ -1,0 +1,141 @@
+package kontiki.orchestrator.cli;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import kontiki.orchestrator.client.ApiException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki ctl wait}: waits for objects to be created, deleted or in a given state. */
+@Command(
+    name = "wait",
+    mixinStandardHelpOptions = true,
+    description = "Wait for a condition on objects.",
+    footer = {
+      "",
+      "Examples:",
+      "  kontiki ctl wait --for=condition=Ready pods -l app=web --timeout 2m",
+      "  kontiki ctl wait --for='jsonpath={.status.phase}=Succeeded' pod/migrate",
+      "  kontiki ctl wait --for=create secret/web-tls",
+      "  kontiki ctl wait --for=delete pods --all"
+    })
+final class WaitCommand implements Callable<Integer> {
+  private static final Duration CREATE_POLL = Duration.ofMillis(250);
+  private static final String TIMED_OUT = "timed out waiting for the condition";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(arity = "1..*", paramLabel = "TYPE [NAME...] | TYPE/NAME", hideParamSyntax = true)
+  private List<String> words = List.of();
+
+  @Option(
+      names = "--for",
+      required = true,
+      paramLabel = "CONDITION",
+      description = "create, delete, condition=TYPE[=STATUS] or jsonpath=PATH[=VALUE].")
+  private String condition = "";
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      converter = GoDurationConverter.class,
+      description = "For all objects together; 0 checks once, -1s has no limit (default: 30s).")
+  private Duration timeout = Duration.ofSeconds(30);
+
+  @Option(
+      names = {"-l", "--selector"},
+      paramLabel = "LABELS",
+      description = "The objects with these labels.")
+  private @Nullable String selector;
+
+  @Option(names = "--all", description = "All objects of the type.")
+  private boolean all;
+
+  @Option(
+      names = {"-A", "--all-namespaces"},
+      description = "With -l or --all: in all namespaces.")
+  private boolean allNamespaces;
+
+  private long startNanos;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    boolean create = condition.equalsIgnoreCase("create");
+    boolean delete = condition.equalsIgnoreCase("delete");
+    Predicate<ApiObject> test = create || delete ? _ -> create : WaitCondition.parse(condition);
+    try (Session session = cluster.open()) {
+      List<Target> targets = Target.parse(session.discovery(), words);
+      startNanos = System.nanoTime();
+      List<ApiObject> objects = new ArrayList<>();
+      for (Target target : targets) {
+        objects.addAll(create ? awaitCreation(session, target) : find(session, target, delete));
+      }
+      if (objects.isEmpty() && !delete) {
+        throw new IllegalStateException("no matching resources found");
+      }
+      int code = 0;
+      for (ApiObject object : objects) {
+        Predicate<Optional<ApiObject>> done =
+            delete
+                ? now -> now.filter(object::hasSameUid).isEmpty()
+                : now -> now.filter(test).isPresent();
+        if (create || ObjectWatch.of(session, object).until(remaining(), done)) {
+          spec.commandLine().getOut().println(ObjectPrinter.name(object.json()) + " condition met");
+        } else {
+          String name = object.resource().plural() + "/" + object.name();
+          spec.commandLine().getErr().println("error: " + TIMED_OUT + " on " + name);
+          code = 1;
+        }
+      }
+      return code;
+    }
+  }
+
+  private Duration remaining() {
+    return timeout.isNegative()
+        ? ObjectWatch.FOREVER
+        : timeout.minusNanos(System.nanoTime() - startNanos);
+  }
+
+  private List<ApiObject> awaitCreation(Session session, Target target)
+      throws InterruptedException {
+    List<ApiObject> found = find(session, target, true);
+    while (found.isEmpty()) {
+      if (!remaining().isPositive()) {
+        throw new IllegalStateException(TIMED_OUT);
+      }
+      Thread.sleep(CREATE_POLL);
+      found = find(session, target, true);
+    }
+    return found;
+  }
+
+  private List<ApiObject> find(Session session, Target target, boolean mayBeAbsent) {
+    if (target.name().isPresent() == (all || selector != null)) {
+      throw new IllegalArgumentException("specify either names, or -l LABELS or --all");
+    }
+    if (target.name().isEmpty()) {
+      String namespace = allNamespaces ? "" : session.namespace();
+      return ApiObject.list(session, target.resource(), namespace, selector);
+    }
+    try {
+      return List.of(ApiObject.get(session, target.resource(), target.name().get()));
+    } catch (ApiException refused) {
+      if (mayBeAbsent && refused.isNotFound()) {
+        return List.of();
+      }
+      throw refused;
+    }
+  }
+}
