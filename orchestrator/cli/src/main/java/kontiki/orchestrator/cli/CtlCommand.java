@@ -1,6 +1,8 @@
 package kontiki.orchestrator.cli;
 
+import java.util.List;
 import kontiki.orchestrator.cli.bench.BenchCommand;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -33,33 +35,61 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl why pod/web-6d4cf56db6-7x2lp",
       "  kontiki ctl history deployment/web",
       "  kontiki ctl undo deployment/web --to=1234"
-    },
-    subcommands = {
-      GetCommand.class,
-      DescribeCommand.class,
-      CreateCommand.class,
-      ApplyCommand.class,
-      DeleteCommand.class,
-      RunCommand.class,
-      ExposeCommand.class,
-      ScaleCommand.class,
-      RolloutCommand.class,
-      WaitCommand.class,
-      LogsCommand.class,
-      ExecCommand.class,
-      PortForwardCommand.class,
-      TopCommand.class,
-      TreeCommand.class,
-      ClaimsCommand.class,
-      HistoryCommand.class,
-      UndoCommand.class,
-      BenchCommand.class
     })
 public final class CtlCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create();
+  private static final List<Verb> VERBS =
+      List.of(
+          new Verb("get", GetCommand.class),
+          new Verb("describe", DescribeCommand.class),
+          new Verb("create", CreateCommand.class),
+          new Verb("run", RunCommand.class),
+          new Verb("expose", ExposeCommand.class),
+          new Verb("apply", ApplyCommand.class),
+          new Verb("delete", DeleteCommand.class),
+          new Verb("scale", ScaleCommand.class),
+          new Verb("rollout", RolloutCommand.class),
+          new Verb("wait", WaitCommand.class),
+          new Verb("logs", LogsCommand.class),
+          new Verb("exec", ExecCommand.class),
+          new Verb("port-forward", PortForwardCommand.class),
+          new Verb("top", TopCommand.class),
+          new Verb("tree", TreeCommand.class),
+          new Verb("claims", ClaimsCommand.class),
+          new Verb("history", HistoryCommand.class),
+          new Verb("undo", UndoCommand.class),
+          new Verb("bench", BenchCommand.class));
 
-  /** Made by the executable. */
-  public CtlCommand() {}
+  private record Verb(String name, Class<?> type) {}
+
+  private final List<Verb> verbs;
+  private CommandSpec spec = CommandSpec.create();
+
+  /** The command with all its verbs. */
+  public CtlCommand() {
+    this(List.of());
+  }
+
+  /**
+   * The command for one command line. If that names a verb, the others are left out, because
+   * reading their annotations would slow down every start.
+   *
+   * @param arguments of the executable, including the word {@code ctl}
+   */
+  public CtlCommand(List<String> arguments) {
+    List<String> words = arguments.subList(arguments.indexOf("ctl") + 1, arguments.size());
+    int at = VerbPreprocessor.verbIndex(words);
+    List<Verb> named =
+        VERBS.stream()
+            .filter(one -> at < words.size() && one.name().equals(words.get(at)))
+            .toList();
+    this.verbs = named.isEmpty() ? VERBS : named;
+  }
+
+  @Spec
+  void addVerbs(CommandSpec own) {
+    spec = own;
+    verbs.forEach(verb -> own.addSubcommand(verb.name(), new CommandLine(verb.type())));
+  }
 
   @Override
   public void run() {

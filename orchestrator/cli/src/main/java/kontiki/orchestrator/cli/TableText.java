@@ -29,6 +29,7 @@ final class TableText {
   }
 
   private static final int GAP = 3;
+  private static final int MIN_WIDTH = 3;
 
   /** The column widths so far. They only grow, so the rows of a watch stay under the headings. */
   private int[] widths = new int[0];
@@ -117,7 +118,7 @@ final class TableText {
         Arrays.copyOf(widths, lines.stream().mapToInt(List::size).reduce(widths.length, Math::max));
     for (List<String> line : lines) {
       for (int i = 0; i < line.size(); i++) {
-        widths[i] = Math.max(widths[i], line.get(i).length());
+        widths[i] = Math.max(Math.max(widths[i], MIN_WIDTH), line.get(i).length());
       }
     }
     StringBuilder out = new StringBuilder();

@@ -39,10 +39,7 @@ public final class VerbPreprocessor implements IParameterPreprocessor {
   public boolean preprocess(
       Stack<String> arguments, CommandSpec command, ArgSpec unused, Map<String, Object> info) {
     List<String> words = arguments.reversed();
-    int at = 0;
-    while (at < words.size() && isClusterFlag(words.get(at))) {
-      at += CLUSTER_FLAGS.contains(words.get(at)) ? 2 : 1;
-    }
+    int at = verbIndex(words);
     if (at >= words.size()) {
       return false;
     }
@@ -53,6 +50,15 @@ public final class VerbPreprocessor implements IParameterPreprocessor {
       throw kubectlOnly(command, command.name().equals("ctl") ? verb : command.name() + " " + verb);
     }
     return false;
+  }
+
+  /** The position after the leading cluster flags; it may be past the end. */
+  static int verbIndex(List<String> words) {
+    int at = 0;
+    while (at < words.size() && isClusterFlag(words.get(at))) {
+      at += CLUSTER_FLAGS.contains(words.get(at)) ? 2 : 1;
+    }
+    return at;
   }
 
   private static boolean isClusterFlag(String word) {

@@ -57,6 +57,10 @@ class CtlWatchTest {
               line -> assertThat(line).startsWith("one Opaque 2 "),
               line -> assertThat(line).startsWith("two Opaque 1 "),
               line -> assertThat(line).startsWith("two Opaque 1 "));
+      List<String> lines = table.awaitLines(5);
+      assertThat(lines.subList(1, 5))
+          .allSatisfy(line ->
+              assertThat(line.indexOf("Opaque")).isEqualTo(lines.getFirst().indexOf("TYPE")));
       assertThat(names.awaitLines(4))
           .containsExactly("secret/one", "secret/one", "secret/two", "secret/two");
     }

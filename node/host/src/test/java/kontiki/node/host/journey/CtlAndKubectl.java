@@ -1,0 +1,75 @@
+package kontiki.node.host.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import kontiki.node.host.Main;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.apiserver.Kubectl;
+
+/** Runs command lines with {@code kontiki ctl} and with the real kubectl, in one new namespace. */
+final class CtlAndKubectl {
+  private final Kubectl kubectl;
+
+  CtlAndKubectl(SmallHouse house, Path folder, String namespace) throws Exception {
+    kubectl = new Kubectl(Kubectl.all().getLast(), house.adminKubeconfig(), folder, namespace);
+    ctl("create ns " + namespace).ok();
+  }
+
+  /** Words are separated by spaces; a tilde stands for a space within a word. */
+  private static List<String> words(String line) {
+    return Stream.of(line.split(" ")).map(word -> word.replace('~', ' ')).toList();
+  }
+
+  /** The cluster flags come before the verb. */
+  Kubectl.Run ctl(String line) {
+    List<String> all =
+        new ArrayList<>(
+            List.of("ctl", "--kubeconfig=" + kubectl.kubeconfig(), "-n", kubectl.namespace()));
+    all.addAll(words(line));
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text);
+    return new Kubectl.Run(Main.run(out, out, all.toArray(String[]::new)), text.toString());
+  }
+
+  Kubectl.Run kubectl(String line) throws Exception {
+    return kubectl.run(words(line).toArray(String[]::new));
+  }
+
+  void apply(String manifest) throws Exception {
+    kubectl.feed(manifest, "apply", "--validate=false", "-f", "-").ok();
+  }
+
+  /** Both succeed and print the same text, which is returned. */
+  String same(String line) throws Exception {
+    String expected = kubectl(line).ok().output();
+    assertThat(ctl(line).ok().output()).as(line).isEqualTo(expected);
+    return expected;
+  }
+
+  /** Both fail, and both messages contain the text. */
+  void bothFail(String line, String message) throws Exception {
+    kubectl(line).fails().says(message);
+    ctl(line).fails().says(message);
+  }
+
+  /** Both build the same object in a client dry run. */
+  void sameObject(String line) throws Exception {
+    String dryRun = line.replaceFirst("( -- |$)", " --dry-run=client -o json$1");
+    // Before 1.34, kubectl prints an empty creation time.
+    String expected =
+        kubectl(dryRun)
+            .ok()
+            .output()
+            .replaceAll(
+                ",\\s*\"creationTimestamp\": null(?=\\s*})|\"creationTimestamp\": null,?", "");
+    assertThat(Json.parseObject(ctl(dryRun).ok().output()))
+        .as(line)
+        .isEqualTo(Json.parseObject(expected));
+  }
+}

@@ -1,0 +1,22 @@
+package kontiki.orchestrator.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** Only the verb that a command line names is loaded. */
+class CtlCommandTest {
+  @Test
+  void aNamedVerbIsTheOnlySubcommand() {
+    assertThat(verbs("ctl", "-n", "get", "--context=a", "logs", "run")).containsExactly("logs");
+    assertThat(verbs("ctl", "--help")).contains("get", "port-forward", "bench");
+    assertThat(verbs("ctl", "-n")).contains("get", "port-forward", "bench");
+  }
+
+  private static Set<String> verbs(String... arguments) {
+    return new CommandLine(new CtlCommand(List.of(arguments))).getSubcommands().keySet();
+  }
+}
