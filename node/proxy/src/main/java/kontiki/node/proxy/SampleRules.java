@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import kontiki.node.proxy.policy.PolicyPod;
 import kontiki.node.proxy.policy.PolicyRules;
 import kontiki.node.proxy.rules.Balancer;
@@ -28,7 +29,8 @@ public final class SampleRules {
    * the proxy's tables: load it only in a scratch network namespace.
    */
   public static String nftScript() {
-    List<ServicePlan> services = List.of(service(1, false, 0), service(2, true, 60));
+    List<ServicePlan> services =
+        List.of(service(1, 2, false), service(2, 100, false), service(3, 2, true));
     NetworkPolicy policy =
         new NetworkPolicyBuilder()
             .withNewMetadata()
@@ -63,7 +65,7 @@ public final class SampleRules {
             .replacement();
   }
 
-  private static ServicePlan service(int number, boolean externalLocal, int affinitySeconds) {
+  private static ServicePlan service(int number, int endpoints, boolean localWithAffinity) {
     return ServicePlan.of(
         new ServicePort(
             "default/sample-" + number + "/tcp/",
@@ -74,10 +76,10 @@ public final class SampleRules {
             80,
             30000 + number,
             false,
-            externalLocal,
-            affinitySeconds,
-            List.of(
-                new Endpoint(POD, 8080, true, true, true, false),
-                new Endpoint("10.244.0.3", 8080, false, true, true, false))));
+            localWithAffinity,
+            localWithAffinity ? 60 : 0,
+            IntStream.range(2, 2 + endpoints)
+                .mapToObj(i -> new Endpoint("10.244.0." + i, 8080, i == 2, true, true, false))
+                .toList()));
   }
 }

@@ -98,6 +98,20 @@ final class ServiceChains {
     }
   }
 
+  /** Adds one chain that picks among many endpoints at random, and returns its name. */
+  String addLarge(Door door, ServicePort service, List<Endpoint> endpoints) {
+    String name = name(door == Door.INTERNAL ? "large-service" : "large-external", service);
+    String targets =
+        IntStream.range(0, endpoints.size())
+            .mapToObj(i -> i + " : " + endpoints.get(i).address() + " . " + endpoints.get(i).port())
+            .collect(Collectors.joining(", "));
+    put(
+        name,
+        "meta l4proto %s dnat %s addr . port to numgen random mod %d map { %s };"
+            .formatted(service.protocol().word(), ip, endpoints.size(), targets));
+    return name;
+  }
+
   private String[] externalRules(ServicePort service, boolean here) {
     String cluster = name("cluster", service);
     if (!service.externalLocal()) {

@@ -10,6 +10,8 @@ import kontiki.node.proxy.rules.ServicePlan.Refusal;
 
 /** What one service adds to the nftables table. Pure. */
 final class ServiceEntries {
+  /** A larger service gets a chain of its own: thousands of shared maps would slow nft down. */
+  private static final int SHARED_ENDPOINTS_LIMIT = 64;
 
   /** An element of a map of {@link ServiceFrame}. */
   record Element(String map, String key, String value) {}
@@ -52,15 +54,20 @@ final class ServiceEntries {
         Door door = entrance.door().get();
         if (isSimple(plan, entrance, door)) {
           List<Endpoint> endpoints = door == Door.INTERNAL ? plan.internal() : plan.cluster();
-          String prefix = isAddress ? ServiceFrame.BY_ADDRESS : ServiceFrame.BY_PORT;
-          picks.add(ServiceFrame.pick(prefix, endpoints.size()));
-          elements.add(new Element(ServiceFrame.BALANCED + suffix, key, "goto " + picks.getLast()));
-          for (int i = 0; i < endpoints.size(); i++) {
-            Endpoint endpoint = endpoints.get(i);
-            elements.add(
-                new Element(prefix + i, key, endpoint.address() + " . " + endpoint.port()));
-            hairpins.add(endpoint.address() + " . " + endpoint.address());
+          String target;
+          if (endpoints.size() > SHARED_ENDPOINTS_LIMIT) {
+            target = chains.addLarge(door, plan.service(), endpoints);
+          } else {
+            String prefix = isAddress ? ServiceFrame.BY_ADDRESS : ServiceFrame.BY_PORT;
+            target = ServiceFrame.pick(prefix, endpoints.size());
+            picks.add(target);
+            for (int i = 0; i < endpoints.size(); i++) {
+              Endpoint one = endpoints.get(i);
+              elements.add(new Element(prefix + i, key, one.address() + " . " + one.port()));
+            }
           }
+          elements.add(new Element(ServiceFrame.BALANCED + suffix, key, "goto " + target));
+          endpoints.forEach(one -> hairpins.add(one.address() + " . " + one.address()));
           if (door == Door.EXTERNAL) {
             elements.add(new Element("masqueraded-" + suffix, key, "jump mark-it"));
           }

@@ -14,7 +14,12 @@ class SampleRulesTest {
   @Test
   void theRulesAvoidWhatNft102Rejects() {
     assertThat(SampleRules.nftScript())
-        .contains("numgen random", "dnat ip to", "update @", "table ip kontiki-policies")
+        .contains(
+            "numgen random",
+            "dnat ip to",
+            "dnat ip addr . port to",
+            "update @",
+            "table ip kontiki-policies")
         .doesNotContain("typeof")
         .doesNotContainPattern("\\. (numgen|jhash|symhash)|mod \\d+ \\.");
   }

@@ -87,8 +87,8 @@ class ServiceRulesTest {
 
   private static ServicePort random(Random random, int number) {
     Endpoint[] endpoints =
-        IntStream.range(0, random.nextInt(4))
-            .mapToObj(i -> ready("10.244.1." + (1 + random.nextInt(5) + i * 5), i % 2 == 0))
+        IntStream.range(0, random.nextInt(10) == 0 ? 70 : random.nextInt(4))
+            .mapToObj(i -> ready("10.244." + i + "." + (1 + random.nextInt(5)), i % 2 == 0))
             .toArray(Endpoint[]::new);
     boolean isLimited = random.nextInt(4) == 0;
     return new ServicePort(
@@ -114,6 +114,15 @@ class ServiceRulesTest {
     ServicePort better = Examples.web(ending("10.244.1.2", true), ready("10.244.2.2", false));
     assertThat(better.clusterEndpoints()).containsExactly(ready("10.244.2.2", false));
     assertThat(better.localEndpoints()).containsExactly(ending("10.244.1.2", true));
+  }
+
+  @Test
+  void aLargeServiceAddsNoMaps() {
+    Endpoint[] endpoints =
+        IntStream.range(0, 200)
+            .mapToObj(i -> ready("10.244.1." + i, true))
+            .toArray(Endpoint[]::new);
+    assertThat(rules(Examples.web(endpoints)).maps().keySet()).isEqualTo(rules().maps().keySet());
   }
 
   @Test
