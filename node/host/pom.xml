@@ -22,6 +22,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-gateway</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>chaos</artifactId></dependency>
+    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-toml</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

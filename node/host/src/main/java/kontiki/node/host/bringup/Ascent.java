@@ -18,6 +18,7 @@ import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.NodePlace;
+import kontiki.node.host.images.BuiltInImages;
 import kontiki.node.host.machine.Engine;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.supervise.ComponentReport;
@@ -26,6 +27,7 @@ import kontiki.node.host.supervise.LogFile;
 import kontiki.node.host.supervise.Phase;
 import kontiki.node.host.supervise.StateFile;
 import kontiki.node.host.supervise.Topology;
+import kontiki.node.host.teardown.Patience;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
@@ -33,7 +35,7 @@ import kontiki.pki.ca.PkiDirectory;
 
 /**
  * Watches a cluster come up: tells each component that became healthy and each node that became
- * ready, gives the images to the engines in between, and gives up with the reason when a component
+ * ready, waits for the built-in images in between, and gives up with the reason when a component
  * does not come up. For one thread.
  */
 final class Ascent {
@@ -75,7 +77,7 @@ final class Ascent {
         checkFailures(reports);
         if (!importing && enginesRun()) {
           importing = true;
-          startImport(images, imports);
+          awaitImport(images, imports);
         }
         if (!spec.hasControlPlane() || told.contains("apiserver")) {
           tellNodes(api);
@@ -188,15 +190,17 @@ final class Ascent {
         .allMatch(told::contains);
   }
 
-  private void startImport(Bringup.Awaited<List<Path>> images, CompletableFuture<Void> imports) {
+  /** The supervisor imports them. */
+  private void awaitImport(Bringup.Awaited<List<Path>> images, CompletableFuture<Void> imports) {
     Thread.ofVirtual()
         .start(() -> {
           try {
-            List<Path> archives = images.value();
-            for (NodePlace place : spec.places()) {
-              Engine.importImages(layout, place.name(), archives);
+            List<Path> unused = images.value();
+            if (!Patience.until(LIMIT, () -> BuiltInImages.arePresent(spec))) {
+              throw new IOException("see " + layout.log(Topology.SUPERVISOR));
             }
             timeline.step("images are imported: kontiki/pause, kontiki/kubia");
+            Engine.warnings(spec).forEach(warning -> timeline.step("warning: " + warning));
             imports.complete(null);
           } catch (IOException | InterruptedException | RuntimeException failed) {
             imports.completeExceptionally(failed);

@@ -66,7 +66,7 @@ public final class ContainerdConfiguration {
             "SystemdCgroup", false, "Root", layout.engine(node).resolve("runc").toString());
     JsonObject runc = JsonObject.of("runtime_type", "io.containerd.runc.v2", "options", options);
     return JsonObject.of()
-        .put("sandbox_image", ImageArchive.PAUSE)
+        .put("sandbox_image", ImageArchive.SANDBOX)
         .put("netns_mounts_under_state_dir", true)
         .put("stream_server_address", "127.0.0.1")
         .put("stream_server_port", "0")

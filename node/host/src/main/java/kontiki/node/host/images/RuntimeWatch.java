@@ -20,12 +20,13 @@ public final class RuntimeWatch {
   private RuntimeWatch() {}
 
   /**
-   * Brings containerd's configuration up to date, then keeps it so on threads of its own. Call it
-   * before containerd is started.
+   * Brings containerd's configuration up to date, then keeps it so and keeps the built-in images
+   * imported, on threads of its own. Call it before containerd is started.
    */
   public static void start(ClusterSpec spec) {
     List<String> problems = refresh(spec, List.of());
     Thread.ofVirtual().name("containerd-configuration").start(() -> follow(spec, problems));
+    Thread.ofVirtual().name("images").start(new BuiltInImages(spec)::run);
     if (spec.site().isMachine()) {
       Thread.ofVirtual().name("registries").start(new RegistrySync(spec)::run);
     }

@@ -15,6 +15,7 @@ import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.NodePlace;
 import kontiki.node.host.cluster.Site;
 import kontiki.node.host.images.ContainerdConfiguration;
+import kontiki.node.host.images.DropIns;
 import kontiki.node.host.images.HostFeatures;
 import kontiki.node.host.registry.HostsDirectory;
 import kontiki.node.host.registry.PrivateFiles;
@@ -39,8 +40,6 @@ public final class Engine {
 
   private static final String HEADER =
       "# Generated; edits are overwritten. Put additions in node-settings/containerd.conf.d.\n";
-
-  private static final Path BUSYBOX = Path.of("/bin/busybox");
 
   private Engine() {}
 
@@ -71,6 +70,7 @@ public final class Engine {
     Files.createDirectories(layout.cniConfiguration(node));
     OtherPlugins.prepare(cniPrograms(layout, node), Packages.cniPlugins());
     Files.createDirectories(hosts(layout, node));
+    Files.createDirectories(layout.nodeSettings().resolve(DropIns.DIRECTORY));
     Site site = ClusterSpec.read(layout.spec()).map(ClusterSpec::site).orElse(Site.DEVELOPMENT);
     refresh(layout, site, node);
   }
@@ -88,7 +88,7 @@ public final class Engine {
       hosts.write();
       HostFeatures host = HostFeatures.of(Path.of("/"));
       JsonObject own = ContainerdConfiguration.of(layout, node, host, hosts.credentials());
-      String configuration = Toml.write(own);
+      String configuration = Toml.write(new DropIns(layout, node).applyTo(own));
       SortedMap<String, String> variables = ProxyVariables.forRuntime(settings, site);
       variables.put(CONFIGURATION_HASH, Sha256.hex(configuration + variables));
       // The environment last: a change of it restarts containerd.
@@ -129,8 +129,9 @@ public final class Engine {
       for (Path file : new HostsDirectory(hosts(layout, place.name()), settings).overrides()) {
         warnings.add(file + " overrides the settings for its registry: delete it to use them");
       }
+      new DropIns(layout, place.name()).error().ifPresent(warnings::add);
     }
-    return warnings;
+    return warnings.stream().distinct().toList();
   }
 
   private static Path hosts(Layout layout, String node) {
@@ -146,12 +147,8 @@ public final class Engine {
     Files.createDirectories(layout.images());
     Path pause = layout.images().resolve("pause.tar");
     Path kubia = layout.images().resolve("kubia.tar");
-    if (!Files.exists(pause)) {
-      ImageArchive.pause(Architecture.host()).writeTo(pause);
-    }
-    if (!Files.exists(kubia)) {
-      ImageArchive.kubia(BUSYBOX).writeTo(kubia);
-    }
+    ImageArchive.pause(Architecture.host()).writeTo(pause);
+    ImageArchive.kubia(Packages.busybox()).writeTo(kubia);
     return List.of(pause, kubia);
   }
 

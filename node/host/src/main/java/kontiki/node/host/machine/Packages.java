@@ -2,37 +2,62 @@ package kontiki.node.host.machine;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.node.host.images.HostFeatures;
 
 /** The programs of the system that a cluster needs, and the packages that bring them. */
 public final class Packages {
 
   /** A package, and the files one of which shows that its content is there. */
   private record Needed(String name, List<String> anyOf) {
-    boolean isMissing() {
-      return anyOf.stream().map(Path::of).noneMatch(Files::exists);
+    Optional<Path> find(Path root) {
+      return anyOf.stream()
+          .map(file -> Path.of(root.toString(), file))
+          .filter(Files::exists)
+          .findFirst();
     }
   }
+
+  /** Debian's, the CNI project's and Fedora's. */
+  private static final List<String> CNI_DIRECTORIES =
+      List.of("/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni");
+
+  private static final Needed BUSYBOX = program("busybox-static", "busybox");
 
   private static final List<Needed> NEEDED =
       List.of(
           program("containerd", "containerd"),
           program("runc", "runc"),
           new Needed(
-              "containernetworking-plugins", List.of("/usr/lib/cni/bridge", "/opt/cni/bin/bridge")),
+              "containernetworking-plugins",
+              CNI_DIRECTORIES.stream().map(directory -> directory + "/bridge").toList()),
           program("nftables", "nft"),
           program("iptables", "iptables"),
           program("conntrack", "conntrack"),
-          program("busybox-static", "busybox"),
+          BUSYBOX,
           program("iproute2", "ip"),
           program("procps", "sysctl"),
           program("util-linux", "nsenter"));
 
+  /** The packages that Fedora and RHEL name differently from Debian. */
+  private static final Map<String, String> DNF_NAMES =
+      Map.of(
+          "iptables", "iptables-nft",
+          "conntrack", "conntrack-tools",
+          "busybox-static", "busybox",
+          "iproute2", "iproute",
+          "procps", "procps-ng");
+
+  private static final Path ROOT = Path.of("/");
   private static final Path POLICY = Path.of("/usr/sbin/policy-rc.d");
 
   private Packages() {}
@@ -45,14 +70,53 @@ public final class Packages {
             .toList());
   }
 
-  /** The packages to install; empty if everything is there. */
+  /** The packages to install, by their Debian names; empty if everything is there. */
   public static List<String> missing() {
-    return NEEDED.stream().filter(Needed::isMissing).map(Needed::name).toList();
+    return missing(ROOT, true);
+  }
+
+  /** Those without which nothing runs: an existing cluster still starts without AppArmor. */
+  public static List<String> missingToRun() {
+    return missing(ROOT, false);
+  }
+
+  static List<String> missing(Path root, boolean withAppArmor) {
+    List<String> missing = new ArrayList<>();
+    NEEDED.stream().filter(one -> one.find(root).isEmpty()).forEach(one -> missing.add(one.name()));
+    try {
+      if (withAppArmor
+          && HostFeatures.kernelHasAppArmor(root)
+          && !HostFeatures.of(root).appArmor()) {
+        missing.add("apparmor");
+      }
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+    return List.copyOf(missing);
+  }
+
+  /** What to tell a user whose host has no apt-get. */
+  public static String advice(List<String> missing) {
+    return advice(ROOT, missing);
+  }
+
+  static String advice(Path root, List<String> missing) {
+    if (!Files.exists(root.resolve("usr/bin/dnf"))) {
+      return "packages are missing: install your distribution's " + String.join(" ", missing);
+    }
+    return missing.stream()
+        .map(name -> DNF_NAMES.getOrDefault(name, name))
+        .collect(Collectors.joining(" ", "packages are missing: run 'dnf install ", "'"));
+  }
+
+  /** Where busybox is. */
+  public static Path busybox() {
+    return BUSYBOX.find(ROOT).orElse(Path.of("/bin/busybox"));
   }
 
   /** Where the CNI plugins are. */
   public static Path cniPlugins() {
-    return Stream.of("/usr/lib/cni", "/opt/cni/bin")
+    return CNI_DIRECTORIES.stream()
         .map(Path::of)
         .filter(folder -> Files.exists(folder.resolve("bridge")))
         .findFirst()
@@ -85,7 +149,7 @@ public final class Packages {
         Files.deleteIfExists(POLICY);
       }
     }
-    List<String> still = missing();
+    List<String> still = missing().stream().filter(packages::contains).toList();
     if (!still.isEmpty()) {
       throw new IOException("apt-get did not bring what is needed of: " + String.join(" ", still));
     }

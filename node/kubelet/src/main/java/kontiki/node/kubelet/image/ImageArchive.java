@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.UUID;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
@@ -23,6 +25,9 @@ import kontiki.orchestrator.api.value.Sha256;
 public record ImageArchive(String name, byte[] tar) {
   public static final String PAUSE = "docker.io/kontiki/pause:1";
   public static final String KUBIA = "docker.io/kontiki/kubia:latest";
+
+  /** The name of the pause image for sandboxes. No registry can have a host in .invalid. */
+  public static final String SANDBOX = "kontiki.invalid/pause:1";
 
   /** What a shell session in the sample image finds; the binary may know more. */
   private static final List<String> COMMANDS =
@@ -103,18 +108,26 @@ public record ImageArchive(String name, byte[] tar) {
           "xargs",
           "yes");
 
-  /** The image of the process that holds a pod's namespaces. */
+  /** Whether a full name is that of an image that Kontiki provides, and that is never pulled. */
+  public static boolean isBuiltIn(String name) {
+    return List.of(PAUSE, SANDBOX, KUBIA).contains(name);
+  }
+
+  /** The process that holds a pod's namespaces, named {@link #PAUSE} and {@link #SANDBOX}. */
   public static ImageArchive pause(Architecture architecture) {
     Tar layer = new Tar().file("pause", 0755, PauseProgram.elf(architecture));
     return archive(
-        PAUSE, architecture, layer.bytes(), "\"Entrypoint\":[\"/pause\"],\"WorkingDir\":\"/\"");
+        List.of(PAUSE, SANDBOX),
+        architecture,
+        layer.bytes(),
+        "\"Entrypoint\":[\"/pause\"],\"WorkingDir\":\"/\"");
   }
 
   /**
    * The sample: an HTTP server on port 8080 that answers every request with {@code You've hit
    * NAME}, NAME being the pod's host name.
    *
-   * @param busybox a statically linked busybox of the machine's own architecture
+   * @param busybox of this machine; if it is dynamically linked, its libraries are included
    */
   public static ImageArchive kubia(Path busybox) throws IOException {
     byte[] binary;
@@ -133,6 +146,9 @@ public record ImageArchive(String name, byte[] tar) {
             .directory("bin", 0755)
             .file("bin/busybox", 0755, binary);
     COMMANDS.forEach(command -> layer.link("bin/" + command, "busybox"));
+    for (Path library : SharedLibraries.of(busybox)) {
+      layer.file(library.toString().substring(1), 0755, Files.readAllBytes(library));
+    }
     layer
         .directory("etc", 0755)
         .file("etc/group", 0644, text("root:x:0:\nnogroup:x:65534:\n"))
@@ -143,7 +159,7 @@ public record ImageArchive(String name, byte[] tar) {
         .directory("root", 0700)
         .directory("tmp", 01777);
     return archive(
-        KUBIA,
+        List.of(KUBIA),
         Architecture.host(),
         layer.bytes(),
         "\"Env\":[\"PATH=/bin\"],\"Entrypoint\":[\"/app/kubia\"],\"WorkingDir\":\"/\","
@@ -157,18 +173,22 @@ public record ImageArchive(String name, byte[] tar) {
    * @param runtimeConfig the inside of what the OCI image configuration calls {@code config}
    */
   public static ImageArchive of(String name, byte[] layer, String runtimeConfig) {
-    return archive(name, Architecture.host(), layer, runtimeConfig);
+    return archive(List.of(name), Architecture.host(), layer, runtimeConfig);
   }
 
   /** Writes the archive; a reader sees the whole file or none. */
   public void writeTo(Path file) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(temporary, tar);
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID());
+    try {
+      Files.write(temporary, tar);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
   }
 
   private static ImageArchive archive(
-      String name, Architecture architecture, byte[] layer, String runtimeConfig) {
+      List<String> names, Architecture architecture, byte[] layer, String runtimeConfig) {
     String layerDigest = Sha256.hex(layer);
     byte[] config =
         text(
@@ -188,23 +208,32 @@ public record ImageArchive(String name, byte[] tar) {
                     descriptor("application/vnd.oci.image.config.v1+json", config),
                     descriptor("application/vnd.oci.image.layer.v1.tar", layer)));
     String described = descriptor("application/vnd.oci.image.manifest.v1+json", manifest);
+    StringJoiner entries = new StringJoiner(",");
+    StringJoiner tags = new StringJoiner("\",\"");
+    for (String name : names) {
+      entries.add(
+          """
+          %s,"platform":{"architecture":"%s","os":"linux"},\
+          "annotations":{"io.containerd.image.name":"%s","org.opencontainers.image.ref.name":"%s"}}\
+          """
+              .formatted(
+                  described.substring(0, described.length() - 1),
+                  architecture.oci(),
+                  name,
+                  name.substring(name.lastIndexOf(':') + 1)));
+      tags.add(name.replaceFirst("^docker\\.io/", ""));
+    }
     byte[] index =
         text(
             """
             {"schemaVersion":2,"mediaType":"application/vnd.oci.image.index.v1+json",\
-            "manifests":[%s,"platform":{"architecture":"%s","os":"linux"},\
-            "annotations":{"io.containerd.image.name":"%s","org.opencontainers.image.ref.name":"%s"}}]}\
+            "manifests":[%s]}\
             """
-                .formatted(
-                    described.substring(0, described.length() - 1),
-                    architecture.oci(),
-                    name,
-                    name.substring(name.lastIndexOf(':') + 1)));
+                .formatted(entries));
     byte[] docker =
         text(
             "[{\"Config\":\"blobs/sha256/%s\",\"RepoTags\":[\"%s\"],\"Layers\":[\"blobs/sha256/%s\"]}]"
-                .formatted(
-                    Sha256.hex(config), name.replaceFirst("^docker\\.io/", ""), layerDigest));
+                .formatted(Sha256.hex(config), tags, layerDigest));
     Tar tar =
         new Tar()
             .file("oci-layout", 0644, text("{\"imageLayoutVersion\":\"1.0.0\"}"))
@@ -215,7 +244,7 @@ public record ImageArchive(String name, byte[] tar) {
     for (byte[] blob : List.of(config, manifest, layer)) {
       tar.file("blobs/sha256/" + Sha256.hex(blob), 0644, blob);
     }
-    return new ImageArchive(name, tar.bytes());
+    return new ImageArchive(names.getFirst(), tar.bytes());
   }
 
   private static String descriptor(String mediaType, byte[] blob) {

@@ -1,0 +1,190 @@
+package kontiki.node.host;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import kontiki.node.host.bringup.Clusters;
+import kontiki.node.host.cluster.Called;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.images.ImageName;
+import kontiki.node.host.images.MachineImages;
+import kontiki.node.host.images.Progress;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki image}: the images of all nodes on this machine. */
+@Command(
+    name = "image",
+    mixinStandardHelpOptions = true,
+    description = "Load, list and remove the images of all nodes on this machine. Needs root.",
+    subcommands = {ImageCommand.Load.class, ImageCommand.Ls.class, ImageCommand.Rm.class},
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + Called.IN_HELP + " image load app.tar",
+      "  sudo " + Called.IN_HELP + " image ls",
+      "  sudo " + Called.IN_HELP + " image rm app:1"
+    })
+public final class ImageCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--data-dir",
+      scope = ScopeType.INHERIT,
+      paramLabel = "DIR",
+      description = "The cluster's directory (default: the running cluster's).")
+  private @Nullable Path dataDirectory;
+
+  /** Made by the executable. */
+  public ImageCommand() {}
+
+  @Override
+  public Integer call() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+    return 0;
+  }
+
+  private static MachineImages open(CommandSpec subcommand) throws IOException {
+    Path folder = Clusters.folder(((ImageCommand) subcommand.parent().userObject()).dataDirectory);
+    ClusterSpec cluster =
+        Clusters.in(folder)
+            .orElseThrow(() ->
+                new IOException(
+                    "there is no cluster in %s: start one with '%s up'"
+                        .formatted(folder, Called.NAME)));
+    return MachineImages.connect(cluster);
+  }
+
+  /** {@code kontiki image load}. */
+  @Command(
+      name = "load",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Load images into all nodes on this machine. Pods use a loaded image without pulling it,",
+        "whatever their pull policy, and it is never garbage-collected."
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  sudo " + Called.IN_HELP + " image load app.tar db.tar.gz",
+        "  sudo " + Called.IN_HELP + " image load app:1              from Docker or Podman",
+        "  sudo " + Called.IN_HELP + " image load oci.tar --name app:1",
+        "  podman save app:1 | sudo " + Called.IN_HELP + " image load -"
+      })
+  static final class Load implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "ARCHIVE",
+        description =
+            "Output of 'docker save' or an OCI archive, plain or gzip; '-' for standard input; or"
+                + " the name of an image in the local Docker or Podman.")
+    private List<String> sources = List.of();
+
+    @Option(
+        names = {"--name", "--tag", "-t"},
+        paramLabel = "NAME[:TAG]",
+        description = "Name the image this way, instead of as the archive does. Repeatable.")
+    private List<String> names = List.of();
+
+    @Override
+    public Integer call() throws IOException {
+      if (!names.isEmpty() && sources.size() > 1) {
+        throw new ParameterException(spec.commandLine(), "--name works with one archive only");
+      }
+      if (sources.contains("-") && isTerminal(0)) {
+        throw new ParameterException(spec.commandLine(), "pipe an archive into 'image load -'");
+      }
+      List<String> full = names.stream().map(ImageName::full).toList();
+      PrintWriter err = spec.commandLine().getErr();
+      try (MachineImages images = open(spec)) {
+        for (String source : sources) {
+          List<String> warnings = new ArrayList<>();
+          List<String> loaded;
+          try (Progress progress = new Progress(err, isTerminal(2))) {
+            loaded = images.load(source, full, System.in, progress, warnings::add);
+          }
+          warnings.forEach(warning -> err.println("warning: " + warning));
+          loaded.forEach(name -> spec.commandLine().getOut().println("Loaded " + name));
+        }
+      }
+      return 0;
+    }
+
+    /** {@link System#console} is of no use here: there is none when the archive is piped in. */
+    private static boolean isTerminal(int descriptor) throws IOException {
+      Path link = Path.of("/proc/self/fd/" + descriptor);
+      return Files.isSymbolicLink(link)
+          && Files.readSymbolicLink(link).toString().matches("/dev/(pts/|tty).*");
+    }
+  }
+
+  /** {@code kontiki image ls}. */
+  @Command(
+      name = "ls",
+      aliases = "list",
+      mixinStandardHelpOptions = true,
+      description = "List the images, and the nodes that have them.")
+  static final class Ls implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() throws IOException {
+      List<MachineImages.Listed> rows;
+      try (MachineImages images = open(spec)) {
+        rows = images.list();
+      }
+      int width = rows.stream().mapToInt(row -> row.name().length()).max().orElse(1);
+      String format = "%-" + width + "s  %-12s  %10s  %-8s  %s%n";
+      PrintWriter out = spec.commandLine().getOut();
+      out.printf(format, "NAME", "ID", "SIZE", "SOURCE", "NODES");
+      for (MachineImages.Listed row : rows) {
+        String nodes = String.join(",", row.nodes());
+        out.printf(format, row.name(), row.id(), Progress.size(row.bytes()), row.source(), nodes);
+      }
+      out.flush();
+      return 0;
+    }
+  }
+
+  /** {@code kontiki image rm}. */
+  @Command(
+      name = "rm",
+      aliases = "remove",
+      mixinStandardHelpOptions = true,
+      description = "Remove images from all nodes on this machine.",
+      footer = {"", "Example:", "  sudo " + Called.IN_HELP + " image rm app:1 3f57d9401f8d"})
+  static final class Rm implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(arity = "1..*", paramLabel = "IMAGE", description = "A name, or an ID from 'ls'.")
+    private List<String> names = List.of();
+
+    @Option(
+        names = {"-f", "--force"},
+        description = "Also remove an image that is in use. Its containers keep running.")
+    private boolean force;
+
+    @Override
+    public Integer call() throws IOException {
+      try (MachineImages images = open(spec)) {
+        for (String name : names) {
+          String nodes = String.join(", ", images.remove(name, force));
+          spec.commandLine().getOut().println("Removed " + name + " from " + nodes);
+        }
+      }
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package kontiki.node.host.images;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Sha256;
+
+/**
+ * One image of an archive, for this machine's architecture, whose blobs match their digests.
+ *
+ * @param names full names; empty if the archive has none for it
+ * @param manifest the text of its manifest
+ */
+record ArchivedImage(
+    List<String> names, String manifestType, String manifest, Blob config, List<Blob> layers) {
+
+  /** Content in the archive, by its {@code sha256:} digest. */
+  record Blob(String digest, TarFile.Entry entry) {
+    String path() {
+      return "blobs/" + digest.replace(':', '/');
+    }
+  }
+
+  /** The image ID, as the CRI reports it. */
+  String id() {
+    return config.digest();
+  }
+
+  List<Blob> blobs() {
+    return Stream.concat(Stream.of(config), layers.stream()).distinct().toList();
+  }
+
+  long bytes() {
+    return blobs().stream().mapToLong(blob -> blob.entry().size()).sum();
+  }
+
+  ArchivedImage named(List<String> others) {
+    return new ArchivedImage(others, manifestType, manifest, config, layers);
+  }
+
+  /** Writes an OCI archive of only this image, under one name. */
+  void write(String name, TarFile from, OutputStream out, Progress progress) throws IOException {
+    for (Blob blob : blobs()) {
+      out.write(TarFile.header(blob.path(), blob.entry().size()));
+      from.copy(blob.entry(), out, progress);
+      out.write(new byte[TarFile.padding(blob.entry().size())]);
+    }
+    byte[] bytes = manifest.getBytes(StandardCharsets.UTF_8);
+    String hex = Sha256.hex(bytes);
+    JsonObject descriptor =
+        JsonObject.of("mediaType", manifestType, "digest", "sha256:" + hex, "size", bytes.length)
+            .put("annotations", JsonObject.of(ArchiveReader.NAME, name));
+    write(out, "blobs/sha256/" + hex, bytes);
+    write(out, "oci-layout", Json.write(JsonObject.of("imageLayoutVersion", "1.0.0")));
+    // Last, so that a stream that breaks off creates no image.
+    write(
+        out,
+        "index.json",
+        Json.write(JsonObject.of("schemaVersion", 2, "manifests", JsonArray.of(descriptor))));
+    out.write(new byte[2 * TarFile.BLOCK]);
+  }
+
+  private static void write(OutputStream out, String name, byte[] content) throws IOException {
+    out.write(TarFile.header(name, content.length));
+    out.write(content);
+    out.write(new byte[TarFile.padding(content.length)]);
+  }
+}

@@ -1,0 +1,135 @@
+package kontiki.node.host.images;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import kontiki.node.cri.CriException;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.Layout;
+import kontiki.node.host.cluster.NodePlace;
+import kontiki.node.host.machine.Engine;
+import kontiki.node.host.machine.Packages;
+import kontiki.node.kubelet.image.Architecture;
+import kontiki.node.kubelet.image.ImageArchive;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Imports the pause image and the sample image into each node when the supervisor starts, and again
+ * whenever one is missing. It also removes what an interrupted load has left. Runs on one thread.
+ */
+public final class BuiltInImages {
+  private static final Logger LOG = LoggerFactory.getLogger(BuiltInImages.class);
+  private static final Duration PERIOD = Duration.ofSeconds(3);
+
+  /** While the first containerd starts: pods wait for the pause image. */
+  private static final Duration STARTUP_PERIOD = Duration.ofMillis(100);
+
+  private static final int STARTUP_ROUNDS = 300;
+
+  private final ClusterSpec spec;
+  private final Layout layout;
+
+  BuiltInImages(ClusterSpec spec) {
+    this.spec = spec;
+    this.layout = spec.layout();
+  }
+
+  /** Whether every node of this machine responds and has them. */
+  public static boolean arePresent(ClusterSpec spec) {
+    for (NodePlace place : spec.places()) {
+      try (NodeImages node = new NodeImages(spec.layout(), place.name())) {
+        if (node.find(ImageArchive.SANDBOX).isEmpty() || node.find(ImageArchive.KUBIA).isEmpty()) {
+          return false;
+        }
+      } catch (CriException starting) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Runs until its thread is interrupted. */
+  void run() {
+    List<Watched> nodes =
+        spec.places().stream().map(one -> new Watched(new NodeImages(layout, one.name()))).toList();
+    try {
+      for (long round = 0; ; round++) {
+        nodes.forEach(Watched::check);
+        boolean isStarting =
+            round < STARTUP_ROUNDS && nodes.stream().anyMatch(node -> node.isFirstCheck);
+        Thread.sleep(isStarting ? STARTUP_PERIOD : PERIOD);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    } finally {
+      nodes.forEach(node -> node.images.close());
+    }
+  }
+
+  private final class Watched {
+    private final NodeImages images;
+    private boolean isFirstCheck = true;
+    private String logged = "";
+
+    Watched(NodeImages images) {
+      this.images = images;
+    }
+
+    void check() {
+      try {
+        if (Files.exists(layout.engineSocket(images.node()))) {
+          importMissing();
+          discardLeftovers();
+          logged = "";
+        }
+      } catch (CriException down) {
+        // The supervisor reports and restarts a containerd that does not respond.
+        LOG.debug("cannot list images: node={} reason={}", images.node(), down.getMessage());
+      } catch (IOException failed) {
+        isFirstCheck = false;
+        if (!logged.equals(failed.getMessage())) {
+          LOG.warn("cannot import images: node={} reason={}", images.node(), failed.getMessage());
+        }
+        logged = String.valueOf(failed.getMessage());
+      }
+    }
+
+    private void importMissing() throws IOException {
+      if (images.find(ImageArchive.SANDBOX).isEmpty()
+          || images.find(ImageArchive.PAUSE).isEmpty()) {
+        Path pause = Files.createDirectories(layout.images()).resolve("pause.tar");
+        ImageArchive.pause(Architecture.host()).writeTo(pause);
+        add(pause);
+      }
+      // At the first check too, because the archive may be newer than the image.
+      if (images.find(ImageArchive.KUBIA).isEmpty() || isFirstCheck) {
+        Path kubia = Files.createDirectories(layout.images()).resolve("kubia.tar");
+        if (!Files.exists(kubia)) {
+          ImageArchive.kubia(Packages.busybox()).writeTo(kubia);
+        }
+        add(kubia);
+      }
+      isFirstCheck = false;
+    }
+
+    private void add(Path archive) throws IOException {
+      Engine.importImages(layout, images.node(), List.of(archive));
+      LOG.info("imported: node={} archive={}", images.node(), archive.getFileName());
+    }
+
+    private void discardLeftovers() throws IOException {
+      if (images.hasStaged()) {
+        try (FileChannel lock = MachineImages.lockFile(layout)) {
+          if (lock.tryLock() != null) {
+            images.discardStaged();
+            LOG.info("removed the leftovers of an interrupted load: node={}", images.node());
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package kontiki.node.host.images;
+
+import static kontiki.node.host.images.ContainerdConfiguration.CRI;
+import static kontiki.node.host.images.ContainerdConfiguration.NRI;
+import static kontiki.node.host.images.ContainerdConfiguration.OPT;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import kontiki.node.cri.CriClient;
+import kontiki.node.cri.CriException;
+import kontiki.node.host.registry.PrivateFiles;
+import kontiki.node.host.registry.Toml;
+import kontiki.node.host.teardown.Patience;
+import kontiki.node.host.teardown.Trees;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+
+/**
+ * Asks the installed containerd whether it accepts a configuration. It validates its CRI settings
+ * only at startup, so this starts a second, empty containerd in a scratch directory.
+ */
+final class ContainerdTrial {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final Path directory;
+  private final Path file;
+  private final Path socket;
+
+  ContainerdTrial(Path directory) {
+    this.directory = directory;
+    this.file = directory.resolve("config.toml");
+    this.socket = directory.resolve("c.sock");
+  }
+
+  /** Why containerd rejects it; empty if it does not. */
+  Optional<String> failure(JsonObject configuration) throws IOException {
+    Trees.delete(directory);
+    try {
+      PrivateFiles.write(file, Toml.write(configuration));
+      Optional<String> failure;
+      try (Subprocess dump =
+          new Subprocess(List.of("containerd", "-c", file.toString(), "config", "dump"))) {
+        failure = dump.failure();
+      }
+      return failure.isPresent() ? failure : start(isolated(configuration));
+    } finally {
+      Trees.delete(directory);
+    }
+  }
+
+  private Optional<String> start(JsonObject configuration) throws IOException {
+    PrivateFiles.write(file, Toml.write(configuration));
+    try (Subprocess containerd = new Subprocess(List.of("containerd", "-c", file.toString()))) {
+      if (!Patience.until(TIMEOUT, () -> !containerd.isAlive() || responds())) {
+        return Optional.of("containerd did not start in time (touch the file to try again)");
+      }
+      return containerd.isAlive() ? Optional.empty() : containerd.failure();
+    }
+  }
+
+  private boolean responds() {
+    if (!Files.exists(socket)) {
+      return false;
+    }
+    try (CriClient runtime = CriClient.open(socket)) {
+      return runtime.status(false).hasStatus();
+    } catch (CriException starting) {
+      return false;
+    }
+  }
+
+  /**
+   * Only the CRI settings, with nothing that the running containerd uses: an empty one would
+   * garbage-collect a shared snapshotter, and could not listen on the same ports.
+   */
+  private JsonObject isolated(JsonObject configuration) {
+    JsonObject cri = configuration.ensureObject("plugins").ensureObject(CRI).deepCopy();
+    cri.put("stream_server_port", "0").ensureObject("containerd").put("snapshotter", "native");
+    return JsonObject.of("version", 2L)
+        .put("root", directory.resolve("root").toString())
+        .put("state", directory.resolve("state").toString())
+        .put("disabled_plugins", configuration.ensureList("disabled_plugins"))
+        .put("required_plugins", JsonArray.of(CRI))
+        .put("grpc", JsonObject.of("address", socket.toString()))
+        .put(
+            "plugins",
+            JsonObject.of(CRI, cri)
+                .put(OPT, JsonObject.of("path", directory.resolve("opt").toString()))
+                .put(NRI, JsonObject.of("disable", true)));
+  }
+}

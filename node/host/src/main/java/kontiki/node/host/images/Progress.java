@@ -1,0 +1,82 @@
+package kontiki.node.host.images;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Locale;
+
+/**
+ * Shows the progress of one step at a time: a bar that is redrawn on a terminal, and otherwise a
+ * line at the start of each step and every few seconds. For one thread.
+ */
+public final class Progress implements AutoCloseable {
+  private static final int WIDTH = 24;
+  private static final int MAX_STEP_LENGTH = 26;
+  private static final Duration REDRAW = Duration.ofMillis(100);
+  private static final Duration NEXT_LINE = Duration.ofSeconds(5);
+  private static final String ERASE_LINE = "\r\033[K";
+
+  private final PrintWriter out;
+  private final boolean isTerminal;
+  private String step = "";
+  private long totalBytes;
+  private long doneBytes;
+  private long shownAtNanos;
+
+  public Progress(PrintWriter out, boolean isTerminal) {
+    this.out = out;
+    this.isTerminal = isTerminal;
+  }
+
+  /**
+   * Starts a step.
+   *
+   * @param bytes how much there is to do; 0 if that is unknown
+   */
+  void begin(String name, long bytes) {
+    step = name;
+    totalBytes = bytes;
+    doneBytes = 0;
+    show();
+  }
+
+  void advance(long bytes) {
+    doneBytes += bytes;
+    if (System.nanoTime() - shownAtNanos > (isTerminal ? REDRAW : NEXT_LINE).toNanos()) {
+      show();
+    }
+  }
+
+  private void show() {
+    shownAtNanos = System.nanoTime();
+    String amount = doneBytes == 0 ? "" : size(doneBytes);
+    if (totalBytes > 0) {
+      int filled = (int) Math.min(WIDTH, doneBytes * WIDTH / totalBytes);
+      String bar = "[" + "#".repeat(filled) + "-".repeat(WIDTH - filled) + "] ";
+      amount = (isTerminal ? bar : "") + size(doneBytes) + " of " + size(totalBytes);
+    }
+    if (isTerminal) {
+      // A line that wraps cannot be redrawn.
+      String name = step.substring(0, Math.min(step.length(), MAX_STEP_LENGTH));
+      out.print(ERASE_LINE + name + " " + amount);
+    } else {
+      out.println(amount.isEmpty() ? step : step + ": " + amount);
+    }
+    out.flush();
+  }
+
+  /** Erases the bar. */
+  @Override
+  public void close() {
+    if (isTerminal) {
+      out.print(ERASE_LINE);
+      out.flush();
+    }
+  }
+
+  /** Such as {@code 12.5 MiB}. */
+  public static String size(long bytes) {
+    int unit = Math.clamp((63 - Long.numberOfLeadingZeros(bytes)) / 10, 1, 3);
+    double amount = (double) bytes / (1L << (10 * unit));
+    return String.format(Locale.ROOT, "%.1f %siB", amount, "KMG".charAt(unit - 1));
+  }
+}

@@ -1,0 +1,28 @@
+package kontiki.node.kubelet.image;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The files of the host that a dynamically linked program needs in order to run. */
+final class SharedLibraries {
+  private static final Pattern LIBRARY = Pattern.compile("(?m)(?:^\\s*|=> )(/\\S+) \\(0x");
+
+  private SharedLibraries() {}
+
+  /** Its loader and libraries, sorted; none if it is statically linked. */
+  static List<Path> of(Path program) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder("ldd", program.toString());
+    builder.environment().keySet().removeIf(name -> name.startsWith("LD_"));
+    Process ldd = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    String output = new String(ldd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return LIBRARY
+        .matcher(output)
+        .results()
+        .map(found -> Path.of(found.group(1)))
+        .sorted()
+        .toList();
+  }
+}
