@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -195,7 +196,6 @@ public final class Topology {
             .add("--requestheader-client-ca-file", pki.authority(CertificateSet.API_SERVER))
             // That authority signs other clients too, who may speak for nobody.
             .add("--requestheader-allowed-names", "front-proxy-client")
-            .add("--authorization-mode", "Node,RBAC")
             .add("--enable-bootstrap-token-auth", site.isMachine());
     Path secrets = SecretKeys.in(pki.root());
     if (Files.exists(secrets)) {
@@ -253,11 +253,15 @@ public final class Topology {
 
   private ProcessSpec engine(String node) {
     String name = engineName(node);
+    SortedMap<String, String> settings = Engine.environment(layout, node);
+    SortedMap<String, String> environment =
+        Launcher.withSettings(Launcher.mark(spec, name), settings);
+    environment.putAll(settings);
     return new ProcessSpec(
         name,
         namespace(name),
         List.of("containerd", "-c", layout.node(node).resolve("containerd.toml").toString()),
-        Launcher.mark(spec, name),
+        environment,
         layout.log(name),
         List.of(new Component(name, new Probe.Engine(layout.engineSocket(node)))));
   }
@@ -317,7 +321,7 @@ public final class Topology {
             .add("--node-ca-file", pki.authority(CertificateSet.NODE))
             .add("--cluster-dns", site.dnsAddress())
             .add("--cluster-domain", site.domain())
-            .add("--upstream-dns", site.isMachine() ? RESOLVER : layout.resolver());
+            .add("--upstream-dns", site.isMachine() ? RESOLVER : layout.nodeResolvConf());
     if (site.isMachine()) {
       arguments.add("--cni-bin-dir", Engine.cniPrograms(layout, node));
     }
@@ -348,7 +352,8 @@ public final class Topology {
 
   /** A process of one role. */
   private ProcessSpec alone(Role role) {
-    return process(role.name(), List.of(role), role.options(), role.arguments().words());
+    return process(
+        role.name(), List.of(role), role.options(), role.arguments().with(spec.arguments()));
   }
 
   /** A process of several roles. */
@@ -358,7 +363,7 @@ public final class Topology {
       if (words.size() > 1) {
         words.add(Launcher.AND);
       }
-      words.addAll(role.arguments().words());
+      words.addAll(role.arguments().with(spec.arguments()));
     }
     return process(name, roles, options, words);
   }
@@ -369,7 +374,7 @@ public final class Topology {
         name,
         namespace(name),
         Launcher.command(options, layout, arguments),
-        Launcher.environment(spec, name, options),
+        Launcher.withSettings(Launcher.environment(spec, name, options), arguments),
         layout.log(name),
         roles.stream().map(role -> new Component(role.name(), role.probe())).toList());
   }

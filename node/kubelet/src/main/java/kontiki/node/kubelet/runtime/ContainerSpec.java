@@ -25,6 +25,7 @@ import kontiki.node.cri.pb.LinuxContainerConfig;
 import kontiki.node.cri.pb.LinuxContainerResources;
 import kontiki.node.cri.pb.Mount;
 import kontiki.node.cri.pb.MountPropagation;
+import kontiki.node.kubelet.plan.Containers;
 import kontiki.node.kubelet.plan.SpecHash;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ public final class ContainerSpec {
   private final ClusterObjects objects;
   private final VolumeParts parts;
   private final Node node;
+  private final SeLinuxRelabeling relabeling;
 
   /**
    * The machine that containers are made for.
@@ -59,6 +61,12 @@ public final class ContainerSpec {
       BooleanSupplier recursiveReadOnly) {}
 
   public ContainerSpec(PodPaths paths, ClusterObjects objects, VolumeParts parts, Node node) {
+    this(paths, objects, parts, node, Path.of("/"));
+  }
+
+  /** For a host whose /sys and /proc are below this root. */
+  ContainerSpec(PodPaths paths, ClusterObjects objects, VolumeParts parts, Node node, Path root) {
+    this.relabeling = new SeLinuxRelabeling(root, objects);
     this.paths = paths;
     this.objects = objects;
     this.parts = parts;
@@ -81,7 +89,11 @@ public final class ContainerSpec {
         Objects.requireNonNullElse(container.getTerminationMessagePath(), "/dev/termination-log");
     makeTerminationFile(words);
     mounts.add(
-        Mount.newBuilder().setContainerPath(wordsPath).setHostPath(words.toString()).build());
+        Mount.newBuilder()
+            .setContainerPath(wordsPath)
+            .setHostPath(words.toString())
+            .setSelinuxRelabel(relabeling.ofPodFiles())
+            .build());
     return ContainerConfig.newBuilder()
         .setMetadata(ContainerMetadata.newBuilder().setName(name).setAttempt(around.attempt()))
         .setImage(
@@ -115,6 +127,7 @@ public final class ContainerSpec {
         .putAnnotations(
             Labels.GRACE_PERIOD,
             Objects.toString(pod.getSpec().getTerminationGracePeriodSeconds(), "30"))
+        .putAllAnnotations(sidecarAnnotation(pod, container))
         .setLogPath(PodPaths.logFile(name, around.attempt()))
         .setStdin(Boolean.TRUE.equals(container.getStdin()))
         .setStdinOnce(Boolean.TRUE.equals(container.getStdinOnce()))
@@ -128,6 +141,14 @@ public final class ContainerSpec {
                         SecurityContexts.of(
                             pod.getSpec(), container, around.image(), node.seccompDir()))))
         .build();
+  }
+
+  private static Map<String, String> sidecarAnnotation(Pod pod, Container container) {
+    List<String> inits = Containers.inits(pod.getSpec()).stream().map(Container::getName).toList();
+    int index = inits.indexOf(container.getName());
+    return index >= 0 && Containers.sidecar(container)
+        ? Map.of(Labels.SIDECAR_INDEX, Integer.toString(index))
+        : Map.of();
   }
 
   /** What the container is limited to. */
@@ -172,6 +193,7 @@ public final class ContainerSpec {
                       : "/" + mount.getMountPath())
               .setHostPath(source(pod, container, i, volume, variables).toString())
               .setReadonly(isReadOnly(pod, mount))
+              .setSelinuxRelabel(relabeling.ofVolume(pod, mount.getName(), volume))
               .setRecursiveReadOnly(recursiveReadOnly(mount, around))
               .setPropagation(propagation(mount.getMountPropagation()))
               .build());
@@ -181,6 +203,7 @@ public final class ContainerSpec {
           Mount.newBuilder()
               .setContainerPath("/etc/hosts")
               .setHostPath(paths.hosts(pod.getMetadata().getUid()).toString())
+              .setSelinuxRelabel(relabeling.ofPodFiles())
               .build());
     }
     return mounts;
