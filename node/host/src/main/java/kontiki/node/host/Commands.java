@@ -93,6 +93,11 @@ final class Commands {
               "kontiki.node.host.StatusCommand"),
           new Row(
               CLUSTER,
+              "doctor",
+              "Check the host and the cluster, and suggest fixes.",
+              "kontiki.node.host.DoctorCommand"),
+          new Row(
+              CLUSTER,
               "down",
               "End the cluster and leave nothing.",
               "kontiki.node.host.DownCommand"),

@@ -1,0 +1,95 @@
+package kontiki.node.host.doctor;
+
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** A check that runs on a thread of its own, from the moment it is started. Thread-safe. */
+final class Check {
+
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
+
+  private final String name;
+  private final CompletableFuture<Result> result = new CompletableFuture<>();
+
+  private Check(String name) {
+    this.name = name;
+  }
+
+  static Check start(String name, Callable<Result> body) {
+    return start(name, DEFAULT_TIMEOUT, body);
+  }
+
+  /** The check fails if its body throws or is still running after the timeout. */
+  static Check start(String name, Duration timeout, Callable<Result> body) {
+    Check check = new Check(name);
+    FutureTask<Result> task = new FutureTask<>(body);
+    Thread.ofVirtual().name("check " + name).start(task);
+    Thread.ofVirtual().start(() -> check.result.complete(await(task, timeout)));
+    return check;
+  }
+
+  static Check done(String name, Result result) {
+    Check check = new Check(name);
+    check.result.complete(result);
+    return check;
+  }
+
+  private static Result await(FutureTask<Result> task, Duration timeout) {
+    try {
+      return task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException late) {
+      task.cancel(true);
+      return Result.fail("the check timed out after " + timeout.toSeconds() + " s");
+    } catch (ExecutionException failed) {
+      return Result.fail("the check could not run: " + reason(failed));
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return Result.fail("the check was interrupted");
+    }
+  }
+
+  /** The first message in a chain of causes that does more than repeat the next one. */
+  static String reason(Throwable failure) {
+    Throwable cause = failure.getCause();
+    String message = failure.getMessage();
+    if (cause != null && (message == null || message.equals(cause.toString()))) {
+      return reason(cause);
+    }
+    return message == null || failure instanceof FileSystemException
+        ? failure.toString().replaceFirst("^[a-z.]+", "")
+        : message;
+  }
+
+  /** Starts a check that needs this one; it is skipped if this one fails or is skipped. */
+  Check then(String next, Duration timeout, Callable<Result> body) {
+    Check check = new Check(next);
+    Thread.ofVirtual()
+        .start(() ->
+            check.result.complete(
+                switch (result().status()) {
+                  case SKIPPED -> result();
+                  case FAIL -> Result.skipped("the check '" + name + "' failed");
+                  case OK, WARNING -> start(next, timeout, body).result();
+                }));
+    return check;
+  }
+
+  void whenDone(Runnable action) {
+    CompletableFuture<Void> unused = result.thenRun(action);
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Waits for the check. */
+  Result result() {
+    return result.join();
+  }
+}

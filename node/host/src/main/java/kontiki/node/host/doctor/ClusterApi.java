@@ -1,0 +1,110 @@
+package kontiki.node.host.doctor;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.supervise.Kubeconfigs;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
+
+/** Requests to the API server, as JSON and with a short timeout. Thread-safe. */
+final class ClusterApi implements AutoCloseable {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final ClusterSpec spec;
+  private final Optional<KubeConfig> given;
+  private volatile @Nullable ApiClient client;
+
+  ClusterApi(ClusterSpec spec, Optional<KubeConfig> given) {
+    this.spec = spec;
+    this.given = given;
+  }
+
+  /** Must be called before any request. */
+  void connect() throws IOException {
+    KubeConfig config;
+    if (given.isPresent()) {
+      config = given.get();
+    } else if (spec.hasControlPlane()) {
+      config = new Kubeconfigs(PkiDirectory.open(spec.layout().pki()), spec.site()).followed();
+    } else {
+      config = KubeConfig.load(Kubeconfigs.ownOf(spec));
+    }
+    client = ApiClient.connect(config, "kontiki-doctor");
+  }
+
+  /** A worker has only its kubelet's credentials. */
+  boolean isAdmin() {
+    return given.isPresent() || spec.hasControlPlane();
+  }
+
+  String server() {
+    return Objects.requireNonNull(client).server();
+  }
+
+  JsonObject get(String path) {
+    return send(ApiRequest.get(path));
+  }
+
+  List<JsonObject> list(String path) {
+    return get(path).objects("items");
+  }
+
+  JsonObject create(String path, JsonObject object) {
+    return send(ApiRequest.of("POST", path, "application/json", Json.write(object)));
+  }
+
+  /** Succeeds if the object is gone or is being deleted already. */
+  void delete(String path) {
+    try {
+      send(ApiRequest.of("DELETE", path, "application/json", Json.write(JsonObject.of())));
+    } catch (ApiException failed) {
+      if (!failed.isNotFound() && !failed.isConflict()) {
+        throw failed;
+      }
+    }
+  }
+
+  private JsonObject send(ApiRequest request) {
+    return Json.parseObject(Objects.requireNonNull(client).send(request.withTimeout(TIMEOUT)));
+  }
+
+  /** The string at a path in an object; empty if there is none. */
+  static String text(JsonObject object, String... path) {
+    return Objects.requireNonNullElse(object.stringAt(path), "");
+  }
+
+  static String name(JsonObject object) {
+    return text(object, "metadata", "name");
+  }
+
+  /** A list in the status of an object. */
+  static List<JsonObject> status(JsonObject object, String list) {
+    JsonObject status = object.object("status");
+    return status == null ? List.of() : status.objects(list);
+  }
+
+  static boolean isReady(JsonObject node) {
+    return status(node, "conditions").stream()
+        .anyMatch(one -> text(one, "type").equals("Ready") && text(one, "status").equals("True"));
+  }
+
+  @Override
+  public void close() {
+    ApiClient open = client;
+    if (open != null) {
+      open.close();
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package kontiki.node.host.doctor;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import kontiki.node.host.cluster.Called;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.doctor.Result.Status;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.KubeConfig;
+
+/** Decides which checks apply to this machine, runs them in parallel, and prints the results. */
+public final class Doctor {
+
+  private static final Duration PULL_TIMEOUT = Duration.ofMinutes(5);
+
+  /**
+   * What the user asked for.
+   *
+   * @param kubeconfig credentials to use instead of this machine's
+   * @param url the target of the outside probes
+   * @param image to pull through the kubelet
+   */
+  public record Options(
+      Path dataDirectory,
+      Optional<KubeConfig> kubeconfig,
+      Optional<URI> url,
+      Optional<String> image) {}
+
+  private final Options options;
+  private final List<Check> checks = new ArrayList<>();
+
+  public Doctor(Options options) {
+    this.options = options;
+  }
+
+  /** Runs once. Returns whether no check failed. */
+  public boolean run(PrintWriter out, boolean json) throws IOException, InterruptedException {
+    Host host = Host.find(options.dataDirectory());
+    checks.addAll(new HostChecks(host).start());
+    if (!host.isRoot() || !host.isRunning()) {
+      add(Check.done("cluster", withoutCluster(host)));
+      return report(out, json);
+    }
+    ClusterSpec spec = host.spec();
+    ClusterApi api = new ClusterApi(spec, options.kubeconfig());
+    ProbePods pods = new ProbePods(api, spec);
+    Thread cleanup = new Thread(pods::delete);
+    Runtime.getRuntime().addShutdownHook(cleanup);
+    try {
+      startClusterChecks(spec, api, pods);
+      return report(out, json);
+    } finally {
+      pods.delete();
+      api.close();
+    }
+  }
+
+  private static Result withoutCluster(Host host) {
+    if (!host.isRoot()) {
+      return Result.skipped("needs root");
+    }
+    String start = Called.NAME + " up --data-dir " + host.spec().dataDirectory();
+    return host.spec().site().isMachine()
+        ? Result.fail("this machine is node " + host.spec().site().node() + " but is stopped", start)
+        : Result.skipped("no cluster is running on this machine");
+  }
+
+  private void startClusterChecks(ClusterSpec spec, ClusterApi api, ProbePods pods) {
+    Duration timeout = Check.DEFAULT_TIMEOUT;
+    ClusterChecks cluster = new ClusterChecks(spec, api);
+    add(Check.start("components", cluster::components));
+    add(Check.start("certificates", () -> ClusterChecks.certificates(spec.layout().pki(), Instant.now())));
+    add(Check.start("runtime-config", cluster::runtimeConfiguration));
+    Check server = add(Check.start("api-server", cluster::apiServer));
+    add(server.then("nodes", timeout, cluster::nodes));
+    add(server.then("node-to-node", timeout, cluster::nodeToNode));
+    add(server.then("clock-skew", timeout, cluster::clockSkew));
+
+    Check started = add(server.then("probe-pods", ProbePods.TIMEOUT.plus(timeout), pods::start));
+    TrafficChecks traffic = new TrafficChecks(spec, pods);
+    add(started.then("pod-to-pod", timeout, traffic::sameNode));
+    add(started.then("pod-across-nodes", timeout, traffic::acrossNodes));
+    add(started.then("pod-to-service", timeout, traffic::service));
+    add(started.then("pod-to-api-server", timeout, traffic::apiServer));
+    add(started.then("cluster-dns", timeout, traffic::clusterDns));
+
+    if (Host.isIsolated(spec)) {
+      for (String name : List.of("external-dns", "pod-to-outside", "registry")) {
+        add(Check.done(name, Host.ISOLATED));
+      }
+      return;
+    }
+    add(started.then("external-dns", timeout, () -> traffic.externalDns(target(spec))));
+    add(started.then("pod-to-outside", timeout, () -> traffic.outside(target(spec))));
+    Optional<String> image = options.image();
+    add(
+        image.isPresent()
+            ? started.then("registry", PULL_TIMEOUT, () -> pods.pull(image.get()))
+            : Check.start("registry", () -> RegistryCheck.of(spec).run()));
+  }
+
+  private URI target(ClusterSpec spec) throws IOException {
+    return options.url().isPresent() ? options.url().get() : RegistryCheck.of(spec).firstHop();
+  }
+
+  private Check add(Check check) {
+    checks.add(check);
+    return check;
+  }
+
+  private boolean report(PrintWriter out, boolean json) throws InterruptedException {
+    BlockingQueue<Check> finished = new ArrayBlockingQueue<>(checks.size());
+    checks.forEach(check -> check.whenDone(() -> finished.add(check)));
+    for (int left = checks.size(); left > 0; left--) {
+      Check check = finished.take();
+      if (!json) {
+        out.println(check.result().text(check.name()));
+        out.flush();
+      }
+    }
+    boolean isHealthy = count(Status.FAIL) == 0;
+    if (json) {
+      List<JsonObject> all = checks.stream().map(one -> one.result().toJson(one.name())).toList();
+      JsonObject report = JsonObject.of("ok", isHealthy, "checks", JsonArray.copyOf(all));
+      out.println(new String(Json.writeIndented(report), StandardCharsets.UTF_8).strip());
+    } else {
+      long warnings = count(Status.WARNING);
+      out.printf(
+          "%n%d failed, %d %s, %d ok, %d skipped%n",
+          count(Status.FAIL),
+          warnings,
+          warnings == 1 ? "warning" : "warnings",
+          count(Status.OK),
+          count(Status.SKIPPED));
+    }
+    out.flush();
+    return isHealthy;
+  }
+
+  private long count(Status status) {
+    return checks.stream().filter(check -> check.result().status() == status).count();
+  }
+}

@@ -1,0 +1,240 @@
+package kontiki.node.host.doctor;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import kontiki.node.host.cluster.Addresses;
+import kontiki.node.host.cluster.Called;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.NodePlace;
+import kontiki.node.host.doctor.Result.Status;
+import kontiki.node.host.firewall.FirewallAdvice;
+import kontiki.node.host.firewall.IptablesFirewall;
+import kontiki.node.host.machine.Fabric;
+import kontiki.node.host.machine.SavedSysctls;
+import kontiki.node.host.outbound.OutboundAccess;
+import kontiki.node.host.supervise.Topology;
+import kontiki.node.proxy.network.PodNetwork;
+import kontiki.node.proxy.program.Program;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/** The checks of the host's network configuration. They read settings and send no packets. */
+final class HostNetworkChecks {
+
+  /** Shorter prefixes stand for a default route, as the two /1 routes of a VPN do. */
+  private static final int SHORTEST_PREFIX = 8;
+
+  private static final Pattern OWN_LINK =
+      Pattern.compile(Addresses.MACHINE_LINK + "|" + PodNetwork.BRIDGE + "|kontiki.*");
+
+  private static final String SUPERVISOR_LOG =
+      "the supervisor repairs this within 5 s; if it does not, read ";
+
+  private final Host host;
+  private final ClusterSpec spec;
+
+  HostNetworkChecks(Host host) {
+    this.host = host;
+    this.spec = host.spec();
+  }
+
+  /** Only warnings: rules suggest that traffic is dropped, and the probes find out. */
+  Result firewall() throws IOException {
+    List<Result> problems = new ArrayList<>();
+    for (FirewallAdvice advice : FirewallAdvice.internal(spec)) {
+      problems.add(new Result(Status.WARNING, advice.problem(), advice.commands()));
+    }
+    for (FirewallAdvice advice : FirewallAdvice.external(spec)) {
+      problems.add(new Result(Status.WARNING, advice.problem(), advice.commands()));
+    }
+    for (IpFamily family : spec.site().families()) {
+      for (IptablesFirewall.Chain chain : IptablesFirewall.Chain.values()) {
+        if (host.isRunning() && IptablesFirewall.blocks(family, chain)) {
+          problems.add(
+              Result.warning(
+                  "the %s chain %s of iptables drops by default and lacks the cluster's rules"
+                      .formatted(family.word(), chain),
+                  SUPERVISOR_LOG + spec.layout().log(Topology.SUPERVISOR)));
+        }
+      }
+    }
+    return Result.of(problems, "no default policy drops the cluster's traffic");
+  }
+
+  Result routes() throws IOException {
+    Map<String, String> cidrs = Host.cidrs(spec);
+    if (spec.site().isMachine() && hasOtherCniPlugin()) {
+      cidrs.values().removeIf("pod"::equals);
+    }
+    List<Result> problems = new ArrayList<>();
+    for (IpFamily family : spec.site().families()) {
+      String version = family == IpFamily.IPV4 ? "-4" : "-6";
+      String routes = Program.run("ip", "-j", version, "route", "show", "table", "all");
+      problems.addAll(overlaps(routes, cidrs));
+    }
+    return Result.of(problems, "nothing overlaps " + String.join(", ", cidrs.keySet()));
+  }
+
+  /** Such a plugin adds routes into the pod CIDR under names of its own. */
+  private static boolean hasOtherCniPlugin() throws IOException {
+    Path directory = Path.of("/etc/cni/net.d");
+    if (!Files.isReadable(directory)) {
+      return false;
+    }
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "{0[0-9],10}-*")) {
+      return files.iterator().hasNext();
+    }
+  }
+
+  /**
+   * Finds routes and addresses of other software in the cluster's CIDRs.
+   *
+   * @param routes the output of {@code ip -j route show table all}, which includes addresses
+   */
+  static List<Result> overlaps(String routes, Map<String, String> cidrs) {
+    List<Result> problems = new ArrayList<>();
+    for (JsonObject route : Json.parseObject("{\"all\":" + routes + "}").objects("all")) {
+      String to = route.string("dst", "");
+      String range = IpAddresses.isAddress(to) ? to + "/" + IpFamily.of(to).bits() : to;
+      if (!IpAddresses.isCidr(range) || isIgnored(route, range)) {
+        continue;
+      }
+      cidrs.forEach((cidr, name) -> {
+        String what = "the " + name + " CIDR " + cidr;
+        if (IpAddresses.isWithin(range, cidr)) {
+          problems.add(Result.fail(describe(route) + " overlaps " + what, removal(route)));
+        } else if (IpAddresses.isWithin(cidr, range)) {
+          problems.add(
+              Result.warning(
+                  describe(route) + " includes " + what + ", so only one of them is reachable there",
+                  "if that network uses addresses in " + cidr + ", disconnect it, or choose other"
+                      + " CIDRs with '" + Called.NAME + " init'"));
+        }
+      });
+    }
+    return problems;
+  }
+
+  private static boolean isIgnored(JsonObject route, String range) {
+    String type = route.string("type", "");
+    String link = route.string("dev", "");
+    return Integer.parseInt(range.substring(range.indexOf('/') + 1)) < SHORTEST_PREFIX
+        || type.matches("broadcast|multicast|anycast|throw")
+        || OWN_LINK.matcher(link).matches()
+        || route.string("protocol", "").equals(PodNetwork.ROUTE_PROTOCOL)
+        // Cluster DNS and IPVS put Service addresses on loopback.
+        || (link.equals("lo") && (type.equals("local") || isOfAddress(route)));
+  }
+
+  private static boolean isOfAddress(JsonObject route) {
+    return route.string("protocol", "").equals("kernel");
+  }
+
+  private static String describe(JsonObject route) {
+    return (route.string("type", "").equals("local") ? "the address " : "the route ")
+        + route.string("dst", "")
+        + (route.has("dev") ? " on " + route.string("dev", "") : "");
+  }
+
+  private static String removal(JsonObject route) {
+    String link = route.has("dev") ? " dev " + quoted(route.string("dev", "")) : "";
+    if (isOfAddress(route)) {
+      return "ip address flush" + link + " to " + route.string("dst", "");
+    }
+    String table = route.has("table") ? " table " + quoted(route.string("table", "")) : "";
+    return "ip route del " + route.string("dst", "") + link + table;
+  }
+
+  /** Users paste fixes into a shell. */
+  private static String quoted(String word) {
+    return word.matches("[\\w.@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  Result forwarding() throws IOException {
+    if (!host.isRunning()) {
+      return Result.skipped("a cluster turns it on when it starts");
+    }
+    List<Result> problems = new ArrayList<>();
+    for (IpFamily family : spec.site().families()) {
+      String forwarding = SavedSysctls.forwarding(family);
+      String bridge =
+          "net/bridge/bridge-nf-call-" + (family == IpFamily.IPV4 ? "iptables" : "ip6tables");
+      for (NodePlace place : spec.places()) {
+        String node = spec.site().isMachine() ? "" : place.name();
+        sysctl(node, forwarding, "pods cannot reach other nodes").ifPresent(problems::add);
+        sysctl(node, bridge, "Services fail within a node").ifPresent(problems::add);
+      }
+      if (!spec.site().isMachine() && spec.outbound()) {
+        sysctl("", forwarding, "nodes have no outbound access").ifPresent(problems::add);
+        if (!OutboundAccess.isOpen(family)) {
+          problems.add(
+              Result.fail(
+                  "the " + family.word() + " NAT rules for outbound access are missing",
+                  SUPERVISOR_LOG + spec.layout().log(Topology.SUPERVISOR)));
+        }
+      }
+    }
+    return Result.of(problems, "IP forwarding and bridge filtering are on");
+  }
+
+  /** Reads a setting that must be 1, in the network namespace of a node or, if empty, the host's. */
+  private static Optional<Result> sysctl(String node, String path, String consequence)
+      throws IOException {
+    String name = path.replace('/', '.');
+    List<String> command = new ArrayList<>();
+    if (!node.isEmpty()) {
+      command.addAll(List.of("nsenter", "--net=" + Fabric.namespace(node)));
+    }
+    command.add("sysctl");
+    String fix = String.join(" ", command) + " -w " + name + "=1";
+    command.addAll(List.of("-n", name));
+    Program.Result value = Program.attempt("", command);
+    if (value.output().strip().equals("1")) {
+      return Optional.empty();
+    }
+    String where = node.isEmpty() ? "" : " on node " + node;
+    return Optional.of(
+        value.isSuccess()
+            ? Result.fail(name + " is 0" + where + ", so " + consequence, fix)
+            : Result.fail(
+                "cannot read " + name + where + ": " + value.lastLine(),
+                "modprobe br_netfilter && " + Called.NAME + " up"));
+  }
+
+  Result networkManager() throws IOException {
+    if (!Host.hasProgram("nmcli")) {
+      return Result.ok("not installed");
+    }
+    Program.Result devices =
+        Program.attempt(
+            "", List.of("env", "LC_ALL=C", "nmcli", "-t", "-f", "DEVICE,STATE", "device"));
+    return devices.isSuccess() ? managed(devices.output()) : Result.ok("not running");
+  }
+
+  /** Reads lines of {@code DEVICE:STATE}. NetworkManager only observes an external connection. */
+  static Result managed(String devices) {
+    return Result.of(
+        devices
+            .lines()
+            .map(line -> line.split(":", 2))
+            .filter(parts -> parts.length == 2 && OWN_LINK.matcher(parts[0]).matches())
+            .filter(parts -> !parts[1].equals("unmanaged") && !parts[1].contains("externally"))
+            .map(parts ->
+                Result.warning(
+                    "NetworkManager manages " + parts[0] + " and may remove its addresses",
+                    "printf '[keyfile]\\nunmanaged-devices+=interface-name:cni0;"
+                        + "interface-name:khost0;interface-name:kontiki*\\n'"
+                        + " >/etc/NetworkManager/conf.d/kontiki.conf && nmcli general reload conf"))
+            .toList(),
+        "it does not manage the cluster's interfaces");
+  }
+}

@@ -1,0 +1,328 @@
+package kontiki.node.host.doctor;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import kontiki.node.cri.CriClient;
+import kontiki.node.cri.pb.ExecSyncResponse;
+import kontiki.node.host.cluster.Called;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.NodePlace;
+import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.kubelet.image.ImageArchive;
+import kontiki.node.proxy.program.Program;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The probe pods and their Service, in a namespace that belongs to one run. There is a client pod
+ * on each probed node, and a server pod, the Service's only endpoint, on the first one. Thread-safe.
+ */
+final class ProbePods {
+
+  /** For the pods to start. */
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  static final String SERVER = "server";
+  static final int PORT = 8080;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ProbePods.class);
+  private static final int MAX_NODES = 4;
+  private static final int NOBODY = 65_534;
+  private static final Duration POLL = Duration.ofMillis(150);
+
+  /** Longer than any run. After it the pods stop, and any machine may delete the namespace. */
+  private static final Duration MAX_AGE = Duration.ofMinutes(10);
+
+  private static final String NAMESPACES = "/api/v1/namespaces";
+
+  /** Marks the namespaces of all runs. As an annotation, it identifies the run's process. */
+  private static final String OWNER = "kontiki.io/doctor";
+
+  /** A running pod. */
+  record Pod(String name, String node, List<String> addresses, String container) {}
+
+  private final ClusterApi api;
+  private final ClusterSpec spec;
+  private final List<String> localNodes;
+  private final String namespace =
+      "kontiki-doctor-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
+  private final String path = NAMESPACES + "/" + namespace;
+
+  /** Keeps the namespace from being created during or after {@link #delete}. */
+  private final ReentrantLock lifecycle = new ReentrantLock();
+
+  private boolean mayExist;
+  private boolean isDeleted;
+  private volatile List<Pod> pods = List.of();
+  private volatile String serviceAddress = "";
+
+  ProbePods(ClusterApi api, ClusterSpec spec) {
+    this.api = api;
+    this.spec = spec;
+    this.localNodes = spec.places().stream().map(NodePlace::name).toList();
+  }
+
+  /** Creates the objects and waits until the pods run. */
+  Result start() throws InterruptedException {
+    if (!api.isAdmin()) {
+      return Result.skipped("a worker may not create pods; pass an administrator's --kubeconfig");
+    }
+    List<String> nodes = chooseNodes(api.list("/api/v1/nodes"), localNodes);
+    if (nodes.isEmpty()) {
+      return Result.skipped("no node of this machine is Ready");
+    }
+    deleteLeftovers(createNamespace());
+    createService();
+    createPod(SERVER, nodes.getFirst(), JsonObject.of());
+    for (int i = 0; i < nodes.size(); i++) {
+      createPod("client-" + i, nodes.get(i), JsonObject.of());
+    }
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      List<JsonObject> all = api.list(path + "/pods");
+      List<JsonObject> late = all.stream().filter(pod -> !isRunning(pod)).toList();
+      if (late.isEmpty()) {
+        pods = all.stream().map(ProbePods::pod).toList();
+        return Result.ok("running on " + String.join(", ", nodes));
+      }
+      if (System.nanoTime() > deadline || late.stream().allMatch(ProbePods::isRejected)) {
+        return Result.of(late.stream().map(this::notRunning).toList(), "");
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  /** Ready nodes, this machine's first; none if this machine has no Ready node. */
+  static List<String> chooseNodes(List<JsonObject> nodes, List<String> local) {
+    List<String> ready = nodes.stream().filter(ClusterApi::isReady).map(ClusterApi::name).toList();
+    List<String> first = local.stream().filter(ready::contains).toList();
+    return first.isEmpty()
+        ? List.of()
+        : Stream.concat(first.stream(), ready.stream()).distinct().limit(MAX_NODES).toList();
+  }
+
+  /** Returns the time on the API server's clock. */
+  private Instant createNamespace() throws InterruptedException {
+    ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
+    JsonObject object = object("Namespace", namespace);
+    object
+        .ensureObject("metadata")
+        .put(
+            "labels",
+            JsonObject.of(OWNER, "probe", "pod-security.kubernetes.io/enforce", "restricted"))
+        .put(
+            "annotations",
+            JsonObject.of(OWNER, machine() + " " + self.pid() + " " + self.startTicks()));
+    lifecycle.lock();
+    try {
+      if (isDeleted) {
+        throw new InterruptedException("the run was cancelled");
+      }
+      mayExist = true;
+      return created(api.create(NAMESPACES, object));
+    } finally {
+      lifecycle.unlock();
+    }
+  }
+
+  private String machine() {
+    return localNodes.getFirst();
+  }
+
+  private static Instant created(JsonObject object) {
+    return Instant.parse(ClusterApi.text(object, "metadata", "creationTimestamp"));
+  }
+
+  private void deleteLeftovers(Instant now) {
+    for (JsonObject other : api.list(NAMESPACES + "?labelSelector=" + OWNER)) {
+      if (isLeftover(other, machine(), now)) {
+        api.delete(NAMESPACES + "/" + ClusterApi.name(other));
+      }
+    }
+  }
+
+  /** Whether the run that created a namespace is over. Other runs may be in progress. */
+  static boolean isLeftover(JsonObject namespace, String machine, Instant now) {
+    Matcher owner =
+        Pattern.compile("(\\S+) (\\d{1,18}) (\\d{1,18})")
+            .matcher(ClusterApi.text(namespace, "metadata", "annotations", OWNER));
+    if (!ClusterApi.name(namespace).startsWith("kontiki-doctor-") || !owner.matches()) {
+      return false;
+    }
+    ProcessIdentity process =
+        new ProcessIdentity(Long.parseLong(owner.group(2)), Long.parseLong(owner.group(3)));
+    return created(namespace).plus(MAX_AGE).isBefore(now)
+        || (owner.group(1).equals(machine) && !process.isAlive());
+  }
+
+  /** Also a ServiceAccount, so that the pods need not wait for the controller's default one. */
+  private void createService() {
+    api.create(path + "/serviceaccounts", object("ServiceAccount", "probe"));
+    JsonObject service =
+        JsonObject.of(
+            "selector", JsonObject.of("app", SERVER),
+            "ports", JsonArray.of(JsonObject.of("port", PORT)));
+    JsonObject made = api.create(path + "/services", object("Service", SERVER).put("spec", service));
+    serviceAddress = ClusterApi.text(made, "spec", "clusterIP");
+  }
+
+  private void createPod(String name, String node, JsonObject overrides) {
+    JsonObject container =
+        Json.parseObject(
+            """
+            {"name": "probe", "imagePullPolicy": "Never",
+             "securityContext": {"allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true,
+                                 "capabilities": {"drop": ["ALL"]}}}
+            """);
+    container.put("image", ImageArchive.KUBIA);
+    overrides.forEach(container::put);
+    JsonObject podSpec =
+        Json.parseObject(
+            """
+            {"serviceAccountName": "probe", "automountServiceAccountToken": false,
+             "restartPolicy": "Never", "terminationGracePeriodSeconds": 1,
+             "tolerations": [{"operator": "Exists"}],
+             "securityContext": {"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}}}
+            """);
+    podSpec.ensureObject("securityContext").put("runAsUser", NOBODY);
+    podSpec.put("nodeName", node).put("activeDeadlineSeconds", MAX_AGE.toSeconds());
+    JsonObject pod = object("Pod", name).put("spec", podSpec.put("containers", JsonArray.of(container)));
+    pod.ensureObject("metadata").put("labels", JsonObject.of("app", name));
+    api.create(path + "/pods", pod);
+  }
+
+  private static JsonObject object(String kind, String name) {
+    return JsonObject.of("apiVersion", "v1", "kind", kind, "metadata", JsonObject.of("name", name));
+  }
+
+  private static JsonObject container(JsonObject pod) {
+    return ClusterApi.status(pod, "containerStatuses").stream().findFirst().orElse(JsonObject.of());
+  }
+
+  private static boolean isRunning(JsonObject pod) {
+    return container(pod).at("state", "running") != null
+        && !ClusterApi.status(pod, "podIPs").isEmpty();
+  }
+
+  private static boolean isRejected(JsonObject pod) {
+    return ClusterApi.text(pod, "status", "phase").equals("Failed")
+        || ClusterApi.text(container(pod), "state", "waiting", "reason").equals("ErrImageNeverPull");
+  }
+
+  private static Pod pod(JsonObject pod) {
+    return new Pod(
+        ClusterApi.name(pod),
+        ClusterApi.text(pod, "spec", "nodeName"),
+        ClusterApi.status(pod, "podIPs").stream().map(ip -> ip.string("ip", "")).toList(),
+        container(pod).string("containerID", "").replaceFirst(".*://", ""));
+  }
+
+  private Result notRunning(JsonObject pod) {
+    String node = ClusterApi.text(pod, "spec", "nodeName");
+    Stream<String> events =
+        api.list(path + "/events").reversed().stream()
+            .filter(event -> event.string("type", "").equals("Warning"))
+            .filter(event -> ClusterApi.name(pod).equals(event.stringAt("involvedObject", "name")))
+            .map(event -> event.string("message", ""));
+    String why =
+        Stream.concat(
+                Stream.of(
+                    ClusterApi.text(pod, "status", "message"),
+                    ClusterApi.text(container(pod), "state", "waiting", "message"),
+                    ClusterApi.text(container(pod), "state", "terminated", "message")),
+                events)
+            .filter(message -> !message.isEmpty())
+            .findFirst()
+            .orElse("its kubelet reports no reason");
+    return Result.fail(
+        "a pod on " + node + " did not start: " + why,
+        "read the logs of the kubelet and containerd of %s; '%s status' there lists them"
+            .formatted(node, Called.NAME));
+  }
+
+  /** Has the kubelet pull an image. The pod's command does not exist, so the image never runs. */
+  Result pull(String image) throws InterruptedException {
+    createPod(
+        "pull",
+        server().node(),
+        JsonObject.of(
+            "image", image,
+            "imagePullPolicy", "Always",
+            "command", JsonArray.of("/" + namespace)));
+    while (true) {
+      JsonObject pod = api.get(path + "/pods/pull");
+      JsonObject container = container(pod);
+      String waiting = ClusterApi.text(container, "state", "waiting", "reason");
+      if (waiting.contains("Image") || waiting.equals("RegistryUnavailable")) {
+        return Result.fail(
+            "cannot pull " + image + ": " + ClusterApi.text(container, "state", "waiting", "message"),
+            "check the image name and the settings in '" + Called.NAME + " registry show'");
+      }
+      if (container.at("state", "terminated") != null || waiting.endsWith("ContainerError")) {
+        return Result.ok(server().node() + " pulled " + image);
+      }
+      if (isRejected(pod)) {
+        return notRunning(pod);
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  Pod server() {
+    return pods.stream().filter(pod -> pod.name().equals(SERVER)).findFirst().orElseThrow();
+  }
+
+  List<Pod> clients() {
+    return pods.stream().filter(pod -> !pod.name().equals(SERVER)).toList();
+  }
+
+  /** The clients on this machine, in which commands can run. */
+  List<Pod> localClients() {
+    return clients().stream().filter(pod -> localNodes.contains(pod.node())).toList();
+  }
+
+  String serviceAddress() {
+    return serviceAddress;
+  }
+
+  /** Runs a command through the container runtime, which works whatever the network drops. */
+  Program.Result exec(Pod pod, Duration timeout, List<String> command) {
+    List<String> bounded = new ArrayList<>(List.of("timeout", Long.toString(timeout.toSeconds())));
+    bounded.addAll(command);
+    try (CriClient runtime = CriClient.open(spec.layout().engineSocket(pod.node()))) {
+      ExecSyncResponse response =
+          runtime.execSync(pod.container(), bounded, Check.DEFAULT_TIMEOUT.toSeconds());
+      return new Program.Result(
+          response.getExitCode(),
+          response.getStdout().toStringUtf8(),
+          response.getStderr().toStringUtf8());
+    }
+  }
+
+  /** Starts the deletion of the namespace, once. Also runs as a shutdown hook. */
+  void delete() {
+    lifecycle.lock();
+    try {
+      if (mayExist && !isDeleted) {
+        api.delete(path);
+      }
+    } catch (ApiException failed) {
+      LOG.warn("cannot delete the namespace {}; the next run will: {}", namespace, failed.getMessage());
+    } finally {
+      isDeleted = true;
+      lifecycle.unlock();
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package kontiki.node.host.doctor;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.pki.ca.Pem;
+
+/** The certificates that containerd accepts from a registry. */
+final class RegistryTls {
+
+  /** Where Debian, Fedora and openSUSE keep the system's CAs. */
+  private static final List<String> SYSTEM_BUNDLES =
+      List.of(
+          "/etc/ssl/certs/ca-certificates.crt",
+          "/etc/pki/tls/certs/ca-bundle.crt",
+          "/etc/ssl/ca-bundle.pem");
+
+  private RegistryTls() {}
+
+  /** The system's CAs, those in the PEM text, and those in the registry's directory. */
+  static SSLContext trusting(String pem, Path directory)
+      throws IOException, GeneralSecurityException {
+    List<Path> files = new ArrayList<>(files(directory, ".crt"));
+    SYSTEM_BUNDLES.stream().map(Path::of).filter(Files::exists).limit(1).forEach(files::add);
+    List<X509Certificate> cas = new ArrayList<>();
+    for (Path file : files) {
+      cas.addAll(
+          Pem.certificates(Files.readString(file, StandardCharsets.ISO_8859_1), file.toString()));
+    }
+    if (!pem.isEmpty()) {
+      cas.addAll(Pem.certificates(pem, "the registry's CA"));
+    }
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    for (X509Certificate ca : cas) {
+      store.setCertificateEntry("ca" + store.size(), ca);
+    }
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(store);
+    return context(trust.getTrustManagers());
+  }
+
+  /** For a registry that the user has declared with {@code --insecure-registry}. */
+  static SSLContext insecure() throws GeneralSecurityException {
+    return context(new AnyServer());
+  }
+
+  private static SSLContext context(TrustManager... trust) throws GeneralSecurityException {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust, null);
+    return context;
+  }
+
+  static List<Path> files(Path directory, String suffix) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> file.toString().endsWith(suffix)).toList();
+    }
+  }
+
+  private static final class AnyServer extends X509ExtendedTrustManager {
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      throw new CertificateException("only for clients");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+        throws CertificateException {
+      checkClientTrusted(chain, type);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+        throws CertificateException {
+      checkClientTrusted(chain, type);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return new X509Certificate[0];
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package kontiki.node.host.doctor;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.doctor.ProbePods.Pod;
+import kontiki.node.host.doctor.Result.Status;
+import kontiki.node.proxy.network.PodNetwork;
+import kontiki.node.proxy.program.Program;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/** Sends traffic from the probe pods of this machine. When it fails, names the likely rule. */
+final class TrafficChecks {
+
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
+
+  /** A new pod or Service needs a moment to be reachable. */
+  private static final Duration RETRY_PERIOD = Duration.ofSeconds(5);
+
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
+
+  /** BusyBox's timeout stops a command with SIGTERM. */
+  private static final int TERMINATED = 143;
+
+  private static final int HTTP_PORT = 80;
+  private static final int HTTPS_PORT = 443;
+
+  /**
+   * A command that must succeed in a pod.
+   *
+   * @param goal completes "a pod cannot ..."
+   * @param expected must occur in its output
+   */
+  private record Probe(Pod from, String goal, String expected, List<String> command) {}
+
+  private final ClusterSpec spec;
+  private final ProbePods pods;
+
+  TrafficChecks(ClusterSpec spec, ProbePods pods) {
+    this.spec = spec;
+    this.pods = pods;
+  }
+
+  Result sameNode() throws IOException, InterruptedException {
+    Pod server = pods.server();
+    return run(
+        pods.localClients().stream()
+            .filter(from -> from.node().equals(server.node()))
+            .flatMap(from -> toPod(from, server, "another pod there"))
+            .toList(),
+        "two pods on " + server.node() + " reach each other",
+        "look for a firewall or a CNI plugin that filters the bridge " + PodNetwork.BRIDGE);
+  }
+
+  Result acrossNodes() throws IOException, InterruptedException {
+    List<Probe> probes = new ArrayList<>();
+    for (Pod from : pods.localClients()) {
+      for (Pod to : pods.clients()) {
+        if (!from.equals(to)) {
+          toPod(from, to, "a pod on " + to.node()).forEach(probes::add);
+        }
+      }
+    }
+    if (probes.isEmpty()) {
+      return Result.skipped("only one node is Ready");
+    }
+    return run(
+        probes,
+        "pods on " + pods.clients().size() + " nodes are reachable",
+        "see the checks 'forwarding' and 'routes'"
+            + (spec.site().isMachine()
+                ? " on both machines, and allow the pod CIDR and UDP ports 8472 and 51820 between"
+                    + " them"
+                : ""));
+  }
+
+  private static Stream<Probe> toPod(Pod from, Pod to, String what) {
+    return to.addresses().stream().map(address -> get(from, what, address, to.name()));
+  }
+
+  private static Probe get(Pod from, String what, String address, String podName) {
+    String url = "http://" + IpAddresses.withPort(address, ProbePods.PORT) + "/";
+    return new Probe(
+        from, "reach " + what + " at " + address, podName, List.of("wget", "-qO-", url));
+  }
+
+  Result service() throws IOException, InterruptedException {
+    String address = pods.serviceAddress();
+    return fromEach(
+        from -> get(from, "a Service", address, ProbePods.SERVER),
+        "a new Service responds at " + address,
+        "see the checks 'forwarding' and 'components'; the proxy and the controllers must run");
+  }
+
+  Result apiServer() throws IOException, InterruptedException {
+    String address = spec.site().kubernetesAddress();
+    return fromEach(
+        from -> connect(from, "the API server", address, HTTPS_PORT),
+        "connected to " + IpAddresses.withPort(address, HTTPS_PORT),
+        "allow TCP port " + spec.site().serverPort() + " of the control plane for nodes and pods");
+  }
+
+  private static Probe connect(Pod from, String what, String address, int port) {
+    return new Probe(
+        from,
+        "connect to " + what + " at " + IpAddresses.withPort(address, port),
+        "",
+        List.of("nc", address, Integer.toString(port), "-e", "true"));
+  }
+
+  Result clusterDns() throws IOException, InterruptedException {
+    String name = "kubernetes.default.svc." + spec.site().domain();
+    return fromEach(
+        from -> lookup(from, name, spec.site().kubernetesAddress()),
+        name + " resolves",
+        "see the check 'components'; each node's proxy serves DNS at " + spec.site().dnsAddress());
+  }
+
+  private static Probe lookup(Pod from, String name, String expected) {
+    return new Probe(from, "resolve " + name, expected, List.of("nslookup", name + "."));
+  }
+
+  Result externalDns(URI target) throws IOException, InterruptedException {
+    String name = host(target);
+    if (IpAddresses.isAddress(name) || isInHostsFile(name)) {
+      return Result.skipped("the target " + name + " needs no DNS; choose a DNS name with --url");
+    }
+    Path own = spec.layout().resolver();
+    return fromEach(
+        from -> lookup(from, name, "Name:"),
+        name + " resolves",
+        "make sure that a name server in %s resolves %s"
+            .formatted(Files.exists(own) ? own : "/etc/resolv.conf", name));
+  }
+
+  private static boolean isInHostsFile(String name) throws IOException {
+    Path file = Path.of("/etc/hosts");
+    return Files.exists(file)
+        && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+            .flatMap(line -> Stream.of(line.replaceFirst("#.*", "").split("\\s+")))
+            .anyMatch(name::equalsIgnoreCase);
+  }
+
+  /** The host resolves the name, so that this check does not depend on cluster DNS. */
+  Result outside(URI target) throws IOException, InterruptedException {
+    String name = host(target);
+    int port = port(target);
+    Optional<String> found;
+    try {
+      found =
+          Stream.of(InetAddress.getAllByName(name))
+              .filter(address -> !address.isLoopbackAddress())
+              .map(IpAddresses::text)
+              .filter(address -> spec.site().families().contains(IpFamily.of(address)))
+              .findFirst();
+    } catch (UnknownHostException unknown) {
+      return Result.fail(
+          "the host cannot resolve " + name,
+          "see the check 'name-servers', or choose another target with --url");
+    }
+    if (found.isEmpty()) {
+      return Result.skipped(name + " has no address that pods can use; choose another --url");
+    }
+    String address = found.get();
+    Result result =
+        fromEach(
+            from -> connect(from, name, address, port),
+            "connected to " + IpAddresses.withPort(name, port),
+            "the host can connect, so see the checks 'forwarding' and 'routes'");
+    if (result.status() == Status.FAIL) {
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(address, port), (int) ATTEMPT_TIMEOUT.toMillis());
+      } catch (IOException failed) {
+        return Result.fail(
+            "neither pods nor the host can connect to %s: %s"
+                .formatted(IpAddresses.withPort(name, port), Check.reason(failed)),
+            "check that server and the host's network, or choose another target with --url");
+      }
+    }
+    return result;
+  }
+
+  static String host(URI url) {
+    return url.getHost().replaceAll("^\\[|]$|\\.$", "");
+  }
+
+  static int port(URI url) {
+    if (url.getPort() >= 0) {
+      return url.getPort();
+    }
+    return url.getScheme().equalsIgnoreCase("https") ? HTTPS_PORT : HTTP_PORT;
+  }
+
+  private Result fromEach(Function<Pod, Probe> probe, String success, String fallbackFix)
+      throws IOException, InterruptedException {
+    return run(pods.localClients().stream().map(probe).toList(), success, fallbackFix);
+  }
+
+  private Result run(List<Probe> probes, String success, String fallbackFix)
+      throws IOException, InterruptedException {
+    if (errors(probes).isEmpty()) {
+      return Result.ok(success);
+    }
+    DropRules rules = DropRules.snapshot(spec);
+    long deadline = System.nanoTime() + RETRY_PERIOD.toNanos();
+    List<String> errors;
+    do {
+      Thread.sleep(RETRY_PAUSE);
+      errors = errors(probes);
+    } while (!errors.isEmpty() && System.nanoTime() + ATTEMPT_TIMEOUT.toNanos() < deadline);
+    if (errors.isEmpty()) {
+      return Result.ok(success);
+    }
+    String more = errors.size() == 1 ? "" : ", and " + (errors.size() - 1) + " more like it";
+    List<Result> suspects = rules.suspects();
+    if (suspects.isEmpty()) {
+      return Result.fail(errors.getFirst() + more, fallbackFix);
+    }
+    Result cause = Result.of(suspects, "");
+    return new Result(
+        Status.FAIL,
+        errors.getFirst() + more + "; likely cause: " + cause.message(),
+        cause.fixes());
+  }
+
+  private List<String> errors(List<Probe> probes) {
+    return probes.stream()
+        .gather(Gatherers.mapConcurrent(probes.size(), this::error))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private Optional<String> error(Probe probe) {
+    Program.Result result = pods.exec(probe.from(), ATTEMPT_TIMEOUT, probe.command());
+    // nslookup fails if one of A and AAAA does, so the output decides where there is any to expect.
+    if (probe.expected().isEmpty() ? result.isSuccess() : result.output().contains(probe.expected())) {
+      return Optional.empty();
+    }
+    String why = result.exitCode() == TERMINATED ? "timed out" : result.lastLine();
+    return Optional.of("a pod on %s cannot %s (%s)".formatted(probe.from().node(), probe.goal(), why));
+  }
+}
