@@ -244,12 +244,10 @@ public final class CriClient implements CriRuntime, AutoCloseable {
 
   @Override
   public String pullImage(ImageSpec image, AuthConfig auth, PodSandboxConfig sandboxConfig) {
+    var builder = PullImageRequest.newBuilder().setImage(image).setSandboxConfig(sandboxConfig);
+    // containerd uses the credentials of its configuration only if the request has none at all.
     var request =
-        PullImageRequest.newBuilder()
-            .setImage(image)
-            .setAuth(auth)
-            .setSandboxConfig(sandboxConfig)
-            .build();
+        (auth.equals(AuthConfig.getDefaultInstance()) ? builder : builder.setAuth(auth)).build();
     PullWatchdog watchdog = new PullWatchdog(channel, this::imageFilesystems, pullProgressTimeout);
     return call(() -> watchdog.await(ImageServiceGrpc.newFutureStub(channel).pullImage(request)))
         .getImageRef();

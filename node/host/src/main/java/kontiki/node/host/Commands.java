@@ -102,6 +102,8 @@ final class Commands {
               "End the cluster and leave nothing.",
               "kontiki.node.host.DownCommand"),
           new Row(
+              CLUSTER, "image", "Load, list and remove images.", "kontiki.node.host.ImageCommand"),
+          new Row(
               CLUSTER,
               "registry",
               "Set mirrors, CAs, credentials and a proxy for pulls.",

@@ -103,7 +103,7 @@ final class Start {
     if (!checks) {
       return true;
     }
-    if (!installPackages() || report(problems(cluster, isKnown))) {
+    if (!installPackages(isKnown) || report(problems(cluster, isKnown))) {
       return false;
     }
     Preflight.warnings().forEach(this::warn);
@@ -156,14 +156,14 @@ final class Start {
   }
 
   /** Whether everything that is needed is there now. */
-  private boolean installPackages() throws IOException, InterruptedException {
-    List<String> missing = Packages.missing();
+  private boolean installPackages(boolean isKnown) throws IOException, InterruptedException {
+    List<String> missing = isKnown ? Packages.missingToRun() : Packages.missing();
     if (missing.isEmpty()) {
       return true;
     }
     String names = String.join(" ", missing);
     if (!Packages.canInstall()) {
-      report(List.of("these programs are missing, and there is no apt-get: install " + names));
+      report(List.of(Packages.advice(missing)));
       return false;
     }
     out().println("A cluster needs these packages of your distribution: " + names);

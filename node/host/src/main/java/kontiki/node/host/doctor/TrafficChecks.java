@@ -248,10 +248,13 @@ final class TrafficChecks {
   private Optional<String> error(Probe probe) {
     Program.Result result = pods.exec(probe.from(), ATTEMPT_TIMEOUT, probe.command());
     // nslookup fails if one of A and AAAA does, so the output decides where there is any to expect.
-    if (probe.expected().isEmpty() ? result.isSuccess() : result.output().contains(probe.expected())) {
+    if (probe.expected().isEmpty()
+        ? result.isSuccess()
+        : result.output().contains(probe.expected())) {
       return Optional.empty();
     }
     String why = result.exitCode() == TERMINATED ? "timed out" : result.lastLine();
-    return Optional.of("a pod on %s cannot %s (%s)".formatted(probe.from().node(), probe.goal(), why));
+    return Optional.of(
+        "a pod on %s cannot %s (%s)".formatted(probe.from().node(), probe.goal(), why));
   }
 }
