@@ -32,8 +32,9 @@ final class AttachedPod {
     if (!await(startTimeout, () -> state().has("running") || hasExited())) {
       JsonObject waiting = state().ensureObject("waiting");
       throw new IllegalStateException(
-          "timed out waiting for pod %s to start (%s); see 'kontiki ctl describe pod %s'"
-              .formatted(pod.name(), waiting.string("reason", "Pending"), pod.name()));
+          "timed out waiting for pod %s to start: %s %s"
+              .formatted(
+                  pod.name(), waiting.string("reason", "Pending"), waiting.string("message", "")));
     }
     String query = "?container=" + Session.escaped(container.string("name", ""));
     // The log has the output of a container that exits before the attach request reaches it.

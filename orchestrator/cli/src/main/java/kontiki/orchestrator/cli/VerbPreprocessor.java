@@ -10,12 +10,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Prepares the arguments of a command that has subcommands. Cluster flags that come before the
+ * Prepares the arguments of a command that has subcommands. Common flags that come before the
  * subcommand are moved after it, and a subcommand that only kubectl has is reported as such.
  */
 public final class VerbPreprocessor implements IParameterPreprocessor {
-  private static final List<String> CLUSTER_FLAGS =
-      List.of("-n", "--namespace", "--context", "--kubeconfig");
+  private static final List<String> FLAGS_WITH_VALUE =
+      List.of("-n", "--namespace", "--context", "--kubeconfig", "-o", "--output");
 
   /** The subcommands that only kubectl has, by parent command. */
   private static final Map<String, String> KUBECTL_ONLY =
@@ -52,17 +52,18 @@ public final class VerbPreprocessor implements IParameterPreprocessor {
     return false;
   }
 
-  /** The position after the leading cluster flags; it may be past the end. */
+  /** The position after the leading common flags; it may be past the end. */
   static int verbIndex(List<String> words) {
     int at = 0;
-    while (at < words.size() && isClusterFlag(words.get(at))) {
-      at += CLUSTER_FLAGS.contains(words.get(at)) ? 2 : 1;
+    while (at < words.size() && isMovable(words.get(at))) {
+      at += FLAGS_WITH_VALUE.contains(words.get(at)) ? 2 : 1;
     }
     return at;
   }
 
-  private static boolean isClusterFlag(String word) {
-    return word.startsWith("-n") || CLUSTER_FLAGS.contains(word.split("=", 2)[0]);
+  private static boolean isMovable(String word) {
+    return word.matches("-[no].*|--dry-run(=.*)?|--verbose")
+        || FLAGS_WITH_VALUE.contains(word.split("=", 2)[0]);
   }
 
   /** The error for a command line that needs kubectl, such as {@code apply -k}. */

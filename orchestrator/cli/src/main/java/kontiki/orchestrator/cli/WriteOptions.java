@@ -74,6 +74,13 @@ final class WriteOptions {
    */
   void create(ClusterOptions cluster, Discovery.Resource resource, JsonObject object)
       throws IOException {
+    // Otherwise 'create -R --dry-run deployment' would ignore both flags and create the object.
+    for (CommandSpec up = spec.parent(); up != null && up.parent() != null; up = up.parent()) {
+      if (!up.commandLine().getParseResult().matchedOptions().isEmpty()) {
+        throw new ParameterException(
+            spec.commandLine(), "put the flags after '" + spec.name() + "'");
+      }
+    }
     if (resource.namespaced()) {
       cluster.setNamespace(object);
     }

@@ -97,6 +97,8 @@ class CtlCreateTest {
     both.ctl("create deployment web --image a --replicas 0").ok();
     for (String mode : List.of(" --dry-run=client", " --dry-run=server")) {
       both.same("create configmap never" + mode);
+      both.ctl("create" + mode + " secret generic never").ok().says("dry run)");
+      both.ctl("create -R" + mode + " configmap never").fails().says("put the flags after");
       both.same("create -f " + nested + " -o name" + mode);
       both.same("apply -R -f " + nested.getParent() + mode);
       both.same("expose deployment web --port 80" + mode);
@@ -105,7 +107,8 @@ class CtlCreateTest {
           .says("2");
       both.ctl("delete deployment web" + mode).ok().says("deployment.apps \"web\" deleted (");
     }
-    assertThat(both.same("get services,configmaps -o name")).doesNotContain("never", "deep", "web");
+    assertThat(both.same("get services,configmaps,secrets -o name"))
+        .doesNotContain("never", "deep", "web");
     assertThat(both.same("get deployment web -o jsonpath={.spec.replicas}")).isEqualTo("0");
     both.ctl("apply -R -f " + nested.getParent()).ok().says("configmap/deep created");
     both.ctl("apply -f " + nested + " --dry-run=server").ok().says("unchanged (server dry run)");
