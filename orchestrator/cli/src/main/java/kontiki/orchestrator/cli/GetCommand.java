@@ -252,7 +252,8 @@ final class GetCommand implements Callable<Integer> {
     StringBuilder path = new StringBuilder();
     boolean watching = query.startsWith("watch");
     if (target.name().isPresent() && !watching) {
-      return path.append(target.resource().path(namespace, target.name().get())).toString();
+      return target.resource().path(namespace, target.name().get())
+          + (query.isEmpty() ? "" : "?" + query.substring(0, query.length() - 1));
     }
     path.append(target.resource().path(namespace)).append('?').append(query);
     if (selector != null) {
