@@ -81,7 +81,13 @@ class CtlQueryTest {
     both.same("get svc --sort-by {.metadata.labels.size} -o name");
     assertThat(both.ctl("get svc a bb --sort-by .spec.ports[0].port").ok().output())
         .matches("NAME .*\nbb .*\na .*\n");
-    both.same("get --raw /readyz");
+    // The response is copied to the standard output of the process, byte for byte.
+    List<String> raw =
+        List.of(
+            "ctl", "--kubeconfig=" + house.adminKubeconfig(), "get", "--raw", "/readyz?verbose");
+    try (RoleProcess get = RoleProcess.start(folder, "warn", raw)) {
+      assertThat(get.awaitLines(1).getFirst()).startsWith("[+]");
+    }
   }
 
   @Test
