@@ -3,7 +3,6 @@ package kontiki.node.host.doctor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;

@@ -164,7 +164,8 @@ final class ClusterChecks {
     String fix = "'" + STATUS + " --network' shows which connections fail";
     return isConnected
         ? Result.ok("no node reports an unreachable node")
-        : Result.of(survey.strings("problems").stream().map(one -> Result.fail(one, fix)).toList(), "");
+        : Result.of(
+            survey.strings("problems").stream().map(one -> Result.fail(one, fix)).toList(), "");
   }
 
   Result clockSkew() {

@@ -73,7 +73,8 @@ public final class Doctor {
     }
     String start = Called.NAME + " up --data-dir " + host.spec().dataDirectory();
     return host.spec().site().isMachine()
-        ? Result.fail("this machine is node " + host.spec().site().node() + " but is stopped", start)
+        ? Result.fail(
+            "this machine is node " + host.spec().site().node() + " but is stopped", start)
         : Result.skipped("no cluster is running on this machine");
   }
 
@@ -81,7 +82,9 @@ public final class Doctor {
     Duration timeout = Check.DEFAULT_TIMEOUT;
     ClusterChecks cluster = new ClusterChecks(spec, api);
     add(Check.start("components", cluster::components));
-    add(Check.start("certificates", () -> ClusterChecks.certificates(spec.layout().pki(), Instant.now())));
+    add(
+        Check.start(
+            "certificates", () -> ClusterChecks.certificates(spec.layout().pki(), Instant.now())));
     add(Check.start("runtime-config", cluster::runtimeConfiguration));
     Check server = add(Check.start("api-server", cluster::apiServer));
     add(server.then("nodes", timeout, cluster::nodes));

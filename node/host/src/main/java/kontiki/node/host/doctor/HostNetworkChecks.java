@@ -115,9 +115,16 @@ final class HostNetworkChecks {
         } else if (IpAddresses.isWithin(cidr, range)) {
           problems.add(
               Result.warning(
-                  describe(route) + " includes " + what + ", so only one of them is reachable there",
-                  "if that network uses addresses in " + cidr + ", disconnect it, or choose other"
-                      + " CIDRs with '" + Called.NAME + " init'"));
+                  describe(route)
+                      + " includes "
+                      + what
+                      + ", so only one of them is reachable there",
+                  "if that network uses addresses in "
+                      + cidr
+                      + ", disconnect it, or choose other"
+                      + " CIDRs with '"
+                      + Called.NAME
+                      + " init'"));
         }
       });
     }
@@ -186,7 +193,9 @@ final class HostNetworkChecks {
     return Result.of(problems, "IP forwarding and bridge filtering are on");
   }
 
-  /** Reads a setting that must be 1, in the network namespace of a node or, if empty, the host's. */
+  /**
+   * Reads a setting that must be 1, in the network namespace of a node or, if empty, the host's.
+   */
   private static Optional<Result> sysctl(String node, String path, String consequence)
       throws IOException {
     String name = path.replace('/', '.');

@@ -52,7 +52,8 @@ final class NameServers {
       }
       errors.add(server + " (" + error.get() + ")");
     }
-    return Result.fail("no name server in " + file + " responds: " + String.join(", ", errors), fix);
+    return Result.fail(
+        "no name server in " + file + " responds: " + String.join(", ", errors), fix);
   }
 
   static List<String> parse(String text) {

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The probe pods and their Service, in a namespace that belongs to one run. There is a client pod
- * on each probed node, and a server pod, the Service's only endpoint, on the first one. Thread-safe.
+ * on each probed node, and a server pod, the Service's only endpoint, on the first one.
+ * Thread-safe.
  */
 final class ProbePods {
 
@@ -174,7 +175,8 @@ final class ProbePods {
         JsonObject.of(
             "selector", JsonObject.of("app", SERVER),
             "ports", JsonArray.of(JsonObject.of("port", PORT)));
-    JsonObject made = api.create(path + "/services", object("Service", SERVER).put("spec", service));
+    JsonObject made =
+        api.create(path + "/services", object("Service", SERVER).put("spec", service));
     serviceAddress = ClusterApi.text(made, "spec", "clusterIP");
   }
 
@@ -198,7 +200,8 @@ final class ProbePods {
             """);
     podSpec.ensureObject("securityContext").put("runAsUser", NOBODY);
     podSpec.put("nodeName", node).put("activeDeadlineSeconds", MAX_AGE.toSeconds());
-    JsonObject pod = object("Pod", name).put("spec", podSpec.put("containers", JsonArray.of(container)));
+    JsonObject pod =
+        object("Pod", name).put("spec", podSpec.put("containers", JsonArray.of(container)));
     pod.ensureObject("metadata").put("labels", JsonObject.of("app", name));
     api.create(path + "/pods", pod);
   }
@@ -218,7 +221,8 @@ final class ProbePods {
 
   private static boolean isRejected(JsonObject pod) {
     return ClusterApi.text(pod, "status", "phase").equals("Failed")
-        || ClusterApi.text(container(pod), "state", "waiting", "reason").equals("ErrImageNeverPull");
+        || ClusterApi.text(container(pod), "state", "waiting", "reason")
+            .equals("ErrImageNeverPull");
   }
 
   private static Pod pod(JsonObject pod) {
@@ -258,16 +262,17 @@ final class ProbePods {
         "pull",
         server().node(),
         JsonObject.of(
-            "image", image,
-            "imagePullPolicy", "Always",
-            "command", JsonArray.of("/" + namespace)));
+            "image", image, "imagePullPolicy", "Always", "command", JsonArray.of("/" + namespace)));
     while (true) {
       JsonObject pod = api.get(path + "/pods/pull");
       JsonObject container = container(pod);
       String waiting = ClusterApi.text(container, "state", "waiting", "reason");
       if (waiting.contains("Image") || waiting.equals("RegistryUnavailable")) {
         return Result.fail(
-            "cannot pull " + image + ": " + ClusterApi.text(container, "state", "waiting", "message"),
+            "cannot pull "
+                + image
+                + ": "
+                + ClusterApi.text(container, "state", "waiting", "message"),
             "check the image name and the settings in '" + Called.NAME + " registry show'");
       }
       if (container.at("state", "terminated") != null || waiting.endsWith("ContainerError")) {
@@ -319,7 +324,8 @@ final class ProbePods {
         api.delete(path);
       }
     } catch (ApiException failed) {
-      LOG.warn("cannot delete the namespace {}; the next run will: {}", namespace, failed.getMessage());
+      LOG.warn(
+          "cannot delete the namespace {}; the next run will: {}", namespace, failed.getMessage());
     } finally {
       isDeleted = true;
       lifecycle.unlock();

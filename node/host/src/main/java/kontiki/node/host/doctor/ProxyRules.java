@@ -41,7 +41,9 @@ record ProxyRules(Map<String, String> environment) {
     String name =
         IpAddresses.isAddress(entry)
             ? entry
-            : entry.replaceFirst(":" + TrafficChecks.port(url) + "$", "").replaceAll("^\\*|[\\[\\]]", "");
+            : entry
+                .replaceFirst(":" + TrafficChecks.port(url) + "$", "")
+                .replaceAll("^\\*|[\\[\\]]", "");
     return entry.equals("*")
         || host.equals(name)
         || host.endsWith(name.startsWith(".") ? name : "." + name);

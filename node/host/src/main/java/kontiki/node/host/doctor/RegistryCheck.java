@@ -44,7 +44,8 @@ final class RegistryCheck {
 
   private static final String HUB_SERVER = "registry-1.docker.io";
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Pattern REALM = Pattern.compile("(?i)^Bearer .*\\brealm=\"(https?://[^\"]+)\"");
+  private static final Pattern REALM =
+      Pattern.compile("(?i)^Bearer .*\\brealm=\"(https?://[^\"]+)\"");
   private static final Pattern SERVICE = Pattern.compile("\\bservice=\"([^\"]*)\"");
   private static final String SET = Called.NAME + " registry set ";
 
@@ -92,9 +93,12 @@ final class RegistryCheck {
       return cannotImitate("a hosts.toml in " + hosts);
     }
     List<Result> results =
-        endpoints().stream().gather(Gatherers.mapConcurrent(endpoints().size(), this::probe)).toList();
+        endpoints().stream()
+            .gather(Gatherers.mapConcurrent(endpoints().size(), this::probe))
+            .toList();
     Result all = Result.of(results, "");
-    return all.status() == Status.FAIL && results.stream().anyMatch(one -> one.status() == Status.OK)
+    return all.status() == Status.FAIL
+            && results.stream().anyMatch(one -> one.status() == Status.OK)
         ? new Result(Status.WARNING, all.message(), all.fixes())
         : all;
   }
@@ -104,7 +108,10 @@ final class RegistryCheck {
   }
 
   private Result probe(URI url) {
-    String host = url.getRawAuthority().equals(HUB_SERVER) ? RegistryAddresses.DOCKER_HUB : url.getRawAuthority();
+    String host =
+        url.getRawAuthority().equals(HUB_SERVER)
+            ? RegistryAddresses.DOCKER_HUB
+            : url.getRawAuthority();
     Optional<URI> proxy = proxies.proxyFor(url);
     String name = url + proxy.map(one -> " through the proxy " + one.getHost()).orElse("");
     try {
@@ -116,7 +123,8 @@ final class RegistryCheck {
       }
       boolean isInsecure = settings.all(Kind.INSECURE).containsKey(host);
       String ca = settings.all(Kind.CA).getOrDefault(host, "");
-      SSLContext tls = isInsecure ? RegistryTls.insecure() : RegistryTls.trusting(ca, hosts.resolve(host));
+      SSLContext tls =
+          isInsecure ? RegistryTls.insecure() : RegistryTls.trusting(ca, hosts.resolve(host));
       return judge(name, host, logIn(url, host, tls));
     } catch (SSLHandshakeException failed) {
       return Result.fail(
@@ -177,7 +185,9 @@ final class RegistryCheck {
                   + (settings.all(Kind.CREDENTIALS).containsKey(host)
                       ? " rejects the credentials"
                       : " requires credentials")
-                  + " (HTTP " + status + ")",
+                  + " (HTTP "
+                  + status
+                  + ")",
               SET + "--registry-credentials " + host + "=FILE");
       case HttpURLConnection.HTTP_PROXY_AUTH ->
           Result.fail(

@@ -86,9 +86,13 @@ record Result(Status status, String message, List<String> fixes) {
 
   JsonObject toJson(String check) {
     return JsonObject.of(
-        "name", check,
-        "status", status.word(),
-        "message", message,
-        "fixes", JsonArray.copyOf(fixes));
+        "name",
+        check,
+        "status",
+        status.word(),
+        "message",
+        message,
+        "fixes",
+        JsonArray.copyOf(fixes));
   }
 }

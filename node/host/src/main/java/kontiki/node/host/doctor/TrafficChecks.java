@@ -179,7 +179,7 @@ final class TrafficChecks {
     String address = found.get();
     Result result =
         fromEach(
-            from -> connect(from, name, address, port),
+            from -> connect(from, name.equals(address) ? "the target" : name, address, port),
             "connected to " + IpAddresses.withPort(name, port),
             "the host can connect, so see the checks 'forwarding' and 'routes'");
     if (result.status() == Status.FAIL) {
@@ -232,10 +232,10 @@ final class TrafficChecks {
       return Result.fail(errors.getFirst() + more, fallbackFix);
     }
     Result cause = Result.of(suspects, "");
+    List<String> fixes = new ArrayList<>(cause.fixes());
+    fixes.add("if that does not help: " + fallbackFix);
     return new Result(
-        Status.FAIL,
-        errors.getFirst() + more + "; likely cause: " + cause.message(),
-        cause.fixes());
+        Status.FAIL, errors.getFirst() + more + "; likely cause: " + cause.message(), fixes);
   }
 
   private List<String> errors(List<Probe> probes) {
@@ -248,10 +248,13 @@ final class TrafficChecks {
   private Optional<String> error(Probe probe) {
     Program.Result result = pods.exec(probe.from(), ATTEMPT_TIMEOUT, probe.command());
     // nslookup fails if one of A and AAAA does, so the output decides where there is any to expect.
-    if (probe.expected().isEmpty() ? result.isSuccess() : result.output().contains(probe.expected())) {
+    if (probe.expected().isEmpty()
+        ? result.isSuccess()
+        : result.output().contains(probe.expected())) {
       return Optional.empty();
     }
     String why = result.exitCode() == TERMINATED ? "timed out" : result.lastLine();
-    return Optional.of("a pod on %s cannot %s (%s)".formatted(probe.from().node(), probe.goal(), why));
+    return Optional.of(
+        "a pod on %s cannot %s (%s)".formatted(probe.from().node(), probe.goal(), why));
   }
 }
