@@ -24,6 +24,7 @@ import kontiki.node.host.network.NetworkSurvey;
 import kontiki.node.host.supervise.ComponentReport;
 import kontiki.node.host.supervise.Phase;
 import kontiki.node.host.supervise.StateFile;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.pki.ca.CertificateEnds;
@@ -173,11 +174,7 @@ final class ClusterChecks {
       return Result.skipped("all nodes share this machine's clock");
     }
     Instant before = Instant.now();
-    JsonObject review =
-        api.create(
-            "/apis/authentication.k8s.io/v1/selfsubjectreviews",
-            JsonObject.of("apiVersion", "authentication.k8s.io/v1", "kind", "SelfSubjectReview"));
-    Instant created = Instant.parse(ClusterApi.text(review, "metadata", "creationTimestamp"));
+    Instant created = serverTime();
     List<Result> problems = new ArrayList<>();
     skew("the API server", created, before.minus(MAX_SKEW), Instant.now()).ifPresent(problems::add);
     if (api.isAdmin()) {
@@ -198,6 +195,19 @@ final class ClusterChecks {
     }
     String others = api.isAdmin() ? "the API server's and the nodes'" : "the API server's";
     return Result.of(problems, "this machine's clock agrees with " + others);
+  }
+
+  /** The API server sends no Date header, but it stamps a dry run, which a kubelet may ask for. */
+  private Instant serverTime() {
+    JsonObject event =
+        Json.parseObject(
+            """
+            {"apiVersion": "v1", "kind": "Event", "metadata": {"generateName": "doctor-"},
+             "involvedObject": {"kind": "Node"}}
+            """);
+    event.ensureObject("involvedObject").put("name", spec.site().node());
+    JsonObject stamped = api.create("/api/v1/namespaces/default/events?dryRun=All", event);
+    return Instant.parse(ClusterApi.text(stamped, "metadata", "creationTimestamp"));
   }
 
   /** Judges a timestamp of another machine that should lie between earliest and now. */
