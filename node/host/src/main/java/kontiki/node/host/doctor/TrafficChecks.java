@@ -179,7 +179,7 @@ final class TrafficChecks {
     String address = found.get();
     Result result =
         fromEach(
-            from -> connect(from, name, address, port),
+            from -> connect(from, name.equals(address) ? "the target" : name, address, port),
             "connected to " + IpAddresses.withPort(name, port),
             "the host can connect, so see the checks 'forwarding' and 'routes'");
     if (result.status() == Status.FAIL) {
@@ -232,10 +232,10 @@ final class TrafficChecks {
       return Result.fail(errors.getFirst() + more, fallbackFix);
     }
     Result cause = Result.of(suspects, "");
+    List<String> fixes = new ArrayList<>(cause.fixes());
+    fixes.add("if that does not help: " + fallbackFix);
     return new Result(
-        Status.FAIL,
-        errors.getFirst() + more + "; likely cause: " + cause.message(),
-        cause.fixes());
+        Status.FAIL, errors.getFirst() + more + "; likely cause: " + cause.message(), fixes);
   }
 
   private List<String> errors(List<Probe> probes) {
