@@ -155,7 +155,7 @@ public final class MachineImages implements AutoCloseable {
           node.stage(image, archive, progress);
         }
       }
-      progress.begin("Naming", 0);
+      progress.begin("Tagging", 0);
       for (NodeImages node : nodes) {
         for (ArchivedImage image : images) {
           node.commit(image);

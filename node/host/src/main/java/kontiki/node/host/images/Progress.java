@@ -52,7 +52,8 @@ public final class Progress implements AutoCloseable {
     if (totalBytes > 0) {
       int filled = (int) Math.min(WIDTH, doneBytes * WIDTH / totalBytes);
       String bar = "[" + "#".repeat(filled) + "-".repeat(WIDTH - filled) + "] ";
-      amount = (isTerminal ? bar : "") + size(doneBytes) + " of " + size(totalBytes);
+      String done = doneBytes == 0 && !isTerminal ? "" : size(doneBytes) + " of ";
+      amount = (isTerminal ? bar : "") + done + size(totalBytes);
     }
     if (isTerminal) {
       // A line that wraps cannot be redrawn.

@@ -88,7 +88,7 @@ public final class HostsDirectory {
     boolean isHub = host.equals(RegistryAddresses.DOCKER_HUB);
     JsonObject tried = JsonObject.of();
     for (String mirror : isHub ? settings.mirrors() : List.<String>of()) {
-      JsonObject entry = tls(RegistryAddresses.hostOf(mirror));
+      JsonObject entry = tls(mirror, RegistryAddresses.hostOf(mirror));
       entry.put("capabilities", JsonArray.of("pull", "resolve"));
       if (mirror.matches("https?://[^/]+/(.*/)?v2/.+")) {
         entry.put("override_path", true);
@@ -98,17 +98,21 @@ public final class HostsDirectory {
     String server = "";
     for (String scheme : settings.all(Kind.INSECURE).getOrDefault(host, "https").split(" ", -1)) {
       if (!server.isEmpty()) {
-        tried.put(server, tls(host));
+        tried.put(server, tls(server, host));
       }
       server = scheme + "://" + (isHub ? RegistryAddresses.DOCKER_HUB_SERVER : host);
     }
     // containerd 1.6 rejects a file without the table "host", even an empty one.
-    return HEADER + Toml.write(tls(host).put("server", server).put("host", tried));
+    return HEADER + Toml.write(tls(server, host).put("server", server).put("host", tried));
   }
 
   /** With a hosts.toml, containerd no longer looks for certificates by itself. */
-  private JsonObject tls(String host) throws IOException {
+  private JsonObject tls(String url, String host) throws IOException {
     JsonObject tls = JsonObject.of();
+    if (url.startsWith("http:")) {
+      // Given TLS settings, containerd 2.x would try HTTPS first.
+      return tls;
+    }
     for (Path file : list(root.resolve(host))) {
       String path = file.toString();
       if (path.endsWith(".crt")) {

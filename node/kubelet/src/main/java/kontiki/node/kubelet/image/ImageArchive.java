@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
@@ -111,6 +112,13 @@ public record ImageArchive(String name, byte[] tar) {
   /** Whether a full name is that of an image that Kontiki provides, and that is never pulled. */
   public static boolean isBuiltIn(String name) {
     return List.of(PAUSE, SANDBOX, KUBIA).contains(name);
+  }
+
+  /**
+   * Whether a full name without a tag is that of such an image; anyone may own it on Docker Hub.
+   */
+  public static boolean isBuiltInRepository(String repository) {
+    return Stream.of(PAUSE, SANDBOX, KUBIA).anyMatch(name -> name.startsWith(repository + ":"));
   }
 
   /** The process that holds a pod's namespaces, named {@link #PAUSE} and {@link #SANDBOX}. */

@@ -39,6 +39,16 @@ class ImageArchiveTest {
   }
 
   @Test
+  void aDynamicallyLinkedProgramBringsItsLibraries() throws IOException {
+    assumeTrue(System.getProperty("os.name").equals("Linux"), "the libraries are Linux's");
+    byte[] tar = ImageArchive.kubia(Path.of("/bin/ls")).tar();
+    // The name of a tar entry is followed by zeros, and starts without a slash.
+    assertThat(new String(tar, StandardCharsets.ISO_8859_1))
+        .containsPattern("\0(usr/)?lib[\\w/-]*/libc\\.so\\.6\0")
+        .containsPattern("\0(usr/)?lib[\\w/-]*/ld-linux[\\w.-]*\0");
+  }
+
+  @Test
   void theSampleSaysWhichPackageIsMissing() {
     assertThatThrownBy(() -> ImageArchive.kubia(directory.resolve("absent")))
         .isInstanceOf(IOException.class)
