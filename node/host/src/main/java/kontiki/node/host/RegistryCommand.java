@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import kontiki.node.host.bringup.Clusters;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NodePlace;
+import kontiki.node.host.cluster.Release;
 import kontiki.node.host.images.RuntimeRestart;
 import kontiki.node.host.machine.Engine;
 import kontiki.node.host.registry.ProxyVariables;
@@ -161,7 +163,18 @@ public final class RegistryCommand implements Callable<Integer> {
           "this machine is a worker: run the command on a control plane to change all nodes, or"
               + " add --local to change only this one");
     }
-    if (Clusters.supervisor(cluster).isPresent()) {
+    Optional<String> running =
+        Clusters.supervisor(cluster).map(process -> process.variable(Release.VARIABLE).orElse(""));
+    if (running.isPresent() && !running.get().equals(Release.own().toString())) {
+      // Its supervisor may not provide the sandbox image that this release would configure.
+      spec.commandLine()
+          .getErr()
+          .println(
+              "warning: this machine runs another release: to be sure that the settings take"
+                  + " effect, run '"
+                  + Called.NAME
+                  + " upgrade apply'");
+    } else if (running.isPresent()) {
       for (NodePlace place : cluster.places()) {
         Engine.refresh(cluster, place.name());
       }

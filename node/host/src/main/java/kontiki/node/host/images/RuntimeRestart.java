@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Optional;
 import kontiki.node.cri.CriClient;
 import kontiki.node.cri.CriException;
-import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NodePlace;
 import kontiki.node.host.machine.ClusterProcesses;
@@ -26,11 +25,8 @@ public final class RuntimeRestart {
       while (!isCurrent(spec, place.name()) || !responds(spec, place.name())) {
         if (System.nanoTime() > deadline) {
           throw new IOException(
-              "the settings are saved, but containerd on %s has not restarted with them: see %s. If"
-                      .formatted(place.name(), spec.layout().log(Topology.engineName(place.name())))
-                  + " the cluster runs an older release, run '"
-                  + Called.NAME
-                  + " upgrade'");
+              "the settings are saved, but containerd on %s has not restarted with them: see %s"
+                  .formatted(place.name(), spec.layout().log(Topology.engineName(place.name()))));
         }
         Thread.sleep(POLL);
       }
