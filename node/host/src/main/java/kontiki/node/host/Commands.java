@@ -8,6 +8,7 @@ import kontiki.kvstore.server.RestoreCommand;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.supervise.Launcher;
 import kontiki.node.host.trust.ClusterFollowers;
+import kontiki.orchestrator.cli.CtlCommand;
 import kontiki.pki.ca.PkiCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,7 +40,8 @@ final class Commands {
           switch (name) {
             case "kv" -> spec((KvCommand) made, arguments);
             // What needs the scheduler's rules, which the other commands for objects do not see.
-            case "ctl" -> new CommandLine(made).addSubcommand(new WhyCommand());
+            case "ctl" ->
+                new CommandLine(new CtlCommand(List.of(arguments))).addSubcommand(new WhyCommand());
             case "pki" -> new PkiCommand(new ClusterFollowers());
             default -> made;
           });
