@@ -276,8 +276,8 @@ final class Commands {
 
             A first session:
               sudo ./kontiki up --nodes 2
-              kubectl --context kontiki get nodes
-              kubectl --context kontiki create deployment kubia --image kontiki/kubia --replicas 3
+              ./kontiki ctl create deployment web --image nginx
+              ./kontiki ctl get pods
               ./kontiki status
               sudo ./kontiki down
             'kontiki COMMAND --help' shows a command's options and examples.

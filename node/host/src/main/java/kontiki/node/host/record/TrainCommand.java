@@ -184,6 +184,10 @@ public final class TrainCommand implements Callable<Integer> {
       run("kv", "put", "train/" + i, "value", "--data-dir=" + folder);
       run("kv", "get", "--prefix", "train/", "--data-dir=" + folder);
     }
+    run("ctl", "create", "deployment", "web", "--image=nginx", "--replicas=0", admin);
+    run("ctl", "rollout", "status", "deployment/web", "--timeout=5s", admin);
+    run("ctl", "expose", "deployment", "web", "--port=80", admin);
+    run("ctl", "get", "service", "web", "-o", "jsonpath={.spec.ports[0].port}", admin);
     run("ctl", "describe", "deployment", "train", admin);
     run("ctl", "delete", "-f", manifest.toString(), "--wait=false", admin);
     run("--help");
