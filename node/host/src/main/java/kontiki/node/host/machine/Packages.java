@@ -95,7 +95,7 @@ public final class Packages {
     return List.copyOf(missing);
   }
 
-  /** What to tell a user whose host has no apt-get. */
+  /** The error message for a host without apt-get. */
   public static String advice(List<String> missing) {
     return advice(ROOT, missing);
   }
