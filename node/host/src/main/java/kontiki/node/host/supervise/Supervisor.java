@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Release;
 import kontiki.node.host.machine.ClusterProcesses;
+import kontiki.node.host.machine.Engine;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.supervise.Probe.Finding;
 import org.jspecify.annotations.Nullable;
@@ -197,7 +198,9 @@ public final class Supervisor {
         String release = process.variable(Release.VARIABLE).orElse("an earlier release");
         if (!release.equals(one.plan.environment().getOrDefault(Release.VARIABLE, release))) {
           one.endedBecause = "it was of " + release + ", and ended";
-        } else if (process.variable(ProcessSpec.SETTINGS).isPresent()
+        } else if ((process.variable(ProcessSpec.SETTINGS).isPresent()
+                // A containerd of an earlier release has no such variable, and old settings.
+                || one.plan.environment().containsKey(Engine.CONFIGURATION_HASH))
             && !one.plan.isFollowedBy(process)) {
           restartForSettings(one);
         }

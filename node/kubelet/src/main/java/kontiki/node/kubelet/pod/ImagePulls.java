@@ -23,6 +23,7 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
+import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
@@ -151,6 +152,12 @@ public final class ImagePulls {
     Failure failure = failures.get(key);
     if (failure != null && failure.until().isAfter(clock.instant())) {
       return backingOff(pod, container, key, failure);
+    }
+    if (ImageArchive.isBuiltInRepository(repository(name))) {
+      String message = "built-in images are never pulled, and \"" + name + "\" is not on this node";
+      Instant until = clock.instant().plus(FIRST_BACKOFF);
+      events.warning(pod, container.getName(), "Failed", "Failed to pull image: " + message);
+      return backingOff(pod, container, key, new Failure(message, FIRST_BACKOFF, until, false));
     }
     begin(start, () -> pull(pod, container, start, wake));
     return new State.Pulling();

@@ -36,6 +36,22 @@ class ImagePullsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"kontiki/kubia", "docker.io/kontiki/kubia:v2", "kontiki/pause:1"})
+  void aMissingBuiltInImageIsNotPulled(String name) {
+    ImagePulls pulls =
+        new ImagePulls(
+            new FakeRuntime(CLOCK),
+            (pod, container, kind, reason, message) -> told.add(message),
+            (pod, image) -> List.of(),
+            CLOCK);
+    Pod pod = new PodBuilder().withNewMetadata().withUid("u").endMetadata().build();
+    Container container = new ContainerBuilder().withName("c").withImage(name).build();
+    assertThat(pulls.ensure(pod, container, 0, () -> {}))
+        .isInstanceOf(ImagePulls.State.Absent.class);
+    assertThat(told).singleElement().asString().contains("built-in images are never pulled");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "busybox, true",
     "Registry.example:5000/a/b_c__d---e:V1, true",
