@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import kontiki.node.proxy.program.Program;
 
 /** Mounts of this machine, as proc_pid_mountinfo(5) lists them. */
@@ -37,7 +38,16 @@ public final class Mounts {
 
   /** Takes away every mount at or below a folder. */
   public static void detachBelow(Path folder) throws IOException {
+    detachBelow(folder, _ -> true);
+  }
+
+  /** The same for the mounts whose path, relative to the folder, is chosen. */
+  public static void detachBelow(Path folder, Predicate<Path> chosen) throws IOException {
+    Path base = real(folder);
     for (String point : below(folder)) {
+      if (!chosen.test(base.relativize(Path.of(point)))) {
+        continue;
+      }
       Program.Result result = Program.attempt("", List.of("umount", "-l", point));
       if (!result.isSuccess() && isMountPoint(Path.of(point))) {
         throw new IOException("cannot unmount " + point + ": " + result.lastLine());

@@ -2,6 +2,7 @@ package kontiki.node.host.teardown;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ public final class Teardown {
     stopControlPlane();
     stop("container engines", GRACE, name -> name.endsWith("/containerd"));
     killRest();
-    Mounts.detachBelow(layout.root());
+    Mounts.detachBelow(layout.root(), Teardown::isMountOfPods);
     EngineLeftovers.remove(spec, sandboxes);
     Cgroups.remove();
     Fabric.remove(spec);
@@ -78,6 +79,13 @@ public final class Teardown {
       progress.accept("IP forwarding stays on for " + String.join(", ", bridges));
     }
     progress.accept("network, mounts and control groups removed");
+  }
+
+  /** Other mounts in the data directory are disks of the user's, which a restart needs. */
+  static boolean isMountOfPods(Path relative) {
+    return relative
+        .toString()
+        .matches("(?s)nodes/[^/]+/(kubelet(/(?!disks$).+)?|containerd/(?!root$).+)|run/.+");
   }
 
   /** Stops the components and containerd, and leaves containers and their network running. */
@@ -183,12 +191,27 @@ public final class Teardown {
 
   /** Removes the data directory, or with {@code keepData} only its temporary files. */
   public void removeFiles(boolean keepData) throws IOException {
-    Trees.delete(keepData ? layout.run() : layout.root());
+    if (keepData) {
+      Trees.delete(layout.run());
+    } else {
+      removeDataDirectory();
+    }
     Files.deleteIfExists(ServiceControl.PID_FILE);
     Files.deleteIfExists(Layout.POINTER);
     progress.accept(
         keepData
             ? "objects, volumes and images kept in " + layout.root()
             : layout.root() + " removed");
+  }
+
+  /** A data directory that is a disk of its own is emptied, and stays mounted. */
+  private void removeDataDirectory() throws IOException {
+    Path root = layout.root();
+    Mounts.detachBelow(root, relative -> !relative.toString().isEmpty());
+    if (Mounts.isMountPoint(root)) {
+      Trees.deleteAround(root.resolve("lost+found"), root);
+    } else {
+      Trees.delete(root);
+    }
   }
 }
