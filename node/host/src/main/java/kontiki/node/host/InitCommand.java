@@ -250,7 +250,7 @@ public final class InitCommand implements Callable<Integer> {
         components.choose(
             proxyMode.choose(known.isPresent() ? known.get() : newCluster(folder, site)));
     checkWaysIn(cluster);
-    registries.save(cluster);
+    boolean hasNewRegistries = registries.save(cluster);
     ClusterOpening opening =
         new ClusterOpening(
             out(),
@@ -264,7 +264,7 @@ public final class InitCommand implements Callable<Integer> {
       InitStep step = new InitStep(cluster, known.isPresent(), start, timeline);
       return step.run(phases.single().get(), certificateLife, opening) ? 0 : Main.FAILED;
     }
-    if (known.isEmpty() || !start.isUnneeded(cluster)) {
+    if (known.isEmpty() || !start.isUnneeded(cluster, hasNewRegistries)) {
       if (!start.isPossible(cluster, known.isPresent())) {
         return Main.FAILED;
       }

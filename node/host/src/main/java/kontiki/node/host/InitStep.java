@@ -47,7 +47,7 @@ record InitStep(ClusterSpec cluster, boolean isKnown, Start start, Timeline time
         timeline.step("kubeconfigs are written, " + cluster.layout().adminKubeconfig() + " first");
       }
       case CONTROL_PLANE -> {
-        if (!isKnown || !start.isUnneeded(cluster)) {
+        if (!isKnown || !start.isUnneeded(cluster, false)) {
           start.run(cluster);
         }
       }

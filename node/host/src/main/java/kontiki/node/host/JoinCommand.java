@@ -200,8 +200,8 @@ public final class JoinCommand implements Callable<Integer> {
   }
 
   private int goOn(ClusterSpec known, Start start) throws IOException, InterruptedException {
-    registries.save(known);
-    boolean runs = wants(Step.START) && start.isUnneeded(known);
+    boolean hasNewRegistries = registries.save(known);
+    boolean runs = wants(Step.START) && start.isUnneeded(known, hasNewRegistries);
     if (!runs && !start.isPossible(known, true)) {
       return Main.FAILED;
     }

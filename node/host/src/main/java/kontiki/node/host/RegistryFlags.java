@@ -95,8 +95,10 @@ final class RegistryFlags {
   /**
    * Stores the flags, and the proxy of this command's environment. Other settings are kept. A
    * running cluster applies them within seconds.
+   *
+   * @return whether the settings of this machine have changed
    */
-  void save(ClusterSpec cluster) throws IOException {
+  boolean save(ClusterSpec cluster) throws IOException {
     RegistrySettings all = change(cluster);
     try {
       all = all.followedBy(proxy(cluster, System.getenv()));
@@ -105,15 +107,17 @@ final class RegistryFlags {
       warn("image pulls will not use the proxy of this environment: " + unusable.getMessage());
     }
     if (all.isEmpty()) {
-      return;
+      return false;
     }
     RegistryFiles files = new RegistryFiles(cluster.layout());
+    RegistrySettings before = files.effective();
     if (spec.name().equals("join") || !cluster.hasControlPlane()) {
       files.changeMachine(all);
     } else {
       files.changeCluster(cluster, all);
     }
     spec.commandLine().getOut().println("Saved the registry settings: " + summary(all) + ".");
+    return !files.effective().equals(before);
   }
 
   /** What the flags change. */

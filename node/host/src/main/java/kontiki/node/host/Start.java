@@ -9,9 +9,12 @@ import kontiki.node.host.bringup.Reconfiguration;
 import kontiki.node.host.bringup.Timeline;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.NodePlace;
 import kontiki.node.host.firewall.FirewallAdvice;
+import kontiki.node.host.images.RuntimeRestart;
 import kontiki.node.host.machine.BootService;
 import kontiki.node.host.machine.ClusterProcesses;
+import kontiki.node.host.machine.Engine;
 import kontiki.node.host.machine.Packages;
 import kontiki.node.host.machine.Preflight;
 import kontiki.node.host.service.ServiceControl;
@@ -66,15 +69,22 @@ final class Start {
   /**
    * Whether the cluster runs already. Then it gets the settings of {@code wanted}, and certificates
    * that have expired are renewed.
+   *
+   * @param hasNewRegistries registry settings were just stored, which containerd is to follow
    */
-  boolean isUnneeded(ClusterSpec wanted) throws IOException, InterruptedException {
+  boolean isUnneeded(ClusterSpec wanted, boolean hasNewRegistries)
+      throws IOException, InterruptedException {
     if (Clusters.supervisor(wanted).isEmpty()) {
       return false;
     }
     ClusterSpec known = Clusters.in(wanted.dataDirectory()).orElse(wanted);
     ClusterSpec changed = known.withOutbound(wanted.outbound()).withArguments(wanted.arguments());
-    if (!changed.equals(known)) {
+    if (hasNewRegistries && Reconfiguration.isPossible(known) || !changed.equals(known)) {
       new Reconfiguration(timeline).run(known, changed);
+      for (NodePlace place : changed.places()) {
+        Engine.refresh(changed, place.name());
+      }
+      RuntimeRestart.await(changed);
       out().println("The cluster in " + known.dataDirectory() + " runs with the new settings.");
       return true;
     }

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import kontiki.node.host.bringup.ApiServerLateException;
 import kontiki.node.host.bringup.Bringup;
 import kontiki.node.host.bringup.Clusters;
 import kontiki.node.host.bringup.MachineLock;
@@ -172,10 +173,7 @@ public final class UpCommand implements Callable<Integer> {
             withMode(
                 proxyMode.choose(
                     known.isPresent() ? withChoices(known.get()) : newCluster(folder))));
-    if (known.isPresent()) {
-      registries.save(cluster);
-    }
-    if (known.isPresent() && start.isUnneeded(cluster)) {
+    if (known.isPresent() && start.isUnneeded(cluster, registries.save(cluster))) {
       if (ServiceControl.isInside()) {
         SupervisorProcess.replace(cluster);
       }
@@ -203,12 +201,15 @@ public final class UpCommand implements Callable<Integer> {
             + " (control groups "
             + Cgroups.version().name().toLowerCase(Locale.ROOT)
             + ")");
-    if (ServiceControl.isInside()) {
-      // If this command failed, systemd would stop the supervisor, which keeps trying.
-      new Bringup(cluster, timeline).run(late -> start.warn("not ready yet: " + late.getMessage()));
+    try {
+      new Bringup(cluster, timeline).run(failure -> tolerateInService(failure, start));
+    } catch (ApiServerLateException late) {
+      start.warn(String.valueOf(late.getMessage()));
       return 0;
     }
-    new Bringup(cluster, timeline).run();
+    if (ServiceControl.isInside()) {
+      return 0;
+    }
     changePodNetwork(cluster);
     if (cluster.site().isMachine()) {
       out().println("This machine is back in its cluster, as node " + cluster.site().node() + ".");
@@ -216,6 +217,14 @@ public final class UpCommand implements Callable<Integer> {
     }
     farewell(cluster, timeline);
     return 0;
+  }
+
+  /** If this command failed, systemd would stop the supervisor, which keeps trying. */
+  private static void tolerateInService(IOException failure, Start start) throws IOException {
+    if (!ServiceControl.isInside()) {
+      throw failure;
+    }
+    start.warn("not ready yet: " + failure.getMessage());
   }
 
   /** All nodes follow the setting within seconds. */

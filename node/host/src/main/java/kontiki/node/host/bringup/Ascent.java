@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import kontiki.node.host.cluster.ApiServers;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
@@ -57,6 +58,7 @@ final class Ascent {
   private long nextSupervisorCheck = System.nanoTime();
   private long nextNodeCheck = System.nanoTime();
   private int supervisorMissed;
+  private boolean apiServerResponded;
 
   Ascent(ClusterSpec spec, PkiDirectory pki, Timeline timeline) {
     this.spec = spec;
@@ -87,7 +89,11 @@ final class Ascent {
           return;
         }
         if (System.nanoTime() > deadline) {
-          throw new IOException(unfinished(reports));
+          throw waitsForOthers()
+              ? new ApiServerLateException(
+                  "no API server has responded within %d s; the components keep trying, and '%s doctor' looks for the cause"
+                      .formatted(LIMIT.toSeconds(), Called.NAME))
+              : new IOException(unfinished(reports));
         }
         TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
       }
@@ -95,6 +101,12 @@ final class Ascent {
       Throwable cause = Objects.requireNonNull(failed.getCause());
       throw new IOException("images cannot be imported: " + cause.getMessage(), cause);
     }
+  }
+
+  private boolean waitsForOthers() throws IOException {
+    return !apiServerResponded
+        && spec.site().isMachine()
+        && (!spec.hasControlPlane() || ApiServers.read(spec).size() > 1);
   }
 
   /** Who looks at the nodes: on a machine that has joined a cluster, the node itself. */
@@ -154,11 +166,9 @@ final class Ascent {
         + (line.isEmpty() ? "" : "; " + line)
         + "; its log is "
         + log
-        + ", '"
+        + "; the supervisor keeps trying, and '"
         + Called.NAME
-        + " "
-        + spec.ending()
-        + "' ends what there is";
+        + " status' shows its progress";
   }
 
   private String unfinished(List<ComponentReport> reports) {
@@ -222,7 +232,9 @@ final class Ascent {
           timeline.step("node " + name + " is Ready");
         }
       }
+      apiServerResponded = true;
     } catch (ApiException notYet) {
+      apiServerResponded |= !notYet.isRetriable();
       // It is asked again in a moment; a failure that stays ends at the limit.
     }
   }

@@ -37,13 +37,18 @@ public final class Reconfiguration {
     this.timeline = timeline;
   }
 
+  /** Whether the supervisor is of this release, and so follows the settings as they are written. */
+  public static boolean isPossible(ClusterSpec cluster) {
+    return Clusters.supervisor(cluster)
+        .flatMap(process -> process.variable(Release.VARIABLE))
+        .equals(Optional.of(Release.own().toString()));
+  }
+
   /** Returns when every component runs as {@code wanted} says. */
   public void run(ClusterSpec before, ClusterSpec wanted) throws IOException, InterruptedException {
-    Optional<String> release =
-        Clusters.supervisor(before).flatMap(process -> process.variable(Release.VARIABLE));
-    if (!release.equals(Optional.of(Release.own().toString()))) {
+    if (!isPossible(before)) {
       throw new IOException(
-          "the cluster runs another release; nothing was changed: run '"
+          "the cluster runs another release, which cannot apply new settings: run '"
               + Called.NAME
               + " upgrade apply' first");
     }

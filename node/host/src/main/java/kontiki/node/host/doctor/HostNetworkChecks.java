@@ -58,7 +58,7 @@ final class HostNetworkChecks {
     }
     for (IpFamily family : spec.site().families()) {
       for (IptablesFirewall.Chain chain : IptablesFirewall.Chain.values()) {
-        if (host.isRunning() && IptablesFirewall.blocks(family, chain)) {
+        if (host.isRunning() && IptablesFirewall.blocks(spec, family, chain)) {
           problems.add(
               Result.warning(
                   "the %s chain %s of iptables drops by default and lacks the cluster's rules"

@@ -53,7 +53,7 @@ public final class IptablesFirewall {
     List<String> changed = new ArrayList<>();
     for (IpFamily family : spec.site().families()) {
       for (Chain chain : Chain.values()) {
-        String change = change(chain, list(family, chain), rules(spec, family, chain));
+        String change = change(spec, family, chain);
         if (!change.isEmpty()) {
           restore(family, change);
           changed.add(program(family) + " " + chain);
@@ -64,8 +64,8 @@ public final class IptablesFirewall {
   }
 
   /** Whether the chain drops by default, and Kontiki's rules are not in it. */
-  public static boolean blocks(IpFamily family, Chain chain) throws IOException {
-    return !change(chain, list(family, chain), List.of()).isEmpty();
+  public static boolean blocks(ClusterSpec spec, IpFamily family, Chain chain) throws IOException {
+    return !change(spec, family, chain).isEmpty();
   }
 
   /** Whether the chain drops what no rule accepts. */
@@ -80,6 +80,11 @@ public final class IptablesFirewall {
 
   private static boolean drops(String rule) {
     return !rule.contains("-j ufw");
+  }
+
+  private static String change(ClusterSpec spec, IpFamily family, Chain chain) throws IOException {
+    List<String> rules = rules(spec, family, chain);
+    return rules.isEmpty() ? "" : change(chain, list(family, chain), rules);
   }
 
   /**
@@ -110,7 +115,7 @@ public final class IptablesFirewall {
         .repeat(Collections.frequency(lines, chain.jump()));
   }
 
-  /** What is accepted. In isolated mode, nodes have no route that these rules would open. */
+  /** What is accepted. An isolated cluster forwards nothing through the host. */
   static List<String> rules(ClusterSpec spec, IpFamily family, Chain chain) {
     Site site = spec.site();
     String link = ClusterTraffic.link(spec);
@@ -135,7 +140,7 @@ public final class IptablesFirewall {
       // A NodePort whose endpoint is in the host network of another node: the proxy marks it.
       rules.add("-m conntrack --ctstate DNAT -m mark --mark 0x4000/0x4000 -j ACCEPT");
       rules.add("-m conntrack --ctstate DNAT " + REPLIES);
-    } else {
+    } else if (spec.outbound()) {
       rules.add("-i " + link + " -j ACCEPT");
       rules.add("-o " + link + " " + REPLIES);
     }

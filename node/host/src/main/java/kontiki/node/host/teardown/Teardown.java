@@ -154,7 +154,7 @@ public final class Teardown {
     TreeSet<String> sandboxes = new TreeSet<>();
     removals.forEach(removal -> sandboxes.addAll(removal.sandboxes()));
     if (!sandboxes.isEmpty()) {
-      progress.accept(sandboxes.size() + " pods stopped");
+      progress.accept("pods stopped");
     }
     for (NodePlace place : spec.places()) {
       sandboxes.addAll(EngineLeftovers.sandboxes(layout, place.name()));
