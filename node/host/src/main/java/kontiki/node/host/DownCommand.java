@@ -164,6 +164,10 @@ public final class DownCommand implements Callable<Integer> {
               Processes.UNCHOSEN,
               Optional.empty());
       new Teardown(nameless, timeline::step).run();
+    } else if (Files.exists(Layout.POINTER)) {
+      // An earlier run was interrupted after it had removed the nodes' network.
+      Teardown.restoreHost(timeline::step);
+      timeline.step("the host's network settings are restored");
     } else {
       spec.commandLine().getOut().println("There is no cluster in " + folder + "; nothing to do.");
     }

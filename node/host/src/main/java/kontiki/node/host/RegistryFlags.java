@@ -14,6 +14,7 @@ import kontiki.node.host.registry.RegistryFiles;
 import kontiki.node.host.registry.RegistryInputs;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettings.Kind;
+import kontiki.node.host.service.ServiceControl;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -111,7 +112,7 @@ final class RegistryFlags {
     }
     RegistryFiles files = new RegistryFiles(cluster.layout());
     RegistrySettings before = files.effective();
-    if (spec.name().equals("join") || !cluster.hasControlPlane()) {
+    if (spec.name().equals("join") || ServiceControl.isInside() || !cluster.hasControlPlane()) {
       files.changeMachine(all);
     } else {
       files.changeCluster(cluster, all);

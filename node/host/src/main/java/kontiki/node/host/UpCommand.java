@@ -128,9 +128,11 @@ public final class UpCommand implements Callable<Integer> {
       return Main.FAILED;
     }
     if (ServiceControl.isInside() && ServiceControl.isHandedOver()) {
-      SupervisorProcess.replace(
+      ClusterSpec prepared =
           Clusters.in(folder)
-              .orElseThrow(() -> new IOException("there is no cluster in " + folder)));
+              .orElseThrow(() -> new IOException("there is no cluster in " + folder));
+      boolean unused = registries.save(prepared);
+      SupervisorProcess.replace(prepared);
       return 0;
     }
     try (MachineLock lock = MachineLock.take()) {

@@ -9,6 +9,7 @@ import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.Release;
+import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.firewall.IptablesFirewall;
 import kontiki.node.host.outbound.NodeResolvConf;
 import kontiki.node.host.outbound.OutboundAccess;
@@ -77,6 +78,7 @@ public final class Reconfiguration {
       OutboundAccess.apply(to);
       List<String> unused = IptablesFirewall.allow(to);
       NodeResolvConf.write(to);
+      FirewallAdvice.internal(to).forEach(advice -> timeline.step("warning: " + advice.text()));
       timeline.step(to.outbound() ? "nodes have outbound access" : "nodes are isolated");
     }
     PkiDirectory pki = PkiDirectory.open(layout.pki());

@@ -39,8 +39,11 @@ final class ClusterTraffic {
   /** The ports that must be open on {@link #link}. */
   static List<Port> fromInside(ClusterSpec spec) {
     boolean isMachine = spec.site().isMachine();
-    int dns = isMachine ? DNS : Addresses.DNS_FORWARDER_PORT;
-    List<Port> ports = new ArrayList<>(List.of(new Port("udp", dns), new Port("tcp", dns)));
+    List<Port> ports = new ArrayList<>(List.of(new Port("udp", DNS), new Port("tcp", DNS)));
+    if (!isMachine) {
+      ports.add(new Port("udp", Addresses.DNS_FORWARDER_PORT));
+      ports.add(new Port("tcp", Addresses.DNS_FORWARDER_PORT));
+    }
     if (spec.hasControlPlane()) {
       ports.add(new Port("tcp", spec.site().serverPort()));
     }

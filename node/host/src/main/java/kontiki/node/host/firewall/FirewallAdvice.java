@@ -29,8 +29,12 @@ import kontiki.orchestrator.api.value.IpFamily;
  */
 public record FirewallAdvice(String problem, List<String> commands) {
 
-  /** A chain on the input or forward hook that drops what no rule accepts. */
-  record DroppingChain(String table, String name, String hook, String tableText) {
+  /**
+   * A chain on the input or forward hook that drops what no rule accepts.
+   *
+   * @param rules its own, and those of its table that it may jump to
+   */
+  record DroppingChain(String table, String name, String hook, String rules) {
     boolean isFirewalld() {
       return table.equals("inet firewalld");
     }
@@ -65,8 +69,8 @@ public record FirewallAdvice(String problem, List<String> commands) {
     for (DroppingChain chain : chains) {
       boolean isNeeded = chain.hook().equals("input") || isMachine || spec.outbound();
       boolean isAllowed =
-          chain.tableText().contains("\"" + link + "\"")
-              || isMachine && podCidrs.stream().allMatch(chain.tableText()::contains);
+          chain.rules().contains("\"" + link + "\"")
+              || isMachine && podCidrs.stream().allMatch(chain.rules()::contains);
       if (isNeeded && !isAllowed && isOfFamily(spec, chain)) {
         byTable
             .computeIfAbsent(chain.table(), _ -> new LinkedHashSet<>())
@@ -130,7 +134,7 @@ public record FirewallAdvice(String problem, List<String> commands) {
     List<FirewallAdvice> advice = new ArrayList<>();
     for (DroppingChain chain : droppingChains(ruleset())) {
       if (chain.hook().equals("input") && isOfFamily(spec, chain)) {
-        closedPorts(spec, name(chain.table()), chain.tableText(), port -> open(chain, port))
+        closedPorts(spec, name(chain.table()), chain.rules(), port -> open(chain, port))
             .ifPresent(advice::add);
       }
     }
@@ -153,6 +157,19 @@ public record FirewallAdvice(String problem, List<String> commands) {
                       : "%s -I INPUT -p %s --dport %d -j ACCEPT"
                           .formatted(program, port.protocol(), port.number()))
           .ifPresent(advice::add);
+      String pods = ClusterTraffic.podCidr(spec, family);
+      if (IptablesFirewall.dropsByDefault(family, IptablesFirewall.Chain.FORWARD)
+          && !rules.contains(pods)) {
+        advice.add(
+            new FirewallAdvice(
+                (isUfw ? "ufw" : program)
+                    + " keeps other machines from this one's pods; NodePorts and webhooks need that"
+                    + " open",
+                List.of(
+                    isUfw
+                        ? "ufw route allow to " + pods
+                        : program + " -I FORWARD -d " + pods + " -j ACCEPT")));
+      }
     }
     return advice;
   }
@@ -194,6 +211,11 @@ public record FirewallAdvice(String problem, List<String> commands) {
     return text.toString();
   }
 
+  /** The sets of a table, and the chains that others jump to. */
+  private static String withoutBaseChains(String table) {
+    return CHAIN.matcher(table).replaceAll(chain -> chain.group().contains(" hook ") ? "" : "$0");
+  }
+
   /** Reads the output of {@code nft list}. Chains of iptables are {@link IptablesFirewall}'s. */
   static List<DroppingChain> droppingChains(String ruleset) {
     List<DroppingChain> found = new ArrayList<>();
@@ -203,8 +225,8 @@ public record FirewallAdvice(String problem, List<String> commands) {
         boolean isIptables =
             table.group(1).matches("ip6? filter") && chain.group(1).matches("INPUT|FORWARD");
         if (!isIptables && hook.find() && DROPS.matcher(chain.group(2)).find()) {
-          found.add(
-              new DroppingChain(table.group(1), chain.group(1), hook.group(1), table.group()));
+          String rules = chain.group() + withoutBaseChains(table.group());
+          found.add(new DroppingChain(table.group(1), chain.group(1), hook.group(1), rules));
         }
       }
     }

@@ -13,8 +13,9 @@ import kontiki.orchestrator.api.value.IpFamily;
 /**
  * Lets the cluster's own traffic through iptables where the host drops by default, as it does with
  * Docker or ufw. One jump to a chain of Kontiki's goes after the administrator's rules and before
- * the default, so an explicit rule that drops still wins. No port is opened to other machines. A
- * host that drops nothing is left alone.
+ * the default, so an explicit rule that drops still wins. If the host also drops incoming
+ * connections by default, none is accepted from other machines. A host that drops nothing is left
+ * alone.
  */
 public final class IptablesFirewall {
   /** Not {@code KONTIKI-}: the proxy in iptables mode deletes every chain named so. */
@@ -70,7 +71,7 @@ public final class IptablesFirewall {
 
   /** Whether the chain drops what no rule accepts. */
   static boolean dropsByDefault(IpFamily family, Chain chain) throws IOException {
-    return dropsByDefault(chain, list(family, chain));
+    return dropsByDefault(chain, list(family, chain.name()));
   }
 
   private static boolean dropsByDefault(Chain chain, List<String> lines) {
@@ -83,16 +84,23 @@ public final class IptablesFirewall {
   }
 
   private static String change(ClusterSpec spec, IpFamily family, Chain chain) throws IOException {
-    List<String> rules = rules(spec, family, chain);
-    return rules.isEmpty() ? "" : change(chain, list(family, chain), rules);
+    List<String> lines = list(family, chain.name());
+    if (!dropsByDefault(chain, lines)) {
+      return "";
+    }
+    List<String> rules = rules(spec, family, chain, dropsByDefault(family, Chain.INPUT));
+    // iptables prints rules in a form of its own, but each variant has another number of them.
+    boolean isCurrent = list(family, chain.own()).size() == rules.size() + 1;
+    return rules.isEmpty() ? "" : change(chain, lines, rules, isCurrent);
   }
 
   /**
    * The input for iptables-restore; empty if nothing is to change.
    *
    * @param lines the chain as {@code iptables -S} prints it
+   * @param isCurrent whether Kontiki's chain has these rules already
    */
-  static String change(Chain chain, List<String> lines, List<String> rules) {
+  static String change(Chain chain, List<String> lines, List<String> rules, boolean isCurrent) {
     if (!dropsByDefault(chain, lines)) {
       return "";
     }
@@ -101,13 +109,17 @@ public final class IptablesFirewall {
             .filter(line -> line.startsWith("-A "))
             .takeWhile(line -> !DEFAULT_RULE.matcher(line).matches())
             .toList();
-    if (before.contains(chain.jump())) {
+    boolean hasJump = before.contains(chain.jump());
+    if (hasJump && isCurrent) {
       return "";
     }
     StringBuilder change = new StringBuilder(":" + chain.own() + " - [0:0]\n");
     rules.forEach(rule -> change.append("-A " + chain.own() + " " + rule + "\n"));
-    change.append(deleteJumps(chain, lines));
-    return change + "-I %s %d -j %s\n".formatted(chain, before.size() + 1, chain.own());
+    return hasJump
+        ? change.toString()
+        : change
+            + deleteJumps(chain, lines)
+            + "-I %s %d -j %s\n".formatted(chain, before.size() + 1, chain.own());
   }
 
   private static String deleteJumps(Chain chain, List<String> lines) {
@@ -115,8 +127,13 @@ public final class IptablesFirewall {
         .repeat(Collections.frequency(lines, chain.jump()));
   }
 
-  /** What is accepted. An isolated cluster forwards nothing through the host. */
-  static List<String> rules(ClusterSpec spec, IpFamily family, Chain chain) {
+  /**
+   * What is accepted. An isolated cluster forwards nothing through the host.
+   *
+   * @param isGuarded the host drops incoming connections by default. Otherwise only forwarding is
+   *     dropped, which is Docker's doing and no decision against NodePorts
+   */
+  static List<String> rules(ClusterSpec spec, IpFamily family, Chain chain, boolean isGuarded) {
     Site site = spec.site();
     String link = ClusterTraffic.link(spec);
     List<String> rules = new ArrayList<>();
@@ -133,6 +150,11 @@ public final class IptablesFirewall {
         rules.add(
             "-i %s -p %s --dport %s -j ACCEPT".formatted(link, port.protocol(), port.number()));
       }
+    } else if (site.isMachine() && isGuarded) {
+      String pods = ClusterTraffic.podCidr(spec, family);
+      rules.add("-i " + link + " -j ACCEPT");
+      rules.add("-s " + pods + " -d " + pods + " -j ACCEPT");
+      rules.add("-d " + pods + " " + REPLIES);
     } else if (site.isMachine()) {
       String pods = ClusterTraffic.podCidr(spec, family);
       rules.add("-s " + pods + " -j ACCEPT");
@@ -142,7 +164,7 @@ public final class IptablesFirewall {
       rules.add("-m conntrack --ctstate DNAT " + REPLIES);
     } else if (spec.outbound()) {
       rules.add("-i " + link + " -j ACCEPT");
-      rules.add("-o " + link + " " + REPLIES);
+      rules.add("-o " + link + " -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT");
     }
     return rules;
   }
@@ -151,18 +173,18 @@ public final class IptablesFirewall {
   public static void remove() throws IOException {
     for (IpFamily family : IpFamily.values()) {
       for (Chain chain : Chain.values()) {
-        if (Program.attempt("", List.of(program(family), "-w", "-S", chain.own())).isSuccess()) {
-          String own = chain.own();
-          restore(
-              family, deleteJumps(chain, list(family, chain)) + "-F " + own + "\n-X " + own + "\n");
+        String own = chain.own();
+        if (!list(family, own).isEmpty()) {
+          String jumps = deleteJumps(chain, list(family, chain.name()));
+          restore(family, jumps + "-F " + own + "\n-X " + own + "\n");
         }
       }
     }
   }
 
-  private static List<String> list(IpFamily family, Chain chain) throws IOException {
-    Program.Result result = Program.attempt("", List.of(program(family), "-w", "-S", chain.name()));
-    // iptables refuses a table that nft has written; FirewallAdvice covers that one.
+  /** Empty if there is no such chain, no such program, or a table that only nft can read. */
+  private static List<String> list(IpFamily family, String chain) throws IOException {
+    Program.Result result = Program.attempt("", List.of("env", program(family), "-w", "-S", chain));
     return result.isSuccess() ? result.output().lines().toList() : List.of();
   }
 

@@ -39,6 +39,14 @@ public record BootService(Path root) {
         && Files.readAllLines(dropIn()).contains("ConditionPathExists=" + layout.spec());
   }
 
+  /** Whether the user has enabled the unit as the package has it, which starts this directory. */
+  public boolean isEnabledFor(Layout layout) {
+    return layout.root().equals(Layout.DEFAULT_ROOT)
+        && !Files.exists(dropIn())
+        && Files.isSymbolicLink(
+            root.resolve("etc/systemd/system/multi-user.target.wants").resolve(UNIT));
+  }
+
   /** Enables it once: it stays off for who disables it later. Gives whether it did. */
   public boolean enable(Layout layout) throws IOException {
     String text =

@@ -30,8 +30,8 @@ public record SavedSysctls(Path file) {
   private static final String IPV4_FORWARDING = "net/ipv4/ip_forward";
   private static final String IPV6_FORWARDING = "net/ipv6/conf/all/forwarding";
 
-  /** Starts a comment that names a bridge which existed before the change. */
-  private static final String BRIDGE = "# bridge ";
+  /** Starts a comment that names an interface which existed before the first change. */
+  private static final String LINK = "# link ";
 
   /** Whether settings were changed since the host booted. */
   public boolean isPresent() {
@@ -80,7 +80,7 @@ public record SavedSysctls(Path file) {
     if (isPresent()) {
       lines.addAll(Files.readAllLines(file));
     } else {
-      bridges().forEach(bridge -> lines.add(BRIDGE + bridge));
+      links().forEach(link -> lines.add(LINK + link));
     }
     for (String name : names) {
       if (!saved.containsKey(name)) {
@@ -126,7 +126,10 @@ public record SavedSysctls(Path file) {
     if (!isPresent()) {
       return List.of();
     }
-    List<String> newBridges = newBridges();
+    List<String> newBridges =
+        newLinks().stream()
+            .filter(link -> Files.exists(LINKS.resolve(link).resolve("bridge")))
+            .toList();
     boolean kept = false;
     for (Map.Entry<String, String> setting : saved().entrySet()) {
       String name = setting.getKey();
@@ -143,13 +146,12 @@ public record SavedSysctls(Path file) {
     return kept ? newBridges : List.of();
   }
 
-  /** The bridges that other software has made since the first change. */
-  public List<String> newBridges() throws IOException {
-    if (!isPresent()) {
-      return List.of();
-    }
-    List<String> lines = Files.readAllLines(file);
-    return bridges().stream().filter(bridge -> !lines.contains(BRIDGE + bridge)).toList();
+  /** The interfaces that have appeared since the first change; none if that is not recorded. */
+  public List<String> newLinks() throws IOException {
+    List<String> lines = isPresent() ? Files.readAllLines(file) : List.of();
+    return lines.contains(LINK + "lo")
+        ? links().stream().filter(link -> !lines.contains(LINK + link)).toList()
+        : List.of();
   }
 
   private static void write(String name, String value) throws IOException {
@@ -176,13 +178,9 @@ public record SavedSysctls(Path file) {
         : name;
   }
 
-  private static List<String> bridges() throws IOException {
+  private static List<String> links() throws IOException {
     try (Stream<Path> links = Files.list(LINKS)) {
-      return links
-          .filter(link -> Files.exists(link.resolve("bridge")))
-          .map(link -> link.getFileName().toString())
-          .sorted()
-          .toList();
+      return links.map(link -> link.getFileName().toString()).sorted().toList();
     }
   }
 }

@@ -51,15 +51,15 @@ public final class OutboundAccess {
     SavedSysctls.HOST.apply(List.of(forwarding + "=1"));
   }
 
-  /** The interfaces with an address, but not bridges that were made while the cluster ran. */
+  /** The interfaces with an address, but not those that Docker or a VPN has added since. */
   private static List<Integer> uplinks() throws IOException {
-    List<String> newBridges = SavedSysctls.HOST.newBridges();
+    List<String> newLinks = SavedSysctls.HOST.newLinks();
     List<Integer> indexes = new ArrayList<>();
     for (NetworkInterface link : Collections.list(NetworkInterface.getNetworkInterfaces())) {
       if (!link.isLoopback()
           && link.inetAddresses().anyMatch(address -> !address.isLinkLocalAddress())
           && !link.getName().equals(Addresses.MACHINE_LINK)
-          && !newBridges.contains(link.getName())) {
+          && !newLinks.contains(link.getName())) {
         indexes.add(link.getIndex());
       }
     }

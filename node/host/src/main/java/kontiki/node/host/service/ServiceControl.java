@@ -67,7 +67,9 @@ public final class ServiceControl {
     return !isInside()
         && Called.isInstalled()
         && BootService.HERE.isAvailable()
-        && (BootService.HERE.isBoundTo(layout) || isRunning());
+        && (BootService.HERE.isBoundTo(layout)
+            || BootService.HERE.isEnabledFor(layout)
+            || isRunning());
   }
 
   /** Whether the unit runs, starts, or waits to be restarted. */

@@ -73,12 +73,19 @@ public final class Teardown {
     EngineLeftovers.remove(spec, sandboxes);
     Cgroups.remove();
     Fabric.remove(spec);
+    restoreHost(progress);
+    progress.accept("network, mounts and control groups removed");
+  }
+
+  /** Removes the host's firewall and NAT rules, and restores its kernel settings. */
+  public static void restoreHost(Consumer<String> progress) throws IOException {
     IptablesFirewall.remove();
     List<String> bridges = OutboundAccess.closeHost();
     if (!bridges.isEmpty()) {
-      progress.accept("IP forwarding stays on for " + String.join(", ", bridges));
+      progress.accept(
+          "warning: IP forwarding stays on for %s, so this host can route between its networks; 'iptables -P FORWARD DROP' prevents that"
+              .formatted(String.join(", ", bridges)));
     }
-    progress.accept("network, mounts and control groups removed");
   }
 
   /** Other mounts in the data directory are disks of the user's, which a restart needs. */

@@ -92,6 +92,13 @@ class FirewallAdviceTest {
   }
 
   @Test
+  void aRuleOnInputDoesNotCountForForward() {
+    assertThat(
+            commands(UP, NFTABLES.replace("ip saddr 192.0.2.9 drop", "iifname \"khost0\" accept")))
+        .hasSize(2);
+  }
+
+  @Test
   void portsThatHaveARuleAreNotAskedForAgain() {
     String rules =
         "--dports 6443,2379,2380 --dport 10250 --dport 110256 --dport 8472 --dport 51820";

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Where the jump goes. The end-to-end test sends packets through such rules. */
 class IptablesFirewallTest {
   private static String change(Chain chain, String... lines) {
-    return IptablesFirewall.change(chain, List.of(lines), List.of("-i cni0 -j ACCEPT"));
+    return IptablesFirewall.change(chain, List.of(lines), List.of("-i cni0 -j ACCEPT"), true);
   }
 
   @Test
@@ -69,9 +69,27 @@ class IptablesFirewallTest {
   }
 
   @Test
+  void aHostWithAFirewallForwardsNoConnectionOfAStrangerToAPod() {
+    ClusterSpec machine = FirewallAdviceTest.MACHINE;
+    List<String> guarded = IptablesFirewall.rules(machine, IpFamily.IPV4, Chain.FORWARD, true);
+    assertThat(guarded)
+        .allMatch(rule ->
+            rule.matches("-i cni0 .*|-s 10.244.0.0/16 -d 10.244.*|.*RELATED,ESTABLISHED -j.*"));
+    // The supervisor tells the variants apart by their number of rules.
+    assertThat(IptablesFirewall.rules(machine, IpFamily.IPV4, Chain.FORWARD, false))
+        .contains("-d 10.244.0.0/16 -j ACCEPT")
+        .hasSize(guarded.size() + 1);
+    assertThat(
+            IptablesFirewall.change(
+                Chain.FORWARD, List.of("-P FORWARD DROP", Chain.FORWARD.jump()), guarded, false))
+        .startsWith(":KONTIKI_HOST_FORWARD")
+        .doesNotContain("-I FORWARD");
+  }
+
+  @Test
   void noInputRuleAcceptsTrafficOfOtherMachines() {
     for (ClusterSpec spec : List.of(FirewallAdviceTest.UP, FirewallAdviceTest.MACHINE)) {
-      assertThat(IptablesFirewall.rules(spec, IpFamily.IPV4, Chain.INPUT))
+      assertThat(IptablesFirewall.rules(spec, IpFamily.IPV4, Chain.INPUT, true))
           .isNotEmpty()
           .allMatch(rule -> rule.matches("-i (khost0|cni0) .*"))
           .noneMatch(rule -> rule.contains("2379"));
