@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the parts of a member what was applied. Connected before raft starts. */
+/**
+ * Dispatches raft apply events to the member's components. Must be connected before raft starts.
+ */
 final class AppliedFanOut implements ApplyListener {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedFanOut.class);
 
@@ -44,7 +46,10 @@ final class AppliedFanOut implements ApplyListener {
     this.onFault = onFault;
   }
 
-  /** From now on a fault is first explained. Called once, when there is somebody to ask. */
+  /**
+   * Sets the function that diagnoses a fault before it is reported. Called once, when peers can be
+   * queried.
+   */
   void explain(UnaryOperator<Throwable> explanation) {
     explain = explanation;
   }
@@ -90,7 +95,7 @@ final class AppliedFanOut implements ApplyListener {
   public void leading() {
     Parts to = connected();
     long term = to.node.role().term();
-    LOG.info("leading term={}", term);
+    LOG.info("became leader term={}", term);
     try (StoreView view = to.node.store().view()) {
       to.lessor.promote(term, view.leases());
     }
@@ -104,11 +109,11 @@ final class AppliedFanOut implements ApplyListener {
   @Override
   public void fault(Throwable failure) {
     if (faulty.compareAndSet(false, true)) {
-      // Another member may have to be asked, and raft's threads must not wait.
+      // The diagnosis may query another member, and raft threads must not block.
       Thread.ofVirtual()
           .start(() -> {
             Throwable cause = explain.apply(failure);
-            LOG.error("this member cannot go on", cause);
+            LOG.error("fatal error, this member cannot continue", cause);
             onFault.accept(cause);
           });
     }

@@ -5,11 +5,13 @@ import java.util.ArrayDeque;
 import java.util.OptionalLong;
 
 /**
- * Says when to compact the store, and at which revision, by etcd's rules. A period is looked at ten
- * times as often as it is long, or as an hour where it is longer; the first compaction comes after
- * one period, the others after at most an hour. A number of revisions is looked at every five
- * minutes. Every member keeps the account, so that a new leader goes on with it. No clock, no
- * thread: {@link #poll} is called by one thread, more often than anything is due.
+ * Decides when and at which revision to auto-compact, following etcd's rules. Periodic mode samples
+ * the revision ten times per period (per hour for longer periods); the first compaction runs after
+ * one period, later ones after at most an hour. Revision mode checks every five minutes. Every
+ * member keeps the samples, so a new leader continues the schedule.
+ *
+ * <p>Has no clock or thread: a single thread must call {@link #poll} more often than the sample
+ * interval.
  */
 final class AutoCompaction {
   static final Duration REVISIONS_INTERVAL = Duration.ofMinutes(5);
@@ -18,7 +20,7 @@ final class AutoCompaction {
 
   private final Retention retention;
   private final long lookNanos;
-  // What was the newest revision at the last looks; the oldest first.
+  // The current revision at each recent sample, oldest first.
   private final ArrayDeque<Long> seen = new ArrayDeque<>();
   private final int seenLimit;
   private long nextLook;
@@ -45,11 +47,11 @@ final class AutoCompaction {
   }
 
   /**
-   * The revision to compact at now, if any. Until {@link #done} is told of it, it is given again at
-   * the next look.
+   * Returns the revision to compact at now, if any. A compaction stays due at the next sample until
+   * {@link #done} is called.
    *
-   * @param revision the newest one
-   * @param leads whether this member is the one that acts
+   * @param revision the current revision
+   * @param leads whether this member is the leader; only the leader compacts
    */
   OptionalLong poll(long nowNanos, long revision, boolean leads) {
     if (nowNanos - nextLook < 0) {
@@ -64,7 +66,7 @@ final class AutoCompaction {
     return due;
   }
 
-  /** The store is compacted at {@code revision}. */
+  /** Records that the store was compacted at {@code revision}. */
   void done(long nowNanos, long revision) {
     compacted = revision;
     dueSince = nowNanos;

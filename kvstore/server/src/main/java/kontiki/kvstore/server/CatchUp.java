@@ -12,25 +12,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member that comes back does before clients reach it: it gets all that was written without
- * it. Who came sooner would wait for that, longer than many wait, while other members could serve.
- * For one thread.
+ * Waits for a restarted member to apply the writes it missed before it accepts clients. Otherwise
+ * requests would block on the catch-up and often time out, although other members could serve them.
+ * Not thread-safe.
  *
- * @param hasLeader whether the member knows one
- * @param barrier completes when all is applied here that was acknowledged anywhere before
+ * @param hasLeader whether the member knows a leader
+ * @param barrier completes when every previously acknowledged write is applied locally
  */
 record CatchUp(BooleanSupplier hasLeader, Supplier<CompletableFuture<Outcome>> barrier) {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
 
-  /** Then clients come all the same: a member that lags can say how it is. */
+  /**
+   * After this timeout clients are accepted anyway, so that a lagging member can report its status.
+   */
   static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static final long LOOK_MILLIS = 10;
 
   /**
-   * Returns when it is done, or cannot be.
+   * Blocks until the member has caught up or a timeout expires.
    *
-   * @param leaderless so long is a leader waited for: without one nobody else serves either
+   * @param leaderless how long to wait for a leader; without a leader no other member can serve
+   *     either
    */
   void await(Duration leaderless, Duration patience) {
     long began = System.nanoTime();
@@ -47,7 +50,7 @@ record CatchUp(BooleanSupplier hasLeader, Supplier<CompletableFuture<Outcome>> b
         isBehind = barrier.get().get(left, TimeUnit.NANOSECONDS) instanceof Outcome.Refused;
       }
     } catch (TimeoutException | ExecutionException behind) {
-      LOG.warn("still behind the other members, and serves all the same", behind);
+      LOG.warn("still behind the other members, serving clients anyway", behind);
     } catch (InterruptedException ended) {
       Thread.currentThread().interrupt();
     }

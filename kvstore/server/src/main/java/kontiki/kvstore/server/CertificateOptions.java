@@ -7,91 +7,92 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The certificates of a member, and of those it meets. As in etcd, whoever names an authority asks
- * for certificates of it.
+ * TLS flags for client and peer connections. As in etcd, setting a trusted CA file requires the
+ * other side to present a certificate signed by that CA.
  */
 final class CertificateOptions {
-  private static final String ADVICE = ": make them with kontiki pki init";
+  private static final String ADVICE = ": generate them with kontiki pki init";
 
-  @Option(names = "--cert-file", description = "Certificate for clients.")
+  @Option(names = "--cert-file", description = "TLS certificate for client connections.")
   @Nullable Path certFile;
 
-  @Option(names = "--key-file", description = "Its key.")
+  @Option(names = "--key-file", description = "Private key for --cert-file.")
   @Nullable Path keyFile;
 
   @Option(
       names = "--trusted-ca-file",
-      description = "Authority of clients: they then need a certificate.")
+      description = "CA for client certificates; makes them required.")
   @Nullable Path trustedCaFile;
 
   @Option(
       names = "--client-cert-auth",
       arity = "0..1",
       fallbackValue = "true",
-      description = "Clients need a certificate, signed by --trusted-ca-file.")
+      description = "Require a client certificate signed by --trusted-ca-file.")
   boolean clientCertAuth;
 
   @Option(
       names = "--auto-tls",
       arity = "0..1",
       fallbackValue = "true",
-      description = "Make the certificate for clients at the start, in DIR/fixtures.")
+      description = "Generate the certificate for client connections at startup, in DIR/fixtures.")
   boolean autoTls;
 
-  @Option(names = "--peer-cert-file", description = "Certificate for members.")
+  @Option(names = "--peer-cert-file", description = "TLS certificate for peer connections.")
   @Nullable Path peerCertFile;
 
-  @Option(names = "--peer-key-file", description = "Its key.")
+  @Option(names = "--peer-key-file", description = "Private key for --peer-cert-file.")
   @Nullable Path peerKeyFile;
 
-  @Option(names = "--peer-trusted-ca-file", description = "Authority of members.")
+  @Option(names = "--peer-trusted-ca-file", description = "CA for peer certificates.")
   @Nullable Path peerTrustedCaFile;
 
   @Option(
       names = "--peer-client-cert-auth",
       arity = "0..1",
       fallbackValue = "true",
-      description = "Members need a certificate, signed by --peer-trusted-ca-file.")
+      description = "Require a peer certificate signed by --peer-trusted-ca-file.")
   boolean peerClientCertAuth;
 
   @Option(
       names = "--peer-auto-tls",
       arity = "0..1",
       fallbackValue = "true",
-      description = "Members make their certificates at the start, and believe each other.")
+      description =
+          "Generate peer certificates at startup; peers are trusted without verification.")
   boolean peerAutoTls;
 
   @Option(
       names = "--client-crl-file",
       paramLabel = "FILE",
-      description = "Revocation lists: whom they name does not connect. Followed as it changes.")
+      description = "Revocation list (CRL) for client certificates. Reloaded when it changes.")
   String clientRevocations = "";
 
   @Option(
       names = "--client-cert-allowed-hostname",
       converter = CommaList.Reader.class,
       paramLabel = "HOST,...",
-      description = "Only clients whose certificate is good for one of these may connect.")
+      description = "Only accept client certificates that are valid for one of these hosts.")
   CommaList clientHostnames = CommaList.EMPTY;
 
   @Option(
       names = "--peer-crl-file",
       paramLabel = "FILE",
-      description = "The same as --client-crl-file, for members.")
+      description = "Like --client-crl-file, for peer certificates.")
   String peerRevocations = "";
 
   @Option(
       names = "--peer-cert-allowed-cn",
       converter = CommaList.Reader.class,
       paramLabel = "NAME,...",
-      description = "Only members whose certificate has one of these common names may connect.")
+      description = "Only accept peer certificates with one of these common names.")
   CommaList peerCommonNames = CommaList.EMPTY;
 
   @Option(
       names = "--peer-cert-allowed-hostname",
       converter = CommaList.Reader.class,
       paramLabel = "HOST,...",
-      description = "Only members whose certificate is good for one of these may connect.")
+      description = "Only accept peer certificates that are valid for one of these hosts.")
   CommaList peerHostnames = CommaList.EMPTY;
 
   boolean encryptsClients() {
@@ -103,16 +104,15 @@ final class CertificateOptions {
   }
 
   /**
-   * For clients.
+   * Returns the certificates for client connections.
    *
-   * @param needed some client URL is encrypted
-   * @return null: clients are served without TLS alone
-   * @throws StartException what is needed is not given whole
+   * @param needed whether any client URL uses TLS
+   * @return null if clients are served only without TLS
+   * @throws StartException if a required flag is missing
    */
   EtcdConfig.@Nullable Certificates client(Path dataDirectory, boolean needed) {
     if (clientCertAuth && needed && trustedCaFile == null) {
-      throw new StartException(
-          "--client-cert-auth needs --trusted-ca-file, the clients' authority");
+      throw new StartException("--client-cert-auth needs --trusted-ca-file, the client CA");
     }
     Admission admission = admission(clientRevocations, CommaList.EMPTY, clientHostnames);
     if (certFile != null || keyFile != null) {
@@ -125,26 +125,26 @@ final class CertificateOptions {
       throw new StartException(
           "an https:// URL for clients needs --cert-file and --key-file"
               + ADVICE
-              + ", or let the member make them with --auto-tls");
+              + ", or use --auto-tls");
     }
     return null;
   }
 
   /**
-   * For members.
+   * Returns the certificates for peer connections.
    *
-   * @param url where this one listens
-   * @throws StartException what is needed is not given whole
+   * @param url this member's peer listen URL
+   * @throws StartException if a required flag is missing
    */
   EtcdConfig.Certificates peer(Path dataDirectory, Endpoint url) {
     if (!peerCommonNames.values().isEmpty() && !peerHostnames.values().isEmpty()) {
       throw new StartException(
-          "--peer-cert-allowed-cn and --peer-cert-allowed-hostname exclude each other");
+          "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive");
     }
     if (peerCertFile != null || peerKeyFile != null) {
       if (peerTrustedCaFile == null) {
         throw new StartException(
-            "--peer-cert-file needs --peer-trusted-ca-file, the members' authority" + ADVICE);
+            "--peer-cert-file needs --peer-trusted-ca-file, the peer CA" + ADVICE);
       }
       Admission admission = admission(peerRevocations, peerCommonNames, peerHostnames);
       return given(
@@ -157,10 +157,10 @@ final class CertificateOptions {
     }
     if (url.isEncrypted() && !peerAutoTls) {
       throw new StartException(
-          "an https:// URL for members needs --peer-cert-file, --peer-key-file and"
+          "an https:// URL for peers needs --peer-cert-file, --peer-key-file and"
               + " --peer-trusted-ca-file"
               + ADVICE
-              + ", or let the members make them with --peer-auto-tls");
+              + ", or use --peer-auto-tls");
     }
     return EtcdConfig.Certificates.selfMade(dataDirectory.resolve("fixtures/peer"));
   }
@@ -182,7 +182,9 @@ final class CertificateOptions {
       Admission admission) {
     if (chain == null || key == null) {
       throw new StartException(
-          "missing " + (chain == null ? chainFlag : keyFlag) + ": a certificate goes with its key");
+          "missing "
+              + (chain == null ? chainFlag : keyFlag)
+              + ": a certificate and its key must be given together");
     }
     return new EtcdConfig.Certificates(chain, key, trust, admission);
   }

@@ -17,9 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All ports of a member for its clients: those of {@code --listen-client-urls}, and where they are
- * asked for those of {@code --listen-client-http-urls} and {@code --listen-metrics-urls}. Opened
- * together or not at all. Safe for many threads.
+ * The listeners for {@code --listen-client-urls} and, if set, {@code --listen-client-http-urls} and
+ * {@code --listen-metrics-urls}. Either all are opened or none. Thread-safe.
  */
 final class ClientListeners implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
@@ -29,7 +28,7 @@ final class ClientListeners implements AutoCloseable {
   private ClientListeners() {}
 
   /**
-   * @param neverBlocks gRPC methods that only hand on what they are given
+   * @param neverBlocks matches the gRPC methods that hand off their request without blocking
    */
   static ClientListeners start(
       EtcdConfig config,
@@ -82,8 +81,8 @@ final class ClientListeners implements AutoCloseable {
         builder.listenPlain(address);
         if (!endpoint.isLocal()) {
           LOG.warn(
-              "{} {} is not encrypted: everybody on the way reads and may change what is said, and"
-                  + " nobody proves who he is; write https:// with --cert-file",
+              "{} {} is not encrypted: traffic can be read and modified in transit, and neither"
+                  + " side is authenticated; use https:// with --cert-file",
               flag,
               url);
         }
@@ -97,7 +96,7 @@ final class ClientListeners implements AutoCloseable {
     servers.add(builder.clientAuth(clients).limits(limits).start());
   }
 
-  /** Real ports. */
+  /** Returns the bound addresses, with the actual ports. */
   List<InetSocketAddress> addresses() {
     return servers.stream().flatMap(server -> server.addresses().stream()).toList();
   }

@@ -5,8 +5,8 @@ import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 
 /**
- * What a flag lists with commas: one value of its flag, so that a flag that is given twice counts
- * as etcd counts it, by its last. Empty words are left out.
+ * A comma-separated flag value. It is parsed as one value so that, as in etcd, the last occurrence
+ * of a repeated flag wins. Empty items are dropped.
  */
 record CommaList(List<String> values) {
   static final CommaList EMPTY = new CommaList(List.of());

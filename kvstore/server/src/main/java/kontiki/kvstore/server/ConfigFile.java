@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * etcd's configuration file, as the flags that say the same. Its keys are the flags' names; those
- * of certificates stand under {@code client-transport-security} and {@code
- * peer-transport-security}.
+ * Converts etcd's configuration file to the equivalent flags. Keys are flag names; TLS settings are
+ * nested under {@code client-transport-security} and {@code peer-transport-security}.
  */
 final class ConfigFile {
   private static final Map<String, String> CLIENT =
@@ -29,7 +28,7 @@ final class ConfigFile {
   private static final Map<String, String> SOCKET =
       Map.of("reuse-port", "socket-reuse-port", "reuse-address", "socket-reuse-address");
 
-  /** Those that etcd reads from a file as a number of nanoseconds. */
+  /** Flags whose numeric value in a file is in nanoseconds, as in etcd. */
   private static final Set<String> DURATIONS =
       Set.of(
           "--compact-hash-check-time",
@@ -38,7 +37,7 @@ final class ConfigFile {
           "--warning-unary-request-duration",
           "--watch-progress-notify-interval");
 
-  /** Keys of earlier etcd releases that its sample file still has; etcd ignores them too. */
+  /** Keys from older etcd releases that are still in etcd's sample file; etcd ignores them too. */
   private static final Set<String> REMOVED =
       Set.of(
           "enable-v2",
@@ -51,7 +50,7 @@ final class ConfigFile {
           "proxy-write-timeout",
           "v2-deprecation");
 
-  /** The booleans of YAML 1.1, which etcd reads. */
+  /** YAML 1.1 booleans, which etcd accepts. */
   private static final Map<String, String> BOOLEANS =
       Map.of(
           "y", "true", "yes", "true", "on", "true", "true", "true", "n", "false", "no", "false",
@@ -68,9 +67,9 @@ final class ConfigFile {
   }
 
   /**
-   * Each as {@code --name=value}.
+   * Returns the file's settings as {@code --name=value} arguments.
    *
-   * @throws StartException the file cannot be read, or has a key that is none of etcd's
+   * @throws StartException if the file cannot be read or has an unknown key
    */
   static List<String> arguments(Path file) {
     Object content;
@@ -130,7 +129,7 @@ final class ConfigFile {
     if (value != null) {
       boolean nanos = value instanceof Number && DURATIONS.contains(today);
       EtcdFlags.Flag flag = known.get(today);
-      // A former flag that is not known by today's name is a feature gate.
+      // A deprecated flag with no current equivalent flag is a feature gate.
       boolean toggle = flag == null || flag.toggle();
       String text =
           toggle

@@ -9,23 +9,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/** When members compare their data, and the features of etcd that are switched by name. */
+/** Flags for corruption checks and etcd's feature gates. */
 final class CorruptionOptions {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionOptions.class);
 
   private static final String AT_START = "InitialCorruptCheck";
   private static final String COMPACTIONS = "CompactHashCheck";
 
-  /** Those of etcd 3.6 and 3.7 that change nothing here, and why. */
+  /** Feature gates of etcd 3.6 and 3.7 that have no effect here, with the reason. */
   private static final TreeMap<String, String> OTHERS = new TreeMap<>();
 
   static {
-    OTHERS.put("FastLeaseKeepAlive", "a lease is renewed in the memory of the leader");
-    OTHERS.put("LeaseCheckpoint", "a new leader gives every lease its whole time");
-    OTHERS.put("LeaseCheckpointPersist", "a new leader gives every lease its whole time");
-    OTHERS.put("SetMemberLocalAddr", "the system chooses the address of outgoing connections");
-    OTHERS.put("StopGRPCServiceOnDefrag", "a defragmentation stops nothing");
-    OTHERS.put("TxnModeWriteWithSharedBuffer", "the engine is not bbolt");
+    OTHERS.put("FastLeaseKeepAlive", "leases are renewed in the leader's memory");
+    OTHERS.put("LeaseCheckpoint", "a new leader resets every lease to its full TTL");
+    OTHERS.put("LeaseCheckpointPersist", "a new leader resets every lease to its full TTL");
+    OTHERS.put("SetMemberLocalAddr", "the OS chooses the source address of outgoing connections");
+    OTHERS.put("StopGRPCServiceOnDefrag", "defragmentation does not block requests");
+    OTHERS.put("TxnModeWriteWithSharedBuffer", "the storage engine is not bbolt");
   }
 
   @Option(
@@ -39,7 +39,7 @@ final class CorruptionOptions {
       names = "--compact-hash-check-time",
       paramLabel = "DURATION",
       description =
-          "How often it looks for a compaction after which to compare, with"
+          "How often the leader checks for a new compaction to compare, with"
               + " --feature-gates=CompactHashCheck=true. Default: 1m")
   String compactionInterval = "1m";
 
@@ -48,11 +48,11 @@ final class CorruptionOptions {
       split = ",",
       paramLabel = "NAME=true",
       description =
-          "InitialCorruptCheck: a member whose data is not what the others have does not start."
-              + " CompactHashCheck: what a compaction leaves is compared. Default: neither")
+          "InitialCorruptCheck: do not start if the data differs from other members'."
+              + " CompactHashCheck: compare the data after a compaction. Default: neither")
   List<String> gates = List.of();
 
-  /** Throws StartException for a feature that etcd does not have. */
+  /** Returns the settings; throws StartException for a feature gate that etcd does not have. */
   CorruptionCheck.Settings settings() {
     TreeSet<String> on = new TreeSet<>();
     for (String gate : gates) {
@@ -68,14 +68,14 @@ final class CorruptionOptions {
             : Duration.ZERO);
   }
 
-  /** The last word on a feature counts. */
+  /** The last setting of a gate wins. */
   private static void switchGate(String gate, TreeSet<String> on) {
     int equals = gate.indexOf('=');
     String name = equals < 0 ? gate : gate.substring(0, equals);
     String value = gate.substring(equals + 1);
     boolean wanted = value.equalsIgnoreCase("true");
     if (equals < 0 || !(wanted || value.equalsIgnoreCase("false"))) {
-      throw new StartException("--feature-gates: write NAME=true or NAME=false, not " + gate);
+      throw new StartException("--feature-gates: expected NAME=true or NAME=false, not " + gate);
     }
     if (name.equals(AT_START) || name.equals(COMPACTIONS)) {
       boolean unused = wanted ? on.add(name) : on.remove(name);
@@ -83,12 +83,12 @@ final class CorruptionOptions {
       throw new StartException(
           "--feature-gates: etcd has no feature "
               + name
-              + "; known here: "
+              + "; supported: "
               + String.join(", ", List.of(COMPACTIONS, AT_START))
-              + ", and without effect "
+              + "; accepted but ignored: "
               + String.join(", ", OTHERS.keySet()));
     } else {
-      LOG.warn("--feature-gates: {} changes nothing here: {}", gate, OTHERS.get(name));
+      LOG.warn("--feature-gates: {} has no effect: {}", gate, OTHERS.get(name));
     }
   }
 }

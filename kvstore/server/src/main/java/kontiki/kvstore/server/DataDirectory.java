@@ -17,15 +17,15 @@ import kontiki.kvstore.server.raft.Directories;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's directory: locked while it is used, and bound to one member of one cluster for ever.
- * {@code LOCK} is the lock, {@code member/identity} says whose it is, {@code member/} holds the log
- * and the engine.
+ * A member's data directory, locked while in use and permanently bound to one member of one
+ * cluster. {@code LOCK} is the lock file, {@code member/identity} identifies the member, and {@code
+ * member/} holds the raft log and the storage engine.
  */
 final class DataDirectory implements AutoCloseable {
   private final Path member;
   private final FileChannel channel;
 
-  /** To find it takes the whole table of mounts, to ask it one call. */
+  /** Cached because the lookup reads the whole mount table, while a query is one system call. */
   private final FileStore disk;
 
   private DataDirectory(Path member, FileChannel channel) throws IOException {
@@ -35,7 +35,7 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * @throws StartException it is in use, or belongs to another member or cluster
+   * @throws StartException if the directory is in use or belongs to another member or cluster
    */
   static DataDirectory open(Path root, String name, long clusterId, long memberId) {
     Path member = root.resolve("member");
@@ -44,7 +44,7 @@ final class DataDirectory implements AutoCloseable {
       try {
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
       } catch (UnsupportedOperationException e) {
-        // A file system without owners protects nothing that could be protected here.
+        // The file system has no POSIX permissions, so access cannot be restricted.
         return locked(root, member, name, clusterId, memberId);
       }
       return locked(root, member, name, clusterId, memberId);
@@ -66,9 +66,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * The lock of a data directory, held until it is closed.
+   * Locks a data directory until the returned channel is closed.
    *
-   * @throws StartException it is in use
+   * @throws StartException if the directory is in use
    */
   static FileChannel lock(Path root) throws IOException {
     FileChannel channel =
@@ -135,9 +135,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * How much room there is.
+   * Returns the current disk usage.
    *
-   * @param usedBytes by the engine
+   * @param usedBytes bytes used by the storage engine
    */
   SpaceQuota.Space space(long usedBytes) {
     try {

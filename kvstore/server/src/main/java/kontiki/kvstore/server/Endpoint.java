@@ -10,16 +10,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A URL of a flag: {@code https://host:port}, {@code http://host:port} without TLS, and {@code
- * unixs://file} or {@code unix://file} for a socket on this machine.
+ * A URL given in a flag: {@code https://host:port}, {@code http://host:port} without TLS, or {@code
+ * unixs://file} or {@code unix://file} for a Unix socket.
  *
- * @param host the file's name, where it is a unix socket
- * @param port 0 takes a free one, where it is listened on
+ * @param host the host, or the file name of a Unix socket
+ * @param port for a listener, 0 picks a free port
  */
 record Endpoint(String scheme, String host, int port) {
   private static final Set<String> LOCAL = Set.of("unix", "unixs");
 
-  /** Throws StartException with the flag's name where the URL cannot be used. */
+  /** Parses a URL; throws StartException naming the flag if it is invalid. */
   static Endpoint parse(String flag, String url) {
     URI uri;
     try {
@@ -42,7 +42,7 @@ record Endpoint(String scheme, String host, int port) {
     return new Endpoint(scheme, uri.getHost(), uri.getPort());
   }
 
-  /** The same of a member, which others must be able to reach; several have commas between them. */
+  /** Parses comma-separated peer URLs, which other members must be able to reach. */
   static List<Endpoint> ofPeers(String flag, String urls) {
     List<Endpoint> all =
         Stream.of(urls.split(",")).map(url -> Endpoint.ofPeer(flag, url.strip())).toList();
@@ -52,11 +52,11 @@ record Endpoint(String scheme, String host, int port) {
     return all;
   }
 
-  /** One of them. */
+  /** Parses a single peer URL. */
   static Endpoint ofPeer(String flag, String url) {
     Endpoint endpoint = parse(flag, url);
     if (LOCAL.contains(endpoint.scheme)) {
-      throw new StartException(flag + ": \"" + url + "\": members need a host and a port");
+      throw new StartException(flag + ": \"" + url + "\": a peer URL needs a host and a port");
     }
     return endpoint;
   }
@@ -65,7 +65,7 @@ record Endpoint(String scheme, String host, int port) {
     return scheme.equals("https") || scheme.equals("unixs");
   }
 
-  /** Whether only this machine can reach it. */
+  /** Returns whether the address is reachable only from this host. */
   boolean isLocal() {
     return socketAddress() instanceof InetSocketAddress internet
         ? internet.getAddress() != null && internet.getAddress().isLoopbackAddress()

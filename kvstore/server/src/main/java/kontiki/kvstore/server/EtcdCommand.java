@@ -29,8 +29,9 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /**
- * One member of the store, with etcd's flags. Each flag can also be given as {@code ETCD_*} in the
- * environment; the command line wins. {@link EtcdFlags} lists what is not an option here.
+ * Runs one member of the store with etcd's flags. Each flag can also be set as an {@code ETCD_*}
+ * environment variable; the command line takes precedence. {@link EtcdFlags} lists the etcd flags
+ * that are not options here.
  */
 @Command(
     name = "etcd",
@@ -42,7 +43,7 @@ import picocli.CommandLine.Unmatched;
     versionProvider = EtcdVersion.Printed.class,
     footer = {
       "",
-      "A store of one member, for this machine alone, without certificates:",
+      "A single-member store on localhost, without TLS:",
       "  kontiki etcd",
       "  etcdctl put k v",
       "The same with mutual TLS:",
@@ -55,7 +56,7 @@ import picocli.CommandLine.Unmatched;
       "    --trusted-ca-file PKI/store-client/ca.crt --client-cert-auth \\",
       "    --peer-cert-file PKI/store-peer/m1.crt --peer-key-file PKI/store-peer/m1.key \\",
       "    --peer-trusted-ca-file PKI/store-peer/ca.crt --peer-client-cert-auth",
-      "The certificates come from: kontiki pki init",
+      "Generate the certificates with: kontiki pki init",
       "Then: etcdctl --endpoints https://127.0.0.1:2379 --cacert ... --cert ... --key ... put k v"
     })
 public final class EtcdCommand implements Callable<Integer> {
@@ -71,7 +72,8 @@ public final class EtcdCommand implements Callable<Integer> {
   @Option(
       names = "--config-file",
       paramLabel = "FILE",
-      description = "etcd's YAML file. Other flags and the environment are then ignored.")
+      description =
+          "etcd's YAML configuration file. If set, other flags and the environment are ignored.")
   @Nullable Path configFile;
 
   @Option(
@@ -79,8 +81,8 @@ public final class EtcdCommand implements Callable<Integer> {
       converter = CommaList.Reader.class,
       paramLabel = "URL,...",
       description = {
-        "Where clients are served; http:// is not encrypted. Default: http://localhost:2379, with",
-        "a certificate https://."
+        "URLs to serve clients on; http:// is not encrypted. Default: http://localhost:2379, or",
+        "https:// if a certificate is set."
       })
   @Nullable CommaList listenClient;
 
@@ -88,33 +90,36 @@ public final class EtcdCommand implements Callable<Integer> {
       names = "--listen-client-http-urls",
       converter = CommaList.Reader.class,
       paramLabel = "URL,...",
-      description = "JSON and health are served here instead, and gRPC alone above.")
+      description =
+          "URLs for the JSON gateway and health; --listen-client-urls then serves only gRPC.")
   CommaList listenHttp = CommaList.EMPTY;
 
   @Option(
       names = "--listen-metrics-urls",
       converter = CommaList.Reader.class,
       paramLabel = "URL,...",
-      description = "Metrics and health are served here too.")
+      description = "Additional URLs for metrics and health.")
   CommaList listenMetrics = CommaList.EMPTY;
 
   @Option(
       names = "--advertise-client-urls",
       converter = CommaList.Reader.class,
       paramLabel = "URL,...",
-      description = "Where clients find this member. Default: what it listens on.")
+      description = "Client URLs to advertise. Default: the listen URLs.")
   @Nullable CommaList advertiseClient;
 
   @Option(
       names = "--listen-peer-urls",
       paramLabel = "URL,...",
       description = {
-        "Where other members are served; at http:// they do not prove who they are. Default:",
-        "http://localhost:2380, with a certificate https://."
+        "URLs to serve peers on; with http:// peers are not authenticated. Default:",
+        "http://localhost:2380, or https:// if a certificate is set."
       })
   @Nullable String listenPeer;
 
-  @Option(names = "--initial-cluster-state", description = "existing: join a cluster that runs.")
+  @Option(
+      names = "--initial-cluster-state",
+      description = "new, or existing to join a running cluster.")
   String initialClusterState = "new";
 
   @Option(
@@ -122,8 +127,8 @@ public final class EtcdCommand implements Callable<Integer> {
       arity = "0..1",
       fallbackValue = "true",
       description = {
-        "While this member leads, a learner that has kept up for 5 s gets its vote without",
-        "being promoted by hand. Not a flag of etcd's."
+        "While this member is the leader, automatically promote a learner that has kept up",
+        "for 5 s. Not an etcd flag."
       })
   boolean promoteLearners;
 
@@ -141,7 +146,7 @@ public final class EtcdCommand implements Callable<Integer> {
 
   private Map<String, String> environment = FormerFlags.today(System.getenv());
 
-  /** {@code ETCD_*} of the process. */
+  /** Supplies flag defaults from the {@code ETCD_*} environment variables. */
   static final class Environment implements IDefaultValueProvider {
     private final Map<String, String> variables = FormerFlags.today(System.getenv());
 
@@ -172,7 +177,7 @@ public final class EtcdCommand implements Callable<Integer> {
     boolean ready = false;
     for (long tries = 1;
         !ready && ended.getCount() > 0;
-        tries++) { // it may fail before it is ready
+        tries++) { // The member may fail before it is ready.
       ready = server.awaitReady(LOOK);
       if (!ready && tries % TRIES_PER_WARNING == 0) {
         LOG.warn("waiting for quorum: a majority of members must be up and reach each other");
@@ -183,13 +188,16 @@ public final class EtcdCommand implements Callable<Integer> {
       ServiceNotice.ready(Path.of(manager));
     }
     ended.await();
-    // The disk cannot be trusted any more: nothing is closed in good order.
-    System.err.println("error: the store cannot go on: " + Faults.describe(fault.get()));
+    // The disk can no longer be trusted, so halt without a graceful shutdown.
+    System.err.println("error: the store cannot continue: " + Faults.describe(fault.get()));
     Runtime.getRuntime().halt(1);
     return 1;
   }
 
-  /** Checks the flags against each other; throws StartException with the flag's name. */
+  /**
+   * Validates the flags and builds the configuration; throws StartException naming the invalid
+   * flag.
+   */
   EtcdConfig config() {
     if (configFile != null) {
       return fromFile(configFile);
@@ -199,7 +207,7 @@ public final class EtcdCommand implements Callable<Integer> {
     warnOfShadowedVariables();
     if (!initialClusterState.equals("new") && !initialClusterState.equals("existing")) {
       throw new StartException(
-          "--initial-cluster-state is new or existing, not " + initialClusterState);
+          "--initial-cluster-state must be new or existing, not " + initialClusterState);
     }
     String peerUrl = listenPeer == null ? local(certificates.encryptsPeers(), 2380) : listenPeer;
     List<String> clientUrls =
@@ -214,8 +222,8 @@ public final class EtcdCommand implements Callable<Integer> {
     InitialCluster cluster = member.cluster(peerUrl, fresh);
     if (fresh && initialClusterState.equals("new") && cluster.members().containsKey("")) {
       throw new StartException(
-          "--initial-cluster has a URL without a name: write m1=https://host:2380,..., or"
-              + " --initial-cluster-state existing to join a cluster that runs");
+          "--initial-cluster has a URL without a name: use m1=https://host:2380,..., or"
+              + " --initial-cluster-state existing to join a running cluster");
     }
     List<String> advertised = advertiseClient == null ? clientUrls : advertiseClient.values();
     advertised.forEach(url -> Endpoint.parse("--advertise-client-urls", url));
@@ -249,7 +257,7 @@ public final class EtcdCommand implements Callable<Integer> {
     return (encrypted ? "https" : "http") + "://localhost:" + port;
   }
 
-  /** Nothing but the file counts, as in etcd. */
+  /** Reads the configuration from the file only, as etcd does. */
   private EtcdConfig fromFile(Path file) {
     List<String> ignored = new ArrayList<>();
     for (OptionSpec option : spec.options()) {

@@ -14,15 +14,15 @@ import kontiki.pki.transport.Admission;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that one member needs to know.
+ * The complete configuration of one member.
  *
- * @param existing a member without data joins a cluster that runs
- * @param promoteLearners by itself, while it leads
+ * @param existing whether a member without data joins a running cluster
+ * @param promoteLearners whether to promote learners automatically while this member is the leader
  * @param listenClient one or more URLs
- * @param listenPeer a URL, or several with commas between them
- * @param advertiseClient what other members tell clients
- * @param client null: no client URL is encrypted
- * @param beside more URLs, each for a part of what clients are served
+ * @param listenPeer one or more comma-separated URLs
+ * @param advertiseClient the client URLs published in the member list
+ * @param client null if no client URL uses TLS
+ * @param beside additional URLs that serve a subset of the client API
  */
 public record EtcdConfig(
     String name,
@@ -43,7 +43,7 @@ public record EtcdConfig(
     AuthSettings auth,
     CorruptionCheck.Settings corruption,
     Beside beside) {
-  /** Everything for clients is on {@code listenClient}. */
+  /** Creates a configuration that serves all client traffic on {@code listenClient}. */
   public EtcdConfig(
       String name,
       Path dataDirectory,
@@ -84,30 +84,30 @@ public record EtcdConfig(
   }
 
   /**
-   * URLs beside those for clients.
+   * Listen URLs in addition to the client URLs.
    *
-   * @param http of the JSON gateway and the pages; the URLs for clients then serve gRPC alone
-   * @param metrics of metrics and health, which the others serve too
+   * @param http for the JSON gateway and the HTTP endpoints; if set, the client URLs serve only
+   *     gRPC
+   * @param metrics for metrics and health, which the other URLs also serve
    */
   public record Beside(List<String> http, List<String> metrics) {}
 
   /**
-   * PEM files.
+   * The PEM files for one listener.
    *
-   * @param chain this member's certificate first
-   * @param trust authorities of those it meets; null: clients are not asked for a certificate, and
-   *     members are believed
-   * @param admission who of those may connect
-   * @param isSelfMade the files are made at the start, where they are missing
+   * @param chain the certificate chain, this member's certificate first
+   * @param trust the trusted CAs; if null, clients need no certificate and peers are not verified
+   * @param admission which certificates signed by those CAs may connect
+   * @param isSelfMade whether missing files are generated at startup
    */
   public record Certificates(
       Path chain, Path key, @Nullable Path trust, Admission admission, boolean isSelfMade) {
-    /** From files that somebody made. */
+    /** Uses existing files. */
     public Certificates(Path chain, Path key, @Nullable Path trust, Admission admission) {
       this(chain, key, trust, admission, false);
     }
 
-    /** Whoever was signed may connect. */
+    /** Accepts every certificate signed by a trusted CA. */
     public Certificates(Path chain, Path key, Path trust) {
       this(chain, key, trust, Admission.EVERYBODY);
     }
@@ -119,15 +119,17 @@ public record EtcdConfig(
   }
 
   /**
-   * @param maxRequestBytes of one request
-   * @param maxTxnOps in each list of a transaction
-   * @param quotaBytes of the data on disk, negative: none
-   * @param compactionRecords looked at in one step of a compaction
-   * @param compactionPause between two steps
-   * @param slowRequest the log warns of a request that takes longer
-   * @param retention of the history
-   * @param maxRangeBytes that one range may hold in memory
-   * @param maxStreams at a time on one connection
+   * Request and storage limits.
+   *
+   * @param maxRequestBytes maximum size of a request
+   * @param maxTxnOps maximum operations in each list of a transaction
+   * @param quotaBytes quota for the data on disk; negative for none
+   * @param compactionRecords records scanned per compaction step
+   * @param compactionPause pause between compaction steps
+   * @param slowRequest slower requests are logged as warnings
+   * @param retention how much history to keep
+   * @param maxRangeBytes maximum memory for one range response
+   * @param maxStreams maximum concurrent streams per connection
    */
   public record Limits(
       int maxRequestBytes,
@@ -151,12 +153,12 @@ public record EtcdConfig(
             defaultRangeBytes(),
             Integer.MAX_VALUE);
 
-    /** A quarter of the heap; at most what etcd's own client takes in one message. */
+    /** Returns a quarter of the heap, capped at the etcd client's maximum message size. */
     static long defaultRangeBytes() {
       return Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4);
     }
 
-    /** A request with half a MiB of overhead, as etcd counts it. */
+    /** Returns the gRPC message limit: the request limit plus 512 KiB of overhead, as in etcd. */
     public int messageBytes() {
       return maxRequestBytes + (1 << 19);
     }
@@ -201,7 +203,7 @@ public record EtcdConfig(
     }
   }
 
-  /** etcd's rule: one and a half election timeouts, in whole seconds, rounded up. */
+  /** Returns 1.5 election timeouts rounded up to whole seconds, as in etcd. */
   long minLeaseTtlSeconds() {
     long millis = raft.election().toMillis() * 3 / 2;
     return (millis + 999) / 1000;

@@ -3,25 +3,25 @@ package kontiki.kvstore.server;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Each of etcd's flags, and what this server does with it: none is ignored in silence. */
+/** Lists every etcd flag and how this server handles it. No flag is silently ignored. */
 final class EtcdFlags {
-  /** What becomes of a flag. */
+  /** How a flag is handled. */
   enum Treatment {
-    /** It is an option of {@link EtcdCommand}. */
+    /** Implemented as an option of {@link EtcdCommand}. */
     HONOURED,
-    /** Only values that ask for what happens anyway are accepted. */
+    /** Accepted only with values that match this server's fixed behavior. */
     FIXED,
-    /** Accepted with a warning: nothing that a client sees depends on it. */
+    /** Ignored with a warning; the flag has no client-visible effect. */
     WARNED
   }
 
   /**
-   * One flag.
+   * An etcd flag.
    *
-   * @param name with its dashes
-   * @param toggle takes a value only after {@code =}, and means true without one
-   * @param values that are accepted of a fixed one
-   * @param reason why it is not honoured, and what to do instead
+   * @param name including the dashes
+   * @param toggle whether it takes a value only after {@code =} and means true without one
+   * @param values the values that are accepted without an error or warning
+   * @param reason why the flag is not supported, and what to use instead
    */
   record Flag(
       String name, boolean toggle, Treatment treatment, List<String> values, String reason) {}
@@ -35,34 +35,28 @@ final class EtcdFlags {
     honoured("--auto-compaction-mode", false);
     honoured("--auto-compaction-retention", false);
     honoured("--auto-tls", true);
-    warned("--backend-batch-interval", false, "the engine is not bbolt");
-    warned("--backend-batch-limit", false, "the engine is not bbolt");
-    warned("--backend-bbolt-freelist-type", false, "the engine is not bbolt");
+    warned("--backend-batch-interval", false, "the storage engine is not bbolt");
+    warned("--backend-batch-limit", false, "the storage engine is not bbolt");
+    warned("--backend-bbolt-freelist-type", false, "the storage engine is not bbolt");
     honoured("--bcrypt-cost", false);
-    warned("--bootstrap-defrag-threshold-megabytes", false, "the engine is not bbolt");
+    warned("--bootstrap-defrag-threshold-megabytes", false, "the storage engine is not bbolt");
     honoured("--cert-file", false);
     warned(
         "--cipher-suites",
         false,
-        "all that are offered have forward secrecy and authenticated encryption",
+        "all supported suites have forward secrecy and authenticated encryption",
         "");
     honoured("--client-cert-allowed-hostname", false);
     honoured("--client-cert-auth", true);
-    warned(
-        "--client-cert-file",
-        false,
-        "a member shows other members the certificate of --peer-cert-file");
+    warned("--client-cert-file", false, "peer connections use the certificate in --peer-cert-file");
     honoured("--client-crl-file", false);
-    warned(
-        "--client-key-file",
-        false,
-        "a member shows other members the certificate of --peer-cert-file");
+    warned("--client-key-file", false, "peer connections use the certificate in --peer-cert-file");
     honoured("--compact-hash-check-time", false);
     honoured("--compaction-batch-limit", false);
     honoured("--compaction-sleep-interval", false);
     honoured("--config-file", false);
     honoured("--corrupt-check-time", false);
-    fixed("--cors", false, "the JSON gateway refuses all requests from web pages", "*");
+    fixed("--cors", false, "the JSON gateway rejects all requests from web pages", "*");
     honoured("--data-dir", false);
     fixed("--discovery", false, "members are listed in --initial-cluster", "");
     fixed("--discovery-cacert", false, "members are listed in --initial-cluster", "");
@@ -82,46 +76,36 @@ final class EtcdFlags {
     fixed("--discovery-srv-name", false, "members are listed in --initial-cluster", "");
     fixed("--discovery-token", false, "members are listed in --initial-cluster", "");
     fixed("--discovery-user", false, "members are listed in --initial-cluster", "");
-    warned("--distributed-tracing-address", false, "requests are followed by their id in the logs");
+    warned("--distributed-tracing-address", false, "requests are traced by their ID in the logs");
     warned(
-        "--distributed-tracing-instance-id",
-        false,
-        "requests are followed by their id in the logs");
+        "--distributed-tracing-instance-id", false, "requests are traced by their ID in the logs");
     warned(
         "--distributed-tracing-sampling-rate",
         false,
-        "requests are followed by their id in the logs");
+        "requests are traced by their ID in the logs");
     warned(
-        "--distributed-tracing-service-name",
-        false,
-        "requests are followed by their id in the logs");
-    warned("--downgrade-check-time", false, "a cluster is not downgraded");
+        "--distributed-tracing-service-name", false, "requests are traced by their ID in the logs");
+    warned("--downgrade-check-time", false, "cluster downgrades are not supported");
     honoured("--election-timeout", false);
     fixed(
         "--enable-distributed-tracing",
         true,
-        "requests are followed by their id in the logs",
+        "requests are traced by their ID in the logs",
         "false");
-    fixed(
-        "--enable-grpc-gateway",
-        true,
-        "what the client port offers cannot be switched off",
-        "true");
+    fixed("--enable-grpc-gateway", true, "the JSON gateway cannot be disabled", "true");
     fixed(
         "--enable-log-rotation",
         true,
-        "standard error is kept by whoever starts the member",
+        "logs go to standard error; rotate them in the service manager",
         "false");
     warned("--enable-pprof", true, "use jcmd and Java Flight Recorder", "false");
     honoured("--feature-gates", false);
     fixed("--force-new-cluster", true, "restore a snapshot: kontiki kv snapshot restore", "false");
-    warned(
-        "--grpc-keepalive-interval", false, "silent connections are asked for a sign after 30 s");
-    warned(
-        "--grpc-keepalive-min-time", false, "silent connections are asked for a sign after 30 s");
-    warned("--grpc-keepalive-timeout", false, "silent connections are asked for a sign after 30 s");
+    warned("--grpc-keepalive-interval", false, "idle connections are pinged after 30 s");
+    warned("--grpc-keepalive-min-time", false, "idle connections are pinged after 30 s");
+    warned("--grpc-keepalive-timeout", false, "idle connections are pinged after 30 s");
     honoured("--heartbeat-interval", false);
-    fixed("--host-whitelist", false, "the JSON gateway refuses all requests from web pages", "*");
+    fixed("--host-whitelist", false, "the JSON gateway rejects all requests from web pages", "*");
     honoured("--initial-advertise-peer-urls", false);
     honoured("--initial-cluster", false);
     honoured("--initial-cluster-state", false);
@@ -137,14 +121,18 @@ final class EtcdFlags {
     warned(
         "--log-outputs", false, "logs are structured lines on standard error", "default", "stderr");
     warned(
-        "--log-rotation-config-json", false, "standard error is kept by whoever starts the member");
+        "--log-rotation-config-json",
+        false,
+        "logs go to standard error; rotate them in the service manager");
     warned("--logger", false, "logs are structured lines on standard error", "zap");
     honoured("--max-concurrent-streams", false);
-    fixed("--max-learners", false, "there may be one learner at a time", "1");
+    fixed("--max-learners", false, "only one learner is allowed at a time", "1");
     honoured("--max-request-bytes", false);
     honoured("--max-txn-ops", false);
     warned(
-        "--max-wals", false, "the log is cut by --snapshot-count and --snapshot-catchup-entries");
+        "--max-wals",
+        false,
+        "the log is truncated according to --snapshot-count and --snapshot-catchup-entries");
     warned("--memory-mlock", true, "memory is not locked", "false");
     fixed("--metrics", false, "there is one set of metrics", "basic", "extensive");
     honoured("--name", false);
@@ -156,46 +144,50 @@ final class EtcdFlags {
     warned(
         "--peer-client-cert-file",
         false,
-        "a member shows other members the certificate of --peer-cert-file");
+        "peer connections use the certificate in --peer-cert-file");
     warned(
         "--peer-client-key-file",
         false,
-        "a member shows other members the certificate of --peer-cert-file");
+        "peer connections use the certificate in --peer-cert-file");
     honoured("--peer-crl-file", false);
     honoured("--peer-key-file", false);
-    fixed("--peer-skip-client-san-verification", true, "names are checked always", "false");
+    fixed("--peer-skip-client-san-verification", true, "SANs are always verified", "false");
     honoured("--peer-trusted-ca-file", false);
     warned("--pre-vote", true, "elections are always preceded by a pre-vote", "true");
     honoured("--quota-backend-bytes", false);
-    warned("--raft-read-timeout", false, "connections between members are watched by heartbeats");
-    warned("--raft-write-timeout", false, "connections between members are watched by heartbeats");
+    warned("--raft-read-timeout", false, "peer connections are monitored with heartbeats");
+    warned("--raft-write-timeout", false, "peer connections are monitored with heartbeats");
     warned(
         "--self-signed-cert-validity",
         false,
-        "a certificate of --auto-tls lasts a year, and the next start makes a new one",
+        "an --auto-tls certificate is valid for a year and is regenerated at the next start",
         "1");
     honoured("--snapshot-catchup-entries", false);
     honoured("--snapshot-count", false);
-    warned("--socket-reuse-address", true, "a port has one owner", "false");
-    warned("--socket-reuse-port", true, "a port has one owner", "false");
+    warned("--socket-reuse-address", true, "ports are not shared between processes", "false");
+    warned("--socket-reuse-port", true, "ports are not shared between processes", "false");
     honoured("--strict-reconfig-check", true);
-    fixed("--tls-max-version", false, "TLS 1.2 and 1.3 are offered", "", "TLS1.3");
-    fixed("--tls-min-version", false, "TLS 1.2 and 1.3 are offered", "", "TLS1.2");
+    fixed("--tls-max-version", false, "TLS 1.2 and 1.3 are always enabled", "", "TLS1.3");
+    fixed("--tls-min-version", false, "TLS 1.2 and 1.3 are always enabled", "", "TLS1.2");
     honoured("--trusted-ca-file", false);
-    warned("--unsafe-no-fsync", true, "an acknowledged write is on disk, always", "false");
+    warned(
+        "--unsafe-no-fsync",
+        true,
+        "writes are always synced to disk before they are acknowledged",
+        "false");
     honoured("--version", true);
-    fixed("--wal-dir", false, "the log lies in --data-dir", "");
+    fixed("--wal-dir", false, "the log is stored in --data-dir", "");
     warned(
         "--warning-apply-duration",
         false,
-        "slow requests are logged whole: --warning-unary-request-duration");
+        "slow requests are logged end to end: use --warning-unary-request-duration");
     honoured("--warning-unary-request-duration", false);
     honoured("--watch-progress-notify-interval", false);
   }
 
   private EtcdFlags() {}
 
-  /** By name. */
+  /** Returns all flags by name. */
   static TreeMap<String, Flag> all() {
     return new TreeMap<>(FLAGS);
   }
@@ -209,7 +201,7 @@ final class EtcdFlags {
   }
 
   /**
-   * @param asItIs values that ask for what is done anyway
+   * @param asItIs values that match the actual behavior and cause no warning
    */
   private static void warned(String name, boolean toggle, String reason, String... asItIs) {
     add(new Flag(name, toggle, Treatment.WARNED, List.of(asItIs), reason));

@@ -64,8 +64,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One running member: its data directory, its place in the raft group, its client port. Started and
- * closed once; everything else is safe for many threads.
+ * A running member: its data directory, raft node and client listeners. Started and closed once;
+ * all other methods are thread-safe.
  */
 public final class EtcdServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
@@ -73,7 +73,9 @@ public final class EtcdServer implements AutoCloseable {
   private static final Duration HAND_OVER = Duration.ofMillis(700);
   private static final int LEADERLESS_ELECTIONS = 3;
 
-  /** So many bytes of the heap allow one open call; an idle watch takes about a fifth of them. */
+  /**
+   * One open call is allowed per this many bytes of heap. An idle watch uses about a fifth of that.
+   */
   private static final int HEAP_OF_A_CALL = 16 << 10;
 
   private final EtcdConfig config;
@@ -201,7 +203,7 @@ public final class EtcdServer implements AutoCloseable {
             new AuthService(node, gate, tokens, new Passwords(config.auth().bcryptCost())),
             Concurrency.of(kv, leases, hub),
             health);
-    // Base64 takes a third more than what it stands for.
+    // Base64 is a third larger than the bytes it encodes.
     this.gateway = new Gateway(services, 2 * config.limits().maxRequestBytes());
     if (returns && node.members().view().voters().size() > 1) {
       new CatchUp(() -> node.role().hasLeader(), node.reads()::barrier)
@@ -218,10 +220,10 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   /**
-   * Starts a member; it is ready when {@link #awaitReady} says so.
+   * Starts a member. Use {@link #awaitReady} to wait until it is ready.
    *
-   * @param onFault told once when the member cannot go on: the process must end
-   * @throws StartException it cannot start with this configuration
+   * @param onFault called once on a fatal error; the process must then exit
+   * @throws StartException if the member cannot start with this configuration
    */
   public static EtcdServer start(
       EtcdConfig config, InstantSource clock, Consumer<Throwable> onFault) {
@@ -232,12 +234,12 @@ public final class EtcdServer implements AutoCloseable {
     }
   }
 
-  /** Where clients are served; real ports. */
+  /** Returns the bound client addresses, with the actual ports. */
   public List<InetSocketAddress> clientAddresses() {
     return server.addresses();
   }
 
-  /** Waits until the cluster has a leader and this member has told it its client URLs. */
+  /** Waits until the cluster has a leader and this member has published its client URLs. */
   public boolean awaitReady(Duration timeout) throws InterruptedException {
     long end = System.nanoTime() + timeout.toNanos();
     List<String> urls = advertised();
@@ -257,7 +259,7 @@ public final class EtcdServer implements AutoCloseable {
     return false;
   }
 
-  /** What to tell clients: of a port that was left to the system, the real one. */
+  /** Returns the client URLs to advertise, with port 0 replaced by the bound port. */
   private List<String> advertised() {
     return config.advertiseClient().stream()
         .map(url ->
@@ -267,7 +269,7 @@ public final class EtcdServer implements AutoCloseable {
         .toList();
   }
 
-  /** How this member sees the cluster. */
+  /** Returns this member's current raft role. */
   public Role role() {
     return node.role();
   }
@@ -300,7 +302,7 @@ public final class EtcdServer implements AutoCloseable {
       node.close();
       directory.close();
     } catch (IOException e) {
-      LOG.warn("closing failed", e);
+      LOG.warn("failed to close the member", e);
     }
     background.shutdown();
   }
@@ -350,7 +352,8 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   /**
-   * A leader that leaves on purpose names its successor: clients wait milliseconds, not seconds.
+   * Transfers leadership on a graceful shutdown, so that clients wait milliseconds instead of
+   * seconds.
    */
   private void handOver() {
     if (!node.role().leads()) {
@@ -364,7 +367,7 @@ public final class EtcdServer implements AutoCloseable {
         return;
       } catch (ExecutionException | TimeoutException e) {
         LOG.info(
-            "leadership not handed over to={} reason={}", Long.toHexString(other), e.toString());
+            "leadership transfer failed to={} reason={}", Long.toHexString(other), e.toString());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;

@@ -3,8 +3,8 @@ package kontiki.kvstore.server;
 import picocli.CommandLine.IVersionProvider;
 
 /**
- * The etcd release whose protocol this server speaks. Clients decide by it: kube-apiserver trusts
- * RequestProgress from 3.5.13 on.
+ * The etcd release whose protocol this server implements. Clients depend on it: kube-apiserver
+ * trusts RequestProgress from 3.5.13 on.
  */
 public final class EtcdVersion {
   public static final String SERVER = "3.6.14";
@@ -13,13 +13,13 @@ public final class EtcdVersion {
 
   private EtcdVersion() {}
 
-  /** In etcd's form, whose first line tools read. */
+  /** Prints the version in etcd's format, because tools parse the first line. */
   static final class Printed implements IVersionProvider {
     @Override
     public String[] getVersion() {
       return new String[] {
         "etcd Version: " + SERVER,
-        "Server: Kontiki (kontiki --version tells which)",
+        "Server: Kontiki (see kontiki --version)",
         "Java Version: " + Runtime.version(),
         "Java OS/Arch: " + System.getProperty("os.name") + "/" + System.getProperty("os.arch")
       };

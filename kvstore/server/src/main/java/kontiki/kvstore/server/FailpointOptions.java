@@ -6,18 +6,19 @@ import kontiki.kvstore.server.failpoint.Failpoints;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Ways to make a member fail on purpose. Without them nothing ever does. */
+/** Flags that inject failures for testing. No failpoint is active without them. */
 final class FailpointOptions {
   @Option(
       names = "--failpoints",
       paramLabel = "NAME=ACTION",
-      description = "For tests: fail on purpose at this place; see docs/hacking.md. (Not etcd's.)")
+      description =
+          "For tests: inject a failure at this point; see docs/hacking.md. Not an etcd flag.")
   @Nullable String failpoints;
 
   @Option(
       names = "--failpoints-file",
       paramLabel = "FILE",
-      description = "The same, as it stands in a file, which may change. (Not etcd's.)")
+      description = "Like --failpoints, from a file that is reloaded on change. Not an etcd flag.")
   @Nullable Path file;
 
   void arm() {

@@ -5,11 +5,13 @@ import java.util.Locale;
 import kontiki.kvstore.server.raft.Damage;
 import org.jspecify.annotations.Nullable;
 
-/** Says what ended a member, and what to do about it where that is known. */
+/**
+ * Describes the fatal error that stopped a member, with recovery advice where the cause is known.
+ */
 final class Faults {
   private static final String FULL = "no space left on device";
 
-  /** What the operating system says of a disk that fails, and of what it makes of that. */
+  /** OS error messages for a failing disk and for the file system's reaction to it. */
   private static final List<String> BROKEN =
       List.of("input/output error", "read-only file system", "structure needs cleaning");
 
@@ -17,17 +19,17 @@ final class Faults {
 
   static String describe(@Nullable Throwable fault) {
     for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
-      // The engine and the log know of the disk's state only as a text of the operating system.
+      // RocksDB and the raft log report disk errors only as OS message text.
       String text = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
       if (text.contains(FULL)) {
-        return "No space left on device. Nothing that was acknowledged is lost: free some space on"
-            + " the disk of --data-dir and start this member again";
+        return "No space left on device. No acknowledged write is lost: free some space on the disk"
+                   + " of --data-dir and restart this member";
       }
       if (BROKEN.stream().anyMatch(text::contains)) {
-        return "the disk of --data-dir fails: "
+        return "the disk of --data-dir is failing: "
             + cause.getMessage()
-            + ". Nothing that was acknowledged is lost: start this member again when the disk is"
-            + " sound, or replace it (kontiki kv member remove, member add, an empty --data-dir)";
+            + ". No acknowledged write is lost: restart this member once the disk is healthy, or"
+            + " replace the member (kontiki kv member remove, member add, an empty --data-dir)";
       }
     }
     StartException known = Damage.in(fault);

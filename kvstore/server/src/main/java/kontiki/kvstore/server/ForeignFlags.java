@@ -7,21 +7,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Flags that are no options of {@link EtcdCommand}: accepted, warned of or refused, by name. */
+/**
+ * Checks flags that are not options of {@link EtcdCommand}: each is accepted, ignored with a
+ * warning, or rejected.
+ */
 final class ForeignFlags {
   private final TreeMap<String, EtcdFlags.Flag> known = EtcdFlags.all();
   private final List<String> warnings = new ArrayList<>();
 
-  /** {@code ETCD_LISTEN_CLIENT_URLS} is {@code --listen-client-urls}. */
+  /** Maps {@code --listen-client-urls} to {@code ETCD_LISTEN_CLIENT_URLS}. */
   static String variable(String flag) {
     return "ETCD_" + flag.replaceFirst("^--", "").replace('-', '_').toUpperCase(Locale.ROOT);
   }
 
   /**
-   * What to warn of.
+   * Checks the arguments and the environment, and returns the warnings to log.
    *
-   * @param arguments that no option took
-   * @throws StartException a flag is unknown, or asks for what this server does not do
+   * @param arguments the arguments that matched no option
+   * @throws StartException if a flag is unknown or has an unsupported value
    */
   static List<String> check(List<String> arguments, Map<String, String> environment) {
     ForeignFlags flags = new ForeignFlags();
@@ -59,7 +62,7 @@ final class ForeignFlags {
       if (flag != null) {
         check(flag, name, value);
       } else if (name.startsWith("ETCD_")) {
-        warnings.add(name + " in the environment is no flag of etcd");
+        warnings.add(name + " in the environment is not an etcd flag");
       }
     });
   }
@@ -70,12 +73,12 @@ final class ForeignFlags {
       case FIXED -> {
         if (!flag.values().contains(value)) {
           throw new StartException(
-              "etcd's flag " + name + " is not offered with \"" + value + "\": " + flag.reason());
+              "etcd's flag " + name + " is not supported with \"" + value + "\": " + flag.reason());
         }
       }
       case WARNED -> {
         if (!flag.values().contains(value)) {
-          warnings.add(name + " changes nothing here: " + flag.reason());
+          warnings.add(name + " has no effect: " + flag.reason());
         }
       }
     }

@@ -9,13 +9,13 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The names that flags had up to etcd 3.5, and that 3.6 still takes: {@code --experimental-NAME} is
- * {@code --NAME}, and some became names of {@code --feature-gates}.
+ * Translates the etcd 3.5 flag names that 3.6 still accepts: {@code --experimental-NAME} becomes
+ * {@code --NAME}, or an entry of {@code --feature-gates}.
  */
 final class FormerFlags implements IParameterPreprocessor {
   private static final String PREFIX = "--experimental-";
 
-  /** What can be switched, by the flag that once did it. */
+  /** Feature gates by the deprecated flag that they replace. */
   private static final Map<String, String> GATES =
       new TreeMap<>(
           Map.of(
@@ -27,7 +27,7 @@ final class FormerFlags implements IParameterPreprocessor {
               "--experimental-stop-grpc-service-on-defrag", "StopGRPCServiceOnDefrag",
               "--experimental-txn-mode-write-with-shared-buffer", "TxnModeWriteWithSharedBuffer"));
 
-  /** The argument as it is written today; itself where it is no former name. */
+  /** Returns the argument with its current flag name; unchanged if the name is not deprecated. */
   static String today(String argument) {
     int equals = argument.indexOf('=');
     String name = equals < 0 ? argument : argument.substring(0, equals);
@@ -40,9 +40,7 @@ final class FormerFlags implements IParameterPreprocessor {
     return name.startsWith(PREFIX) && EtcdFlags.all().containsKey(plain) ? plain + value : argument;
   }
 
-  /**
-   * As {@code ETCD_*} variables say it, with the names of today; these win where both are there.
-   */
+  /** Translates deprecated {@code ETCD_*} variables. The current name wins if both are set. */
   static Map<String, String> today(Map<String, String> environment) {
     TreeMap<String, String> all = new TreeMap<>(environment);
     EtcdFlags.all()
@@ -68,7 +66,7 @@ final class FormerFlags implements IParameterPreprocessor {
       CommandSpec command,
       @Nullable ArgSpec argument,
       Map<String, Object> info) {
-    // As in etcd the last of several counts.
+    // As in etcd, the last occurrence of a repeated flag wins.
     command.commandLine().setOverwrittenOptionsAllowed(true);
     arguments.replaceAll(FormerFlags::today);
     return false;

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as Go's tools write them: {@code 1h30m}, {@code 10s}, {@code 1.5s}, {@code 500ms}. */
+/** Parses durations in Go's format: {@code 1h30m}, {@code 10s}, {@code 1.5s}, {@code 500ms}. */
 public final class GoDuration {
   private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d+)?)(h|ms|us|ns|m|s)");
   private static final BigDecimal MICROS = BigDecimal.valueOf(1_000);
 
   private GoDuration() {}
 
-  /** Throws StartException with the flag's name. */
+  /** Parses a duration; throws StartException naming the flag if it is invalid. */
   public static Duration parse(String flag, String text) {
     if (text.equals("0")) {
       return Duration.ZERO;

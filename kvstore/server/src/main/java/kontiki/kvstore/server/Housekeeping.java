@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member does from time to time: flushes the engine so that the log can be cut, measures its
- * space, gives memory back, compacts where it was told to, looks for a leader and after the
- * members. One thread.
+ * Runs a member's periodic tasks on one thread: flushing the storage engine so that the raft log
+ * can be truncated, measuring disk usage, releasing memory, auto-compaction, and leader and
+ * membership checks.
  */
 final class Housekeeping implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
@@ -113,19 +113,19 @@ final class Housekeeping implements AutoCloseable {
         compact(compaction);
         corruption.tick();
       } catch (StoreClosedException e) {
-        LOG.info("no housekeeping while another member's state takes the place of this one's");
+        LOG.info("skipping housekeeping while a snapshot from another member is installed");
       } catch (RuntimeException e) {
-        LOG.warn("housekeeping failed, will be repeated", e);
+        LOG.warn("housekeeping failed, will retry", e);
       }
     }
     try {
       node.noteReached();
     } catch (IllegalStateException e) {
-      LOG.info("raft is closed: the end of its log is not noted");
+      LOG.info("raft is closed, not recording the last log index");
     }
   }
 
-  /** Returns false when the member closes. */
+  /** Returns false once the member is closing. */
   private boolean pause() {
     lock.lock();
     try {
@@ -149,7 +149,7 @@ final class Housekeeping implements AutoCloseable {
     OptionalLong due = compaction.poll(System.nanoTime(), revision, role.leads());
     if (due.isPresent()) {
       long at = due.getAsLong();
-      LOG.info("compacting by itself revision={}", at);
+      LOG.info("starting auto compaction revision={}", at);
       compacting =
           node.proposer()
               .proposeAsLeader(new Command.Compact(at), role.term())
@@ -157,12 +157,12 @@ final class Housekeeping implements AutoCloseable {
     }
   }
 
-  /** Runs before the next poll, on the thread that applies. */
+  /** Runs on the apply thread, before the next poll. */
   private static void compacted(
       AutoCompaction compaction, long revision, @Nullable Outcome outcome) {
     if (outcome instanceof Outcome.Refused refused && refused.error() != EtcdError.COMPACTED) {
       LOG.warn(
-          "compaction by itself failed, will be repeated revision={} reason={}",
+          "auto compaction failed, will retry revision={} reason={}",
           revision,
           refused.error().message());
     } else {
@@ -192,8 +192,8 @@ final class Housekeeping implements AutoCloseable {
               if (cut) {
                 flushedIndex = applied;
               } else {
-                // Ratis was busy with another one, for example.
-                LOG.info("the log could not be cut, will be repeated applied={}", applied);
+                // For example, Ratis was busy with another snapshot.
+                LOG.info("failed to truncate the raft log, will retry applied={}", applied);
                 nextFlushNanos = System.nanoTime() + FLUSH_RETRY_NANOS;
               }
             });

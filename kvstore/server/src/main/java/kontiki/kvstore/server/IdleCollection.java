@@ -3,19 +3,19 @@ package kontiki.kvstore.server;
 import java.util.function.LongSupplier;
 
 /**
- * Gives memory back to the system after a load. Entries stay in the log's cache until they have
- * outlived the young generation, and the serial collector looks at the old one only when the heap
- * has grown to its bound. So one full collection is asked for once the member has little to do: it
- * takes some 50 ms then, and nobody waits. Used by one thread, at even intervals.
+ * Returns memory to the OS after a burst of load. Entries stay in the log cache long enough to
+ * reach the old generation, which the serial collector only collects when the heap hits its limit.
+ * So one full GC is triggered once the member is idle, when its pause of about 50 ms delays no
+ * request. Must be called by one thread at regular intervals.
  */
 final class IdleCollection {
-  /** More entries than this between two ticks are a load. */
+  /** More entries than this between two ticks count as load. */
   static final long FEW_ENTRIES = 10;
 
-  /** So many ticks without a load, and the member is idle. */
+  /** The member is idle after this many ticks without load. */
   static final int IDLE_TICKS = 25;
 
-  /** The heap must have grown so much since it was last collected. */
+  /** Minimum heap growth since the last collection. */
   static final long GROWTH_BYTES = 32 << 20;
 
   private final LongSupplier heapBytes;
@@ -25,8 +25,8 @@ final class IdleCollection {
   private int idleTicks;
 
   /**
-   * @param heapBytes what the heap has of the system's memory now
-   * @param collector collects the whole heap, and lets it shrink
+   * @param heapBytes supplies the committed heap size
+   * @param collector runs a full GC and lets the heap shrink
    */
   IdleCollection(LongSupplier heapBytes, Runnable collector) {
     this.heapBytes = heapBytes;
@@ -35,7 +35,7 @@ final class IdleCollection {
   }
 
   /**
-   * @param appliedIndex of the raft log
+   * @param appliedIndex the last applied raft index
    */
   void tick(long appliedIndex) {
     idleTicks = appliedIndex - applied > FEW_ENTRIES ? 0 : idleTicks + 1;

@@ -8,24 +8,24 @@ import kontiki.kvstore.server.membership.Identity;
 import kontiki.kvstore.server.membership.MemberIds;
 
 /**
- * The members that a cluster begins with. Ids are computed as etcd computes them, from the peer
- * URLs and the cluster token: every member comes to the same ids without asking.
+ * The initial members of a cluster. As in etcd, IDs are derived from the peer URLs and the cluster
+ * token, so every member computes the same IDs independently.
  *
- * @param members by name
+ * @param members the members by name
  */
 public record InitialCluster(long clusterId, TreeMap<String, Member> members) {
   /**
    * @param text {@code name=url,name=url}; a name may have several URLs
-   * @throws StartException the text cannot be read
+   * @throws StartException if the text is malformed
    */
   public static InitialCluster parse(String text, String token) {
     TreeMap<String, List<String>> urls = new TreeMap<>();
     for (String part : text.split(",", -1)) {
       int equals = part.indexOf('=');
-      // A member that was added and has never run has no name yet: etcdctl writes "=url".
+      // A member that was added but never started has no name yet: etcdctl prints "=url".
       if (equals < 0 || equals == part.length() - 1) {
         throw new StartException(
-            "--initial-cluster: \"" + part + "\" is not name=url; write m1=https://host:2380,...");
+            "--initial-cluster: \"" + part + "\" is not name=url; use m1=https://host:2380,...");
       }
       String url = part.substring(equals + 1);
       Endpoint.ofPeer("--initial-cluster", url);
@@ -43,7 +43,7 @@ public record InitialCluster(long clusterId, TreeMap<String, Member> members) {
     return new InitialCluster(MemberIds.cluster(members.values()), members);
   }
 
-  /** The member of that name; throws StartException where there is none. */
+  /** Returns the named member; throws StartException if there is none. */
   public Member member(String name) {
     Member member = members.get(name);
     if (member == null) {
@@ -56,7 +56,7 @@ public record InitialCluster(long clusterId, TreeMap<String, Member> members) {
     return member;
   }
 
-  /** Of the member of that name, as the flags plan it. */
+  /** Returns the named member's identity according to the flags. */
   Identity identity(String name) {
     return new Identity(clusterId, member(name), List.copyOf(members.values()), false);
   }

@@ -4,25 +4,25 @@ import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.kvstore.server.watch.WatchLimits;
 import picocli.CommandLine.Option;
 
-/** What requests may ask for, and how much the store keeps. */
+/** Flags for request limits, the storage quota and compaction. */
 final class LimitOptions {
   @Option(names = "--max-txn-ops", paramLabel = "N", description = "Default: 128")
   int maxTxnOps = EtcdConfig.Limits.DEFAULT.maxTxnOps();
 
-  /** A frame between members holds four requests, and its size is an int. */
+  /** A peer frame holds four requests, and its size is an int. */
   private static final int MOST_REQUEST_BYTES = Integer.MAX_VALUE / 4;
 
   @Option(
       names = "--max-request-bytes",
       paramLabel = "BYTES",
-      description = "Default: 1572864. At most 512 MiB, or a quarter of the heap, count.")
+      description = "Default: 1572864. Capped at 512 MiB and at a quarter of the heap.")
   int maxRequestBytes = EtcdConfig.Limits.DEFAULT.maxRequestBytes();
 
   @Option(
       names = "--quota-backend-bytes",
       paramLabel = "BYTES",
       description =
-          "Data on disk beyond which writes are refused. Default: 0, which is 2 GiB; negative:"
+          "Reject writes when the data on disk exceeds this. Default: 0, which is 2 GiB; negative:"
               + " no quota.")
   long quotaBytes;
 
@@ -41,13 +41,13 @@ final class LimitOptions {
   @Option(
       names = "--compaction-batch-limit",
       paramLabel = "N",
-      description = "Records of history in one step of a compaction. Default: 1000")
+      description = "History records to process per compaction step. Default: 1000")
   int compactionRecords = EtcdConfig.Limits.DEFAULT.compactionRecords();
 
   @Option(
       names = "--compaction-sleep-interval",
       paramLabel = "DURATION",
-      description = "Between two such steps. Default: 10ms")
+      description = "Pause between compaction steps. Default: 10ms")
   String compactionPause = "10ms";
 
   @Option(
@@ -59,24 +59,24 @@ final class LimitOptions {
   @Option(
       names = "--warning-unary-request-duration",
       paramLabel = "DURATION",
-      description = "The log warns of a request that takes longer. Default: 300ms")
+      description = "Log a warning for requests that take longer. Default: 300ms")
   String slowRequest = "300ms";
 
   @Option(
       names = "--max-range-bytes",
       paramLabel = "BYTES",
       description =
-          "What one Range may hold in memory; larger ones are for RangeStream, or for pages."
-              + " Default: 0, a quarter of the heap, at most 2 GiB. (Not etcd's.)")
+          "Memory limit for one Range response; use RangeStream or pagination for more. Default: 0,"
+              + " a quarter of the heap, at most 2 GiB. Not an etcd flag.")
   long maxRangeBytes;
 
   @Option(
       names = "--max-concurrent-streams",
       paramLabel = "N",
-      description = "On one connection; a client waits for a free one. Default: 0, no limit")
+      description = "Maximum streams per connection; further ones wait. Default: 0, no limit")
   long maxStreams;
 
-  /** What the member can hold of --max-request-bytes. */
+  /** Returns --max-request-bytes, capped at the size this member can handle. */
   int maxRequestBytes() {
     long most = Math.min(MOST_REQUEST_BYTES, Runtime.getRuntime().maxMemory() / 4);
     return (int) Math.min(positive("--max-request-bytes", maxRequestBytes), most);

@@ -14,11 +14,11 @@ import kontiki.pki.ca.SelfMade;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
-/** Loads a member's certificates, and refuses those that no other member or client would accept. */
+/** Loads a member's certificates and rejects those that no peer or client would accept. */
 final class MemberCertificates {
   private MemberCertificates() {}
 
-  /** For clients; null where none of them is served under TLS. */
+  /** Returns the identity for client connections, or null if none uses TLS. */
   static @Nullable TlsIdentity forClients(EtcdConfig config, InstantSource clock)
       throws IOException {
     EtcdConfig.Certificates files = config.client();
@@ -47,8 +47,8 @@ final class MemberCertificates {
   }
 
   /**
-   * @param what for the message: "client" or "peer"
-   * @throws StartException the certificate has expired, or is not yet valid
+   * @param what "client" or "peer", for error messages
+   * @throws StartException if the certificate has expired or is not yet valid
    */
   static TlsIdentity load(String what, EtcdConfig.Certificates files, InstantSource clock) {
     Path trust = files.trust();
@@ -66,9 +66,9 @@ final class MemberCertificates {
     } catch (CertificateNotYetValidException e) {
       throw new StartException(
           which
-              + " is valid only from "
+              + " is not valid until "
               + own.getNotBefore().toInstant()
-              + "; check the machine's clock",
+              + "; check the system clock",
           e);
     }
     if (trust == null) {

@@ -5,7 +5,7 @@ import kontiki.kvstore.api.pb.Member;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which member this is, and of which cluster: for running it, and for restoring it. */
+/** Flags that identify the member and its cluster, shared by the etcd and restore commands. */
 final class MemberOptions {
   @Option(names = "--name", paramLabel = "NAME", description = "The member's name.")
   String name = "default";
@@ -13,13 +13,13 @@ final class MemberOptions {
   @Option(
       names = "--initial-cluster",
       paramLabel = "NAME=URL,...",
-      description = "All members. Default: this one alone.")
+      description = "All members of the cluster. Default: only this member.")
   @Nullable String initialCluster;
 
   @Option(
       names = "--initial-cluster-token",
       paramLabel = "TOKEN",
-      description = "Keeps clusters apart whose members have the same addresses.")
+      description = "Distinguishes clusters whose members have the same addresses.")
   String token = "etcd-cluster";
 
   @Option(
@@ -29,11 +29,12 @@ final class MemberOptions {
   @Nullable String advertisePeer;
 
   /**
-   * The cluster, this member in it.
+   * Returns the initial cluster, which includes this member.
    *
-   * @param listenPeer the member's URL where none is given
-   * @param fresh it has never run: later its directory says who it is, and where it was first
-   * @throws StartException the options contradict each other
+   * @param listenPeer the member's peer URL if none is advertised
+   * @param fresh whether this is the first start; afterwards the data directory holds the member's
+   *     identity and original URL
+   * @throws StartException if the options conflict
    */
   InitialCluster cluster(String listenPeer, boolean fresh) {
     String advertised = advertisePeer == null ? listenPeer : advertisePeer;
@@ -48,11 +49,11 @@ final class MemberOptions {
         && advertisePeer != null
         && !self.getPeerURLsList().containsAll(List.of(advertisePeer.split(",")))) {
       throw new StartException(
-          "--initial-cluster says "
+          "--initial-cluster has "
               + String.join(", ", self.getPeerURLsList())
               + " for "
               + name
-              + ", but --initial-advertise-peer-urls says "
+              + ", but --initial-advertise-peer-urls is "
               + advertisePeer);
     }
     return cluster;

@@ -3,7 +3,7 @@ package kontiki.kvstore.server;
 import java.io.IOException;
 import java.net.BindException;
 
-/** Finds out why the peer port could not be opened. */
+/** Explains why the peer listener could not be opened. */
 final class PeerListener {
   private PeerListener() {}
 
@@ -16,6 +16,6 @@ final class PeerListener {
     }
     return failure instanceof IOException io
         ? io
-        : new IOException("raft did not start: " + failure.getMessage(), failure);
+        : new IOException("failed to start raft: " + failure.getMessage(), failure);
   }
 }

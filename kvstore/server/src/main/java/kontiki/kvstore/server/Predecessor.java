@@ -10,16 +10,19 @@ import java.util.stream.Stream;
 import kontiki.kvstore.server.auth.Passwords;
 import kontiki.kvstore.server.takeover.Takeover;
 
-/** Whoever used the data directory before this store did: nobody's data are passed over. */
+/**
+ * Checks the data directory before startup and migrates any etcd data in it, so that existing data
+ * is never silently ignored.
+ */
 final class Predecessor {
   private static final String MEMBER = "member";
 
   private Predecessor() {}
 
   /**
-   * Takes over what etcd has left there, where this store has nothing yet.
+   * Migrates etcd's data if this store has no data in the directory yet.
    *
-   * @throws StartException the directory is not this store's, and cannot become it
+   * @throws StartException if the directory does not belong to this store and cannot be migrated
    */
   static void takeOver(EtcdConfig config) throws IOException {
     Path root = config.dataDirectory();
@@ -41,14 +44,14 @@ final class Predecessor {
     }
   }
 
-  /** An empty store in the wrong place looks as if all data were lost. */
+  /** Rejects likely path mistakes: an empty store in the wrong place looks like total data loss. */
   private static void requireDataDirectory(Path root) throws IOException {
     if (!Files.isDirectory(root)) {
       throw new StartException(
           "--data-dir "
               + root
-              + " is a file: name a directory. A snapshot becomes one with: kontiki kv snapshot"
-              + " restore "
+              + " is a file, not a directory. If it is a snapshot, restore it with: kontiki kv"
+              + " snapshot restore "
               + root);
     }
     if (Files.exists(root.resolve(MEMBER))) {
@@ -57,15 +60,15 @@ final class Predecessor {
     List<Path> stores = storesIn(root);
     if (!stores.isEmpty()) {
       throw new StartException(
-          "--data-dir " + root + " has data directories in it: name one of " + names(stores));
+          "--data-dir " + root + " contains data directories: specify one of " + names(stores));
     }
     if (Files.isDirectory(root.resolve("wal")) && Files.isDirectory(root.resolve("snap"))) {
       throw new StartException(
           "--data-dir "
               + root
-              + " is the folder "
+              + " is the "
               + MEMBER
-              + "/ of a data directory of etcd: name the directory above it");
+              + "/ subdirectory of an etcd data directory: specify its parent");
     }
   }
 

@@ -4,9 +4,9 @@ import java.time.Duration;
 import kontiki.kvstore.server.raft.RaftSettings;
 import picocli.CommandLine.Option;
 
-/** Elections and the log. */
+/** Flags for elections and the raft log. */
 final class RaftOptions {
-  /** As long as etcd wants to have been connected with all members. */
+  /** How long etcd requires all members to have been connected before a reconfiguration. */
   private static final Duration HEALTHY = Duration.ofSeconds(5);
 
   @Option(names = "--heartbeat-interval", paramLabel = "MS", description = "Default: 100")
@@ -18,13 +18,13 @@ final class RaftOptions {
   @Option(
       names = "--snapshot-count",
       paramLabel = "N",
-      description = "Log entries after which the engine is flushed. Default: 10000")
+      description = "Log entries between flushes of the storage engine. Default: 10000")
   long snapshotCount = RaftSettings.DEFAULT.flushEntries();
 
   @Option(
       names = "--snapshot-catchup-entries",
       paramLabel = "N",
-      description = "Log entries kept for members that are behind. Default: 5000")
+      description = "Log entries to keep for lagging members. Default: 5000")
   long keptEntries = RaftSettings.DEFAULT.keptEntries();
 
   @Option(
@@ -33,12 +33,12 @@ final class RaftOptions {
       fallbackValue = "true",
       paramLabel = "BOOL",
       description =
-          "Members change only when the cluster has had its leader for 5 s. Default: true")
+          "Allow membership changes only after the leader has been stable for 5 s. Default: true")
   boolean strictCheck = true;
 
-  /** Throws StartException where the options contradict each other. */
+  /** Returns the settings; throws StartException if the options conflict. */
   RaftSettings settings(int members, int maxRequestBytes) {
-    // Alone, there is nobody to wait for.
+    // A single member has no peers to wait for.
     Duration first = members == 1 ? Duration.ofMillis(20) : RaftSettings.DEFAULT.firstElection();
     if (snapshotCount <= 0) {
       throw new StartException("--snapshot-count must be positive, not " + snapshotCount);

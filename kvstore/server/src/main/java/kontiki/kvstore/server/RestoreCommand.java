@@ -28,74 +28,75 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * {@code kontiki kv snapshot restore}: etcdutl's, for data directories of this store. The command
- * above it has {@code --data-dir}, which is NAME.etcd where it is not given.
+ * {@code kontiki kv snapshot restore}: the equivalent of etcdutl's command for this store's data
+ * directories. {@code --data-dir} is inherited from the parent command and defaults to NAME.etcd.
  */
 @Command(
     name = "restore",
     description = {
-      "Make the data directory of a new member from a snapshot of this store or of etcd, or from a",
-      "directory that 'kontiki kv backup' filled: then any state that it holds.",
+      "Create a new member's data directory from a snapshot of this store or of etcd, or from any",
+      "point in a directory written by 'kontiki kv backup'.",
       "Run it once for each member of the new cluster, with the same arguments."
     },
     sortOptions = false,
     footer = {
       "",
-      "Unless --keep-revision is given, revisions go on far above those of the file, and",
-      "everything older counts as compacted: a client that has seen what the snapshot lost reads",
-      "anew, instead of taking new data for what it knows.",
+      "Unless --keep-revision is given, the revision is bumped far above the snapshot's and all",
+      "older revisions are marked compacted. Clients that saw writes missing from the snapshot",
+      "then relist instead of trusting their caches.",
       "",
       "Examples:",
       "  kontiki kv snapshot restore backup.db --name m1 --data-dir /var/lib/m1 \\",
       "    --initial-cluster m1=https://10.0.0.1:2380 \\",
       "    --initial-advertise-peer-urls https://10.0.0.1:2380",
       "  kontiki etcd --name m1 --data-dir /var/lib/m1 ...",
-      "The state of a minute ago that a backup has, by the clock of the machine that took it:",
+      "Restore a backup to a point in time, by the clock of the host that took it:",
       "  kontiki kv snapshot restore /backup --to-time 2026-05-04T03:12:00Z --name m1 ..."
     })
 public final class RestoreCommand implements Callable<Integer> {
-  /** More than a store makes in a day at 10,000 writes a second: no client is further ahead. */
+  /** More revisions than a day at 10,000 writes per second, so that no client is further ahead. */
   private static final long BUMP = 1_000_000_000;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
       paramLabel = "FILE|DIR",
-      description = "What 'snapshot save' wrote, or what 'backup' fills.")
+      description = "A file from 'snapshot save', or a directory from 'backup'.")
   Path snapshot = Path.of("");
 
   @Option(
       names = "--to-revision",
       paramLabel = "N",
-      description = "The state at this revision (default: the newest).")
+      description = "Restore to this revision (default: the latest).")
   @Nullable Long revision;
 
   @Option(
       names = "--to-time",
       paramLabel = "TIME",
       converter = TimeOfBackup.class,
-      description = "The state at this time, such as 2026-05-04T03:12:00Z; without a zone: local.")
+      description =
+          "Restore to this time, such as 2026-05-04T03:12:00Z; local time if no zone is given.")
   @Nullable Instant time;
 
   @Mixin MemberOptions member = new MemberOptions();
 
   @Option(
       names = "--keep-revision",
-      description = "Go on with the file's revisions: for a store that nobody has watched.")
+      description = "Do not bump the revision. For a store that had no watchers.")
   boolean keepRevision;
 
   @Option(
       names = "--bump-revision",
       paramLabel = "N",
-      description = "How far revisions skip (default: ${DEFAULT-VALUE}).")
+      description = "How much to increase the revision (default: ${DEFAULT-VALUE}).")
   long bump = BUMP;
 
-  @Option(names = "--mark-compacted", description = "Always so when revisions skip.")
+  @Option(names = "--mark-compacted", description = "Always enabled when the revision is bumped.")
   boolean markCompacted;
 
   @Option(
       names = "--skip-hash-check",
-      description = "The file is a copied database and does not end with a checksum.")
+      description = "Skip the checksum, which a copied database file does not have.")
   boolean skipHashCheck;
 
   @Override
@@ -105,7 +106,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     InitialCluster cluster = member.cluster("https://localhost:2380", true);
     Member self = cluster.member(member.name);
-    // An option of the command above, with another default there.
+    // Inherited from the parent command, which has a different default.
     Path root =
         spec.commandLine()
             .getParseResult()
@@ -135,15 +136,15 @@ public final class RestoreCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Null where a single snapshot is restored. */
+  /** Returns the point in the backup to restore, or null when restoring a single snapshot. */
   private Backup.@Nullable Point point() throws IOException {
     if (revision != null && time != null) {
-      throw new StartException("--to-revision and --to-time: name one state, not two");
+      throw new StartException("--to-revision and --to-time are mutually exclusive");
     }
     if (!Files.isDirectory(snapshot)) {
       if (time != null) {
         throw new StartException(
-            "--to-time needs a directory of 'kontiki kv backup': a snapshot knows no times");
+            "--to-time needs a directory from 'kontiki kv backup': a snapshot has no timestamps");
       }
       return null;
     }
@@ -158,7 +159,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** Reads a time with its zone, or in that of this machine. */
+  /** Parses a timestamp, in the local time zone if it has none. */
   static final class TimeOfBackup implements ITypeConverter<Instant> {
     @Override
     public Instant convert(String text) {
@@ -171,7 +172,7 @@ public final class RestoreCommand implements Callable<Integer> {
             : LocalDateTime.from(parsed).atZone(ZoneId.systemDefault()).toInstant();
       } catch (DateTimeException e) {
         throw new TypeConversionException(
-            "'" + text + "' is no time: write for example 2026-05-04T03:12:00Z");
+            "'" + text + "' is not a valid time: use for example 2026-05-04T03:12:00Z");
       }
     }
   }
@@ -202,7 +203,9 @@ public final class RestoreCommand implements Callable<Integer> {
     try (Stream<Path> content = Files.list(root)) {
       if (content.findAny().isPresent()) {
         throw new StartException(
-            "the data directory " + root + " is not empty: nothing was restored; name a new one");
+            "the data directory "
+                + root
+                + " is not empty: nothing was restored; specify a new directory");
       }
     }
   }

@@ -2,21 +2,22 @@ package kontiki.kvstore.server;
 
 import java.time.Duration;
 
-/** How much of the history a store keeps when it compacts itself. */
+/** How much history auto-compaction keeps. */
 public sealed interface Retention {
-  /** It does not. */
+  /** Auto-compaction is disabled. */
   record Everything() implements Retention {}
 
-  /** What was current within that time, positive. */
+  /** Keeps every version that was current within the period, which must be positive. */
   record Period(Duration period) implements Retention {}
 
-  /** So many revisions before the newest one, positive. */
+  /** Keeps this many revisions before the latest. The count must be positive. */
   record Revisions(long count) implements Retention {}
 
   /**
-   * As etcd reads its two flags: a bare number is hours or revisions, 0 keeps everything.
+   * Parses the two flags as etcd does: a bare number means hours or revisions, and 0 keeps
+   * everything.
    *
-   * @throws StartException they cannot be read
+   * @throws StartException if a value is invalid
    */
   static Retention parse(String mode, String retention) {
     String flag = "--auto-compaction-retention";
@@ -38,7 +39,8 @@ public sealed interface Retention {
         yield count == 0 ? new Everything() : new Revisions(count);
       }
       default ->
-          throw new StartException("--auto-compaction-mode is periodic or revision, not " + mode);
+          throw new StartException(
+              "--auto-compaction-mode must be periodic or revision, not " + mode);
     };
   }
 }

@@ -1,6 +1,8 @@
 package kontiki.kvstore.server;
 
-/** A member cannot start as it was asked to; the message says why and what to do, in one line. */
+/**
+ * Thrown when a member cannot start as configured. The one-line message says why and what to do.
+ */
 public final class StartException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -13,8 +13,9 @@ import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.raft.StateFolders;
 
 /**
- * The data directory of a member that does not run. It is locked meanwhile, and all that the member
- * had in its engine is there; what a killed one has only in its log comes when it starts.
+ * Operations on the data directory of a stopped member, which is locked while they run. They see
+ * only the storage engine's data: entries that a killed member has only in its raft log are applied
+ * at its next start.
  */
 public final class StoppedMember {
   private static final int COMPACTION_RECORDS = 10_000;
@@ -22,17 +23,17 @@ public final class StoppedMember {
 
   private StoppedMember() {}
 
-  /** Whether this is the data directory of a member of this store. */
+  /** Returns whether the directory is a data directory of this store. */
   public static boolean isDataDirectory(Path directory) {
     return StateFolders.exist(directory.resolve(MEMBER));
   }
 
   /**
-   * The checksum of its data.
+   * Computes the checksum of the member's data.
    *
-   * @param revision up to which it counts; 0: the newest
-   * @throws StartException the member runs, or there is none
-   * @throws kontiki.kvstore.mvcc.RefusedException the revision is compacted, or of the future
+   * @param revision the last revision to include; 0 for the latest
+   * @throws StartException if the member is running or the directory has no member
+   * @throws kontiki.kvstore.mvcc.RefusedException if the revision is compacted or in the future
    */
   public static Checksum checksum(Path directory, long revision) throws IOException {
     return with(
@@ -41,7 +42,7 @@ public final class StoppedMember {
           try (MvccStore store = new MvccStore(engine, new HeaderIds(0, 0));
               StoreView view = store.view()) {
             Checksum data = view.checksum(revision <= 0 ? view.state().revision() : revision);
-            // As a member that runs answers: it may know more of what was compacted.
+            // Use the same hash as a running member, which may also account for compacted data.
             return new Checksum(
                 data.revision(), data.compactRevision(), view.hashKv(revision), data.keys());
           }
@@ -49,10 +50,9 @@ public final class StoppedMember {
   }
 
   /**
-   * Removes what compactions made unreadable, and gives back its space and that of what was
-   * overwritten.
+   * Removes compacted versions and reclaims the space of removed and overwritten data.
    *
-   * @throws StartException the member runs, or there is none
+   * @throws StartException if the member is running or the directory has no member
    */
   public static void defragment(Path directory) throws IOException {
     var unused =

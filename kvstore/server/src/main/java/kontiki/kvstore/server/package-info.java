@@ -1,4 +1,4 @@
-/** A store server: configuration, data directory, assembly, the {@code etcd} command. */
+/** The store server: configuration, data directory, wiring and the {@code etcd} command. */
 @NullMarked
 package kontiki.kvstore.server;
 

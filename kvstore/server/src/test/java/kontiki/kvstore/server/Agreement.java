@@ -14,20 +14,26 @@ import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.HashKVRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
 
-/** What must hold whatever has happened: nothing acknowledged is lost, and all members agree. */
+/**
+ * Checks the invariants that hold after any failure: no acknowledged write is lost, and all members
+ * agree.
+ */
 final class Agreement {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   private Agreement() {}
 
-  /** Every running member has the acknowledged keys and the same history; writers may go on. */
+  /**
+   * Asserts that every running member has the acknowledged keys and the same history. Writers may
+   * keep running.
+   */
   static void check(ProcessCluster cluster, Collection<String> acknowledged) {
     List<String> before = List.copyOf(acknowledged);
     long revision = 0;
     int hash = 0;
     for (int member : cluster.runningMembers()) {
       try (KvClient client = cluster.client(List.of(member), DEADLINE)) {
-        // Not containsAll(): it reads all keys for each key.
+        // Avoids containsAll(), which scans all keys for each key.
         Set<String> lost = new HashSet<>(before);
         lost.removeAll(keys(client));
         assertThat(lost).as("acknowledged keys that m%d has not", member).isEmpty();

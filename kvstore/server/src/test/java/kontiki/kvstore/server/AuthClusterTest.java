@@ -45,7 +45,7 @@ import kontiki.pki.transport.HttpsClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users and tokens where there are several members, and after they have ended. */
+/** Tests users and tokens across several members and across restarts. */
 class AuthClusterTest {
   private static final AuthSettings QUICK =
       new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), 4);
@@ -68,7 +68,7 @@ class AuthClusterTest {
         for (int round = 0; round < 300; round++) {
           String token = login(first, "secret");
           for (KvClient client : new KvClient[] {second, third, first}) {
-            // Serializable: nothing but the token makes the member wait for the log.
+            // The read is serializable, so only the token makes the member wait for the log.
             assertThat(
                     kv(client, token)
                         .range(GET.toBuilder().setSerializable(true).build())
@@ -91,7 +91,7 @@ class AuthClusterTest {
         assertThatThrownBy(() -> login(first, "secret"))
             .hasMessageContaining(EtcdError.AUTH_FAILED.message());
         assertThat(login(first, "changed")).isNotEmpty();
-        // An entry that never was, of any index, is not waited for.
+        // A forged token does not block, whatever its log index.
         assertThatThrownBy(() -> kv(first, "forged.999999999").put(PUT))
             .hasMessageContaining(EtcdError.INVALID_AUTH_TOKEN.message());
         assertThatThrownBy(() -> first.put(ByteString.copyFromUtf8("k"), ByteString.EMPTY))
@@ -225,7 +225,7 @@ class AuthClusterTest {
         lock(root);
         assertThatThrownBy(() -> nobody.put(PUT))
             .hasMessageContaining(EtcdError.PERMISSION_DENIED.message());
-        // Raised for another member: this one has room.
+        // The alarm is raised for another member; this member has space.
         AlarmRequest full =
             AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.ACTIVATE)

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The same etcdctl commands, by root, by users with passwords, by users of certificates and by
- * nobody, on Debian's etcd and on this store: it prints the same.
+ * Runs the same etcdctl commands against Debian's etcd and this store as root, password users,
+ * certificate users and anonymously, and compares the output.
  */
 class AuthParityTest {
   @TempDir Path directory;
@@ -28,7 +28,7 @@ class AuthParityTest {
   }
 
   /**
-   * @param certificate of the client
+   * @param certificate the name of the client certificate
    */
   private record Step(String certificate, String input, List<String> words) {
     static Step root(String... words) {
@@ -47,7 +47,7 @@ class AuthParityTest {
       return new Etcdctl(endpoints, cluster.pki(), certificate)
           .runWithInput(input, words.toArray(String[]::new))
           .lines()
-          // Its own log, with addresses and times.
+          // Drop etcdctl's own log lines, which contain addresses and timestamps.
           .filter(line -> !line.startsWith("{\"level\""))
           .map(line -> line.replaceAll("\"(cluster_id|member_id|raft_term)\":\\d+,?", ""))
           .map(line -> line.replaceAll("[0-9a-f]{16}", "ID").replace(endpoints, "ENDPOINT"))
@@ -88,7 +88,7 @@ class AuthParityTest {
     }
   }
 
-  /** Where 3.4 is not as later etcds are, which is how this store is. */
+  /** Cases where etcd 3.4 differs from later releases, which this store follows. */
   @Test
   void laterEtcdsAreStricter() throws IOException, InterruptedException {
     try (TestCluster cluster =
@@ -203,7 +203,7 @@ class AuthParityTest {
     script.add(Step.root("get", "r/1", "--user", "empty:"));
   }
 
-  /** What somebody may, and what they may not. */
+  /** Allowed and denied operations for one caller. */
   private static void everything(List<Step> script, String who, List<String> user) {
     List<List<String>> commands =
         List.of(
@@ -241,7 +241,7 @@ class AuthParityTest {
             List.of("lease", "grant", "600"),
             List.of("lease", "list"),
             List.of("lease", "revoke", "7"));
-    // 3.4 asks nobody who they are here.
+    // etcd 3.4 does not authenticate these calls.
     boolean stranger = user.isEmpty() && List.of("nameless", "apiserver").contains(who);
     for (List<String> command :
         Stream.concat(commands.stream(), stranger ? Stream.empty() : ofUsers.stream()).toList()) {

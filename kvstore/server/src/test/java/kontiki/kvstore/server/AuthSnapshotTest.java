@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users, roles and passwords move from etcd to this store, and back. */
+/** Tests that snapshots carry users, roles and passwords from etcd to this store and back. */
 class AuthSnapshotTest {
   @TempDir Path directory;
 
@@ -135,7 +135,7 @@ class AuthSnapshotTest {
     assertThat(auth.authEnable(AuthEnableRequest.getDefaultInstance()).hasHeader()).isTrue();
   }
 
-  /** The doors are locked as they were, and the same keys open them. */
+  /** Asserts that the same permissions are enforced and the same passwords work. */
   private static void moved(Channel nobody, Channel root) {
     assertThatThrownBy(() -> login(nobody, "ann", "wrong"))
         .hasMessageContaining(EtcdError.AUTH_FAILED.message());

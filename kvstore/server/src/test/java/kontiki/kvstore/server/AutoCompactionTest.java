@@ -14,18 +14,19 @@ import kontiki.kvstore.api.KvClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compaction by itself: the rules by a simulated clock, and one store that really does it. */
+/** Tests the auto-compaction schedule with a simulated clock, and once against a real store. */
 class AutoCompactionTest {
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  /** A store that writes one revision in a minute; when it was compacted, in minutes. */
+  /** A compaction, and the minute it ran, of a store that writes one revision per minute. */
   private record Compacted(long minute, long revision) {}
 
   @TempDir Path directory;
 
   @Test
   void anHourIsKeptAndLookedAtEverySixMinutes() {
-    // Revision n + 1 was made in minute n; revs[0] of etcd's window of 11 looks, six minutes apart.
+    // Revision n + 1 is written in minute n. Expect revs[0] of etcd's window of 11 samples, six
+    // minutes apart.
     assertThat(run(new Retention.Period(Duration.ofHours(1)), 200, 0))
         .startsWith(new Compacted(60, 1), new Compacted(120, 55), new Compacted(180, 115));
   }
@@ -102,7 +103,7 @@ class AutoCompactionTest {
   }
 
   /**
-   * @param leadsFrom minute
+   * @param leadsFrom the minute at which the member becomes the leader
    */
   private static List<Compacted> run(Retention retention, int minutes, int leadsFrom) {
     AutoCompaction compaction = new AutoCompaction(retention, 0, 1);

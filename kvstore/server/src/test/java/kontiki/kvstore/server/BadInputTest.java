@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What a person can get wrong: one clear message each, and nothing left half made. */
+/** Tests that each user error gives one clear message and leaves no partial state. */
 class BadInputTest {
   @TempDir Path directory;
 
@@ -76,7 +76,7 @@ class BadInputTest {
     }
   }
 
-  /** By Ratis, in this process. */
+  /** Returns whether Ratis holds the lock in this process. */
   private static boolean isLocked(Path log) throws IOException {
     Path file;
     try (Stream<Path> files = Files.walk(log)) {

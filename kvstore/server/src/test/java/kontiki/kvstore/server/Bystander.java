@@ -7,12 +7,12 @@ import java.util.List;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
-/** Store clients whose certificates openssl makes: with any common name, or with none. */
+/** Generates store client certificates with openssl, with any common name or none. */
 final class Bystander {
   private Bystander() {}
 
   /**
-   * @param name of the files
+   * @param name the base name of the files
    * @param subject such as {@code /O=nobody}
    */
   static void certify(PkiDirectory pki, String name, String subject)

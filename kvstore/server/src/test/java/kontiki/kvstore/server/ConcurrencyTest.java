@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Locks and elections that the server keeps, beside Debian's etcd and etcdctl. */
+/** Compares server-side locks and elections with Debian's etcd and etcdctl. */
 class ConcurrencyTest {
   private static final int PATIENCE_SECONDS = 60;
 
@@ -150,7 +150,7 @@ class ConcurrencyTest {
     return ByteString.copyFromUtf8(text);
   }
 
-  /** The same questions for two servers. */
+  /** A sequence of requests that runs against both servers. */
   private static final class Script {
     private final Channel channel;
     private final Transcript transcript = new Transcript();

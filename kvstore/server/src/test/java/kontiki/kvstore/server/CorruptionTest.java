@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that has another value than the others, in files that are whole, is found and named. */
+/**
+ * Tests that a member with a divergent value in otherwise intact files is detected and identified.
+ */
 class CorruptionTest {
   private static final int KEYS = 30;
   private static final String GOOD = "value-17";
@@ -81,7 +83,7 @@ class CorruptionTest {
       cluster.start(bad);
       cluster.awaitReady(bad);
       try (KvClient client = cluster.client(bad)) {
-        // It is looked for after a compaction only.
+        // The check runs only after a compaction.
         client.compact(CompactionRequest.newBuilder().setRevision(KEYS).build());
         TestCluster.await("the alarm", () -> !alarms(client).isEmpty());
         assertThat(alarms(client))
@@ -114,7 +116,7 @@ class CorruptionTest {
     return Duration.ZERO;
   }
 
-  /** Three members with some keys, each of which has them all on disk. */
+  /** Starts three members that have all flushed the same keys to disk. */
   private TestCluster checking(CorruptionCheck.Settings settings)
       throws IOException, InterruptedException {
     TestCluster cluster = new TestCluster(directory, 3).with(settings);
@@ -139,7 +141,7 @@ class CorruptionTest {
     assertThat(comparison.corrupt()).isEmpty();
   }
 
-  /** Changes a value in one table of a member that is stopped, and nothing else. */
+  /** Changes a single value in one table of a stopped member. */
   private static void change(TestCluster cluster, int member, Table table, String from, String to) {
     Path data = cluster.dataDirectory(member).resolve("member/db");
     try (RocksEngine engine = RocksEngine.open(data, RocksSettings.TINY)) {

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members in processes of their own are killed while clients write. */
+/** Kills member processes while clients write. */
 @Tag("long")
 class CrashTest {
-  /** How long serving again may take at most; found by silence alone it would take longer. */
+  /** Maximum failover time. Detecting the failure by missed heartbeats alone would take longer. */
   private static final Duration FAILOVER = Duration.ofSeconds(3);
 
   @TempDir Path directory;

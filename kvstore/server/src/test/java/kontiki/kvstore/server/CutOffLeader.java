@@ -6,31 +6,32 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The history in which a read can be stale: a leader is cut off, the others choose another and
- * acknowledge a write, and the old one, which need not know yet, is asked.
+ * The scenario that can produce a stale read: the leader is partitioned, the others elect a new
+ * leader and acknowledge a write, and a client reads from the old leader, which may not have
+ * noticed yet.
  *
- * @param acknowledged the write that was acknowledged before the first question
- * @param answers what the old leader answered, each once
+ * @param acknowledged the write that was acknowledged before the first read
+ * @param answers the distinct values that the old leader returned
  */
 record CutOffLeader(long acknowledged, SortedSet<Long> answers) {
-  /** From the acknowledgement on: until long after the old leader has noticed. */
+  /** How long to read after the acknowledgement: until well after the old leader has noticed. */
   private static final Duration ASKED_FOR = Duration.ofSeconds(1);
 
-  /** Answers that were overwritten before they were asked for. */
+  /** Returns the values that had been overwritten before they were read. */
   SortedSet<Long> stale() {
     return answers.headSet(acknowledged);
   }
 
   /**
-   * Plays it once; the partition is healed afterwards.
+   * Runs the scenario once and heals the partition.
    *
-   * @param value written before; one more is written during the partition
+   * @param value written before the partition; the next value is written during it
    */
   static CutOffLeader play(Register register, Partition partition, long value)
       throws InterruptedException {
     String old = register.leader();
     register.writeNotAt("", value);
-    // Ratis remembers that this index was confirmed.
+    // Ratis caches that this index was confirmed.
     TestCluster.await("the leader to answer", () -> answers(register, old, value));
     partition.cutOff(old);
     register.writeNotAt(old, value + 1);

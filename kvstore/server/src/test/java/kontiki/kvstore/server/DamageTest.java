@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that changed, shrank or vanished: found, named, and nothing of them served. */
+/** Tests that corrupted, truncated or missing files are detected and reported, and never served. */
 @Tag("long")
 class DamageTest {
   private static final int KEYS = 50;
@@ -47,7 +47,7 @@ class DamageTest {
     try (TestCluster cluster = written()) {
       Path log = log(cluster);
       int length = length(log);
-      // The first sector of an entry of 2,000 bytes came to the disk, and the last one, not those
+      // The first and last sectors of a 2,000-byte entry reached the disk, but not those in
       // between.
       try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
         file.seek(length);
@@ -65,7 +65,7 @@ class DamageTest {
     try (TestCluster cluster = written()) {
       Path log = log(cluster);
       byte[] whole = Files.readAllBytes(log);
-      // The engine's files go too: beside them the end of the log is not needed.
+      // Also delete the storage engine's files; with them, the log tail is not needed.
       delete(member(cluster).resolve("db"));
       try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
         file.setLength(length(log) - 20L);
@@ -74,7 +74,7 @@ class DamageTest {
       Files.delete(log);
       refused(cluster, log.getParent().toString(), "a file is missing or cut off");
       Files.write(log, whole);
-      // All of it is in the log.
+      // All data is in the log.
       servesAll(cluster);
     }
   }
@@ -109,7 +109,7 @@ class DamageTest {
   @Test
   void aFlippedBitInTheDataEndsTheMemberAndIsNotServed() throws IOException, InterruptedException {
     try (TestCluster cluster = written()) {
-      // The smallest one holds what a member must know to start.
+      // The smallest file holds the metadata needed at startup.
       List<Path> tables = files(member(cluster).resolve("db"), ".sst");
       for (Path table : tables.subList(1, tables.size())) {
         flip(table, 100);
@@ -128,7 +128,7 @@ class DamageTest {
     try (TestCluster cluster = TestCluster.started(directory, 3)) {
       int away = 3;
       cluster.stop(away);
-      // Each term has a file of its own, and the newest two stay in memory.
+      // Each term has its own segment file, and the newest two stay in memory.
       for (int term = 0; term < 4; term++) {
         for (int member = 1; member < away; member++) {
           cluster.stop(member);
@@ -140,7 +140,8 @@ class DamageTest {
         }
       }
       int leader = cluster.leader();
-      // The third member may have the first entry of a second term; it asks for what follows.
+      // The third member may have the first entry of a second term; it requests the entries after
+      // it.
       int has =
           files(cluster.dataDirectory(away), "log_").stream()
               .mapToInt(DamageTest::first)
@@ -158,7 +159,7 @@ class DamageTest {
     }
   }
 
-  /** Each term begins a new file: here it cannot be made. */
+  /** Each term starts a new segment file; make its creation fail. */
   @Test
   void aMemberWhoseLogCannotGoOnEnds() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3)) {
@@ -191,7 +192,7 @@ class DamageTest {
     }
   }
 
-  /** A store of one member with some keys, stopped. */
+  /** Creates a stopped single-member store with some keys. */
   private TestCluster written() throws IOException, InterruptedException {
     TestCluster cluster = TestCluster.started(directory, 1);
     try (KvClient client = cluster.client(1)) {
@@ -232,7 +233,7 @@ class DamageTest {
     return files(below, name).getLast();
   }
 
-  /** The smallest first. */
+  /** Sorted by size, smallest first. */
   private static List<Path> files(Path below, String name) throws IOException {
     try (Stream<Path> walk = Files.walk(below)) {
       return walk.filter(path -> path.getFileName().toString().contains(name))
@@ -241,13 +242,15 @@ class DamageTest {
     }
   }
 
-  /** The index of a log file's first entry: of {@code log_5-7} and of {@code log_inprogress_5}. */
+  /**
+   * Returns the first index of a log file named like {@code log_5-7} or {@code log_inprogress_5}.
+   */
   private static int first(Path log) {
     String name = log.getFileName().toString();
     return Integer.parseInt(name.substring(name.lastIndexOf('_') + 1).split("-")[0]);
   }
 
-  /** A member that closes leaves no zeros behind the last entry. */
+  /** A clean shutdown leaves no zero padding after the last entry. */
   private static int length(Path file) throws IOException {
     return Math.toIntExact(Files.size(file));
   }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
-/** Debian's etcd on loopback, one process a member, with the certificates of a test cluster. */
+/** Debian's etcd on loopback, with one process per member and a test cluster's certificates. */
 final class EtcdSide implements Side {
   private final TestCluster certificates;
   private final List<Integer> ports;

@@ -11,9 +11,9 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Debian's etcdctl, the real one.
+ * Runs Debian's etcdctl binary.
  *
- * @param certificate the name of the client's
+ * @param certificate the name of the client certificate
  */
 record Etcdctl(String endpoints, PkiDirectory pki, String certificate) {
   private static final Path BINARY = Path.of("/usr/bin/etcdctl");
@@ -26,7 +26,7 @@ record Etcdctl(String endpoints, PkiDirectory pki, String certificate) {
     return Files.isExecutable(BINARY);
   }
 
-  /** Runs one command; its output, both streams, without the last line break. */
+  /** Runs one command and returns its stdout and stderr without the final newline. */
   String run(String... arguments) throws IOException, InterruptedException {
     Process process = start("", arguments);
     byte[] out = process.getInputStream().readAllBytes();

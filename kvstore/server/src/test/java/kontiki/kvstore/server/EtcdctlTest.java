@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The real etcdctl talks to one and to three members, over mutual TLS. */
+/** Runs the real etcdctl against one and three members over mutual TLS. */
 class EtcdctlTest {
   @TempDir Path directory;
 

@@ -7,15 +7,15 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A page of metrics, read as Prometheus reads it. */
+/** A metrics page in the Prometheus text format, parsed. */
 record Exposition(Map<String, Family> families, Map<String, Double> values) {
   private static final Pattern LABEL = Pattern.compile("([a-zA-Z_]+)=\"([^\"]*)\"");
 
   /**
-   * Metrics of one name.
+   * A metric family.
    *
-   * @param labels names of labels, sorted
-   * @param bounds of the buckets of a histogram
+   * @param labels the sorted label names
+   * @param bounds the bucket bounds of a histogram
    */
   record Family(String type, Set<String> labels, Set<String> bounds) {}
 
@@ -54,7 +54,7 @@ record Exposition(Map<String, Family> families, Map<String, Double> values) {
     }
   }
 
-  /** The number of a sample without labels. */
+  /** Returns the value of a sample without labels. */
   double value(String sample) {
     Double value = values.get(sample);
     if (value == null) {

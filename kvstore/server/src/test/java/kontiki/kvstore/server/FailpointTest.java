@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A member dies at each step towards the disk, while clients write, and comes back. Whatever was
- * acknowledged is there, and the members agree.
+ * Crashes and restarts a member at each failpoint while clients write. Acknowledged writes must
+ * survive, and the members must agree.
  */
 @Tag("long")
-@Timeout(value = 10, unit = TimeUnit.MINUTES) // Some forty members start in turn.
+@Timeout(value = 10, unit = TimeUnit.MINUTES) // Starts about forty members in sequence.
 class FailpointTest {
   private static final long SEED = Long.getLong("seed", 11);
   private static final int KILLED = 137;
@@ -69,7 +69,7 @@ class FailpointTest {
   private final Set<String> acknowledged = new ConcurrentSkipListSet<>();
 
   private ProcessCluster cluster() throws IOException, InterruptedException {
-    // The log is cut often, and nothing of it kept.
+    // Truncate the log often and keep no catch-up entries.
     return new ProcessCluster(directory, 3, "--snapshot-count=100", "--snapshot-catchup-entries=0");
   }
 
@@ -105,7 +105,7 @@ class FailpointTest {
       for (Failpoint point : OF_THE_SENDER) {
         int behind = leaveBehind(cluster);
         List<Integer> others = cluster.runningMembers();
-        // Whoever leads then will be asked.
+        // Either member may be the leader that sends the checkpoint.
         for (int other : others) {
           cluster.failAt(other, point.label() + "=kill");
         }
@@ -121,7 +121,7 @@ class FailpointTest {
     }
   }
 
-  /** Kills a member, and waits until the others' logs begin behind its own end. */
+  /** Kills a member and waits until the others have truncated their logs past its last entry. */
   private int leaveBehind(ProcessCluster cluster) throws InterruptedException {
     int behind = 1 + random.nextInt(3);
     cluster.kill(behind);
@@ -147,7 +147,7 @@ class FailpointTest {
     return firstIndexes(cluster, member).max().orElseThrow();
   }
 
-  /** Of each file of the member's log. */
+  /** Returns the first index of each of the member's log files. */
   private static LongStream firstIndexes(ProcessCluster cluster, int member) {
     Path groups = cluster.dataDirectory(member).resolve("member/raft");
     try (Stream<Path> group = Files.list(groups);
@@ -210,12 +210,12 @@ class FailpointTest {
             + acknowledged.size());
   }
 
-  /** Writes alone bring a member past most places. */
+  /** Writes alone reach most failpoints. */
   private static void provoke(ProcessCluster cluster, Failpoint point, int victim) {
     switch (point) {
       case RAFT_BEFORE_APPEND -> lead(cluster, victim);
       case RAFT_BEFORE_FOLLOWER_SEND -> lead(cluster, 1 + victim % 3);
-      // A new term begins a new file, and only whole files are deleted.
+      // A new term starts a new file, and only whole files are deleted.
       case RAFT_BEFORE_PURGE, RAFT_AFTER_PURGE -> {
         lead(cluster, 1 + victim % 3);
         lead(cluster, 1 + (victim + 1) % 3);
@@ -225,7 +225,7 @@ class FailpointTest {
     }
   }
 
-  /** Asks the leader to make way for that member, where it is another. */
+  /** Transfers leadership to the member unless it is already the leader. */
   private static void lead(ProcessCluster cluster, int member) {
     try {
       long id = id(cluster, member);

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that was away for longer than the log reaches back fetches another's state. */
+/**
+ * Tests that a member that has fallen behind the truncated log fetches a snapshot from another
+ * member.
+ */
 @Tag("long")
 class FallenBehindTest {
   private static final RaftSettings SHORT_LOG =
@@ -142,7 +145,7 @@ class FallenBehindTest {
     }
   }
 
-  /** The next leader's log reaches back far enough, so that it has no reason to offer a state. */
+  /** The next leader's log goes back far enough that it has no need to offer a snapshot. */
   @Test
   void aMemberGoesOnWhenTheLeaderIsGoneWhoseStateItHasFetched()
       throws IOException, InterruptedException {
@@ -200,7 +203,7 @@ class FallenBehindTest {
     TestCluster.await("the leader", () -> cluster.server(member).role().leads());
   }
 
-  /** Stops a follower, and cuts the others' logs behind its end. */
+  /** Stops a follower and truncates the others' logs past its last entry. */
   private static int leaveBehind(TestCluster cluster) throws InterruptedException {
     cluster.startAll();
     int away = 1 + cluster.leader() % 3;
@@ -214,7 +217,7 @@ class FallenBehindTest {
         put(client, i);
       }
     }
-    // Segments of the log are cut whole: this fills more than one.
+    // Only whole log segments are removed, so this fills more than one.
     int[] left = {45};
     fill(cluster, present, () -> left[0]-- == 0);
     for (int other : cluster.running()) {
@@ -238,7 +241,7 @@ class FallenBehindTest {
     }
   }
 
-  /** The folders in which a member has states. */
+  /** Returns the member's state directories. */
   private static List<String> states(Path member) {
     String[] names = member.toFile().list((_, name) -> name.matches("db(\\.\\d+)?"));
     return names == null ? List.of() : List.of(names);
@@ -253,7 +256,7 @@ class FallenBehindTest {
     return false;
   }
 
-  /** The leader asks again before the first question is answered; true once two are looked at. */
+  /** Makes the leader retry before its first request completes; true once two are being handled. */
   private static AtomicBoolean slowInstallations() {
     AtomicBoolean twoAtOnce = new AtomicBoolean();
     Semaphore free = new Semaphore(1);

@@ -23,9 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** etcd's flags, variables and file: every one is honoured, or named in a warning or refusal. */
+/**
+ * Tests that every etcd flag, variable and configuration key is supported or named in a warning or
+ * error.
+ */
 class FlagsTest {
-  /** Options that etcd does not have. */
   private static final List<String> OWN =
       List.of(
           "--auto-promote-learners",

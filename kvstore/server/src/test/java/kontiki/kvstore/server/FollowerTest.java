@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Followers serve clients without waiting for the leader's next heartbeat: here it comes so late
- * that every request would time out.
+ * Tests that followers serve clients without waiting for the next heartbeat. The heartbeat interval
+ * is so long that any request that waited would time out.
  */
 class FollowerTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
@@ -57,7 +57,7 @@ class FollowerTest {
     }
   }
 
-  /** Who came sooner would wait for what it missed, while other members could serve. */
+  /** An earlier client would block on the catch-up, although other members could serve it. */
   @Test
   void aMemberThatReturnsTakesClientsOnceItHasCaughtUp() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3)) {
@@ -100,7 +100,7 @@ class FollowerTest {
         done.get();
       }
       long entries = cluster.server(cluster.leader()).node().commitIndex() - before;
-      // An entry and a commit for each follower, and some heartbeats.
+      // One entry and one commit message per follower, plus some heartbeats.
       assertThat(appends.get()).isLessThan(6 * entries + 100);
     } finally {
       CodeInjectionForTesting.put("RaftServerImpl.appendEntries", (_, _, _) -> false);

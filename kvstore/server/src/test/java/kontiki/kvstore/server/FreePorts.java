@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ports that nobody takes while their member starts or is down. They lie below those of outgoing
- * connections, and of other modules' tests. Each process has a block of them, which it keeps by
- * listening at the first, and gives them out by turns.
+ * Allocates ports that stay free while a member is starting or down. They are below the ephemeral
+ * range and the ports of other modules' tests. Each process reserves a block by listening on its
+ * first port and hands out the rest round-robin.
  */
 public final class FreePorts {
   private static final int FIRST = 3_000;

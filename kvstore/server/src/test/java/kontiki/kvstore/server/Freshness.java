@@ -11,7 +11,10 @@ import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.RangeResponse;
 
-/** One writer that counts, and a reader at each member: none may see less than was acknowledged. */
+/**
+ * Runs one writer that increments a counter and one reader per member. No reader may see less than
+ * the acknowledged value.
+ */
 final class Freshness implements AutoCloseable {
   private static final ByteString KEY = ByteString.copyFromUtf8("fresh");
 
@@ -21,7 +24,7 @@ final class Freshness implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
 
-  /** Writes at one member; another one takes over where that is gone. */
+  /** Writes through one member and fails over to another if it is down. */
   void write(TestCluster cluster, int... members) {
     threads.add(
         Thread.ofPlatform()
@@ -35,7 +38,8 @@ final class Freshness implements AutoCloseable {
                     acknowledged.set(next++);
                   }
                 } catch (StatusRuntimeException e) {
-                  // Perhaps it was written, perhaps not: the next one is greater in any case.
+                  // The write may or may not have been applied; the next value is greater either
+                  // way.
                   next++;
                 }
               }
@@ -69,7 +73,7 @@ final class Freshness implements AutoCloseable {
         stale.add("m" + member + " read " + value + " after " + before);
       }
     } catch (StatusRuntimeException e) {
-      // No answer is no stale answer.
+      // A failed read is not a stale read.
       Thread.yield();
     }
   }
@@ -87,7 +91,7 @@ final class Freshness implements AutoCloseable {
     stopped = true;
   }
 
-  /** The reads that missed an acknowledged write. */
+  /** Stops and returns the reads that missed an acknowledged write. */
   List<String> stop() throws InterruptedException {
     stopped = true;
     for (Thread thread : threads) {

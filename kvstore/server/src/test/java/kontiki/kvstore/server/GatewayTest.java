@@ -30,19 +30,22 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** JSON over HTTP, beside Debian's etcd; and the pages that monitoring reads. */
+/** Compares the JSON gateway with Debian's etcd, and tests the monitoring endpoints. */
 class GatewayTest {
-  /** Fields that name a server. */
+  /** Fields that identify a server. */
   private static final Set<String> IDS = Set.of("cluster_id", "member_id", "raft_term");
 
   @TempDir Path directory;
 
-  /** Sends a request; the body is read as it comes. */
+  /** Sends a request and streams the response body. */
   private interface Sender {
     HttpResponse<InputStream> send(HttpRequest request) throws IOException, InterruptedException;
   }
 
-  /** One question. {@code lines}: of a stream that does not end; 0 where the answer ends. */
+  /**
+   * One request. {@code lines} is the number of lines to read from an endless stream, or 0 for a
+   * finite response.
+   */
   private record Step(String path, String body, int lines) {}
 
   private static final List<Step> SCRIPT =
@@ -238,12 +241,12 @@ class GatewayTest {
         .build();
   }
 
-  /** The status, and the lines without what names the server, with sorted fields. */
+  /** Returns the status and the body lines, with fields sorted and server IDs removed. */
   private static List<String> answer(Sender sender, URI server, Step step)
       throws IOException, InterruptedException {
     HttpResponse<InputStream> response = sender.send(request(server, step));
     List<String> answer = new ArrayList<>();
-    // etcd 3.4 says 412 where later ones say 400, of FailedPrecondition.
+    // For FailedPrecondition, etcd 3.4 returns 412 and later releases return 400.
     answer.add(response.statusCode() == 412 ? "400" : Integer.toString(response.statusCode()));
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** jetcd, the client of others, on a cluster of three with mutual TLS. */
+/** Runs the third-party jetcd client against three members over mutual TLS. */
 class JetcdTest {
   private static final int PATIENCE_SECONDS = 60;
 

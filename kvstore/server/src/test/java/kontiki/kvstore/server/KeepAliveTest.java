@@ -21,21 +21,19 @@ import kontiki.kvstore.server.failpoint.Failpoints;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Renewals of leases: who may promise one, and what the promise says. */
+/** Tests which member may confirm a lease renewal, and what the response guarantees. */
 class KeepAliveTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final long LEASE = 7;
 
-  /**
-   * Chance decides which of both is first: the others' election, or what the old leader notices.
-   */
+  /** The new election races with the old leader noticing the partition, so run several rounds. */
   private static final int ROUNDS = 12;
 
   @TempDir Path directory;
 
   /**
-   * While the others have a new leader, which lets the lease end by its own clock, the old one does
-   * not know yet. What it promised then would be held by two.
+   * The new leader expires the lease by its own clock while the old leader has not noticed the
+   * election. A renewal confirmed by the old leader could give a lock two holders.
    */
   @Test
   void aLeaderThatWasReplacedPromisesNothing() throws IOException, InterruptedException {
@@ -71,7 +69,7 @@ class KeepAliveTest {
     return cluster.server(member).role().leads();
   }
 
-  /** A client compares it with the revision at which the lease ended. */
+  /** Clients compare the header with the revision at which the lease expired. */
   @Test
   void theHeaderIsOlderThanTheRenewal() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 1);
@@ -86,7 +84,7 @@ class KeepAliveTest {
       try {
         after = CompletableFuture.supplyAsync(() -> client.put(KEY, KEY).getHeader().getRevision());
         TestCluster.await("the commit", () -> node.commitIndex() > node.appliedIndex());
-        // Of a lease that is unknown, and may be in what was not applied yet.
+        // Renew an unknown lease, whose grant could be among the unapplied entries.
         stream.ask(404);
         assertThat(stream.next().getHeader().getRevision()).isEqualTo(before);
       } finally {
@@ -114,7 +112,7 @@ class KeepAliveTest {
     }
   }
 
-  /** One stream; the answers wait. */
+  /** A keep-alive stream that queues its responses. */
   private static final class KeepAlive implements StreamObserver<LeaseKeepAliveResponse> {
     private final BlockingQueue<LeaseKeepAliveResponse> heard = new LinkedBlockingQueue<>();
     private final CompletableFuture<String> end = new CompletableFuture<>();
@@ -134,7 +132,7 @@ class KeepAliveTest {
       return next;
     }
 
-    /** Gives the time that the lease has from now on, in seconds. */
+    /** Renews the lease and returns its new TTL in seconds. */
     long renew(long lease) throws InterruptedException {
       ask(lease);
       return next().getTTL();

@@ -47,8 +47,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Debian's etcd is killed while clients write. What this store makes of its directory is compared
- * with what etcd itself makes of a copy, and with what the clients were told.
+ * Kills Debian's etcd while clients write, then migrates its directory. The result is compared with
+ * etcd's own recovery of a copy, and with the acknowledged writes.
  */
 @Tag("long")
 class KilledEtcdTest {
@@ -58,7 +58,7 @@ class KilledEtcdTest {
 
   @TempDir Path directory;
 
-  /** By key: in which revision a client was told that it is stored. */
+  /** The revision of the acknowledged write for each key. */
   private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
 
   @BeforeEach
@@ -68,8 +68,8 @@ class KilledEtcdTest {
   }
 
   /**
-   * The database may lack the writes of a tenth of a second, or all since the last snapshot, or
-   * all.
+   * The database may lack the last 100 ms of writes, all writes since the last snapshot, or all
+   * writes.
    */
   @ParameterizedTest
   @ValueSource(
@@ -117,7 +117,7 @@ class KilledEtcdTest {
     }
   }
 
-  /** Ends with etcd killed, in the middle of writes. */
+  /** Generates load and kills etcd in the middle of it. */
   private void load(RealEtcd etcd) throws InterruptedException {
     user(etcd.channel(), "root", "toor", "root");
     assertThat(
@@ -145,7 +145,7 @@ class KilledEtcdTest {
     }
   }
 
-  /** Writes until etcd is gone. */
+  /** Writes until etcd is down. */
   private void write(Channel channel, int writer) {
     var kv = KVGrpc.newBlockingStub(channel);
     for (int i = 0; ; i++) {
@@ -155,13 +155,13 @@ class KilledEtcdTest {
         if (e.getStatus().getCode() == Status.Code.UNAVAILABLE) {
           return;
         }
-        // So etcd answers whoever asks while users change.
+        // etcd returns this error for requests that race with an auth change.
         assertThat(e).hasMessageContaining("revision of auth store is old");
       }
     }
   }
 
-  /** A put, or a transaction with one and the deletion of the key before. */
+  /** Sends a put, or a transaction that also deletes the previous key. */
   private void write(KVGrpc.KVBlockingStub kv, int writer, int i) {
     String key = "w/" + writer + "/" + i;
     PutRequest put = put(key, i % 10 == 0 ? "v".repeat(3000) : "v" + i);
@@ -233,7 +233,7 @@ class KilledEtcdTest {
         .build();
   }
 
-  /** Of each file that is etcd's. */
+  /** Returns the hash of each of etcd's files. */
   private static Map<String, String> hashes(Path root) throws Exception {
     Map<String, String> hashes = new TreeMap<>();
     for (String folder : List.of("member/snap", "member/wal")) {

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A range that is larger than the member's heap and direct memory together (256 and 64 MB) is read
- * and deleted. {@code -Drange.megabytes=2048} does it with 2 GB.
+ * Reads and deletes a range larger than the member's heap and direct memory combined (256 and 64
+ * MB). Use {@code -Drange.megabytes=2048} to test with 2 GB.
  */
 class LargeRangeTest {
   private static final int MEGABYTES = Integer.getInteger("range.megabytes", 330);

@@ -13,7 +13,7 @@ import kontiki.pki.transport.HttpsClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What follows from --max-request-bytes. */
+/** Tests the limits derived from --max-request-bytes. */
 class LimitOptionsTest {
   @TempDir Path directory;
 

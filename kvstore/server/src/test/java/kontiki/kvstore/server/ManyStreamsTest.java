@@ -16,7 +16,7 @@ import kontiki.kvstore.api.pb.WatchResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that open a stream for each thing that they watch, all on one connection. */
+/** Tests clients that open one stream per watch, all on one connection. */
 class ManyStreamsTest {
   private static final int STREAMS = 5_000;
   private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -2,7 +2,7 @@ package kontiki.kvstore.server;
 
 import picocli.CommandLine;
 
-/** {@code kontiki etcd}, without the rest of the executable. */
+/** Runs {@code kontiki etcd} without the rest of the executable. */
 final class MemberMain {
   private MemberMain() {}
 

@@ -17,10 +17,9 @@ import java.util.stream.Stream;
 import org.rocksdb.util.Environment;
 
 /**
- * What members in processes of their own run: the tests' class path as jars, the storage engine's
- * library as a file, and a cache of what a member loads. With them a member starts in less than
- * half the processor time. Made when a class or a library has changed since, by one process at a
- * time.
+ * The files that member processes run from: the test class path as jars, the RocksDB native
+ * library, and a cache of loaded classes. They cut a member's startup CPU time by more than half.
+ * Rebuilt, by one process at a time, when a class or library changes.
  */
 final class MemberProgram {
   private static final Path ROOT = Path.of(System.getProperty("kontiki.root", "../.."));
@@ -44,7 +43,7 @@ final class MemberProgram {
 
   private MemberProgram() {}
 
-  /** Java with its options, without the main class. */
+  /** Returns the java command with its options, without the main class. */
   static synchronized List<String> java() throws IOException, InterruptedException {
     Files.createDirectories(FOLDER);
     try (FileChannel file =
@@ -81,7 +80,7 @@ final class MemberProgram {
     return Stream.of(all.split(File.pathSeparator)).map(Path::of).filter(Files::exists).toList();
   }
 
-  /** Every file of the class path with its size and time. */
+  /** Lists every file on the class path with its size and modification time. */
   private static String state(List<Path> classPath) throws IOException {
     StringBuilder state = new StringBuilder(executable()).append('\n');
     for (Path entry : classPath) {
@@ -95,7 +94,7 @@ final class MemberProgram {
     return state.toString();
   }
 
-  /** In the order of the class path. */
+  /** In class path order. */
   private static List<Path> jars() throws IOException {
     try (Stream<Path> all = Files.list(FOLDER)) {
       return all.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
@@ -154,7 +153,7 @@ final class MemberProgram {
     }
   }
 
-  /** The first of three members records what it loads until it ends. */
+  /** The first of three members records the classes that it loads until it exits. */
   private static void record() throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory(FOLDER, "recording");
     List<String> others = java("-XX:AOTMode=off");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members move to other addresses while the store is used. */
+/** Tests changing members' peer URLs while the store is in use. */
 class MemberUpdateTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
@@ -48,7 +48,8 @@ class MemberUpdateTest {
         assertThat(freshness.stop()).isEmpty();
       }
       move(cluster, etcdctl, cluster.leader());
-      // Nobody is where the first flags said: only their directories know.
+      // No member is at the URL in the initial flags any more; only the data directories have the
+      // new URLs.
       for (int member = 1; member <= 3; member++) {
         cluster.stop(member);
       }
@@ -68,7 +69,7 @@ class MemberUpdateTest {
     String id = Long.toHexString(cluster.server(member).role().self());
     String url = cluster.move(member);
     update(etcdctl, id, url);
-    // 3.4 asks one member for what that one knows.
+    // etcdctl 3.4 lists one member's local view.
     TestCluster.await("the member list", () -> lists(etcdctl, url));
     cluster.stop(member);
     cluster.start(member);
@@ -86,7 +87,7 @@ class MemberUpdateTest {
     }
   }
 
-  /** A busy machine may just have lost its leader: then etcdctl says so, and is asked again. */
+  /** On a busy host the cluster may have just lost its leader, so retry if etcdctl reports that. */
   private static void update(Etcdctl etcdctl, String id, String url) throws InterruptedException {
     TestCluster.await(
         "an update",
@@ -119,7 +120,7 @@ class MemberUpdateTest {
     }
   }
 
-  /** What a follower tells another one that asks whether the leader's process has ended. */
+  /** Returns a follower's response when a peer asks whether the leader's process has exited. */
   private static boolean isRefused(RaftNode asker, RaftNode follower, long leader) {
     return asker.ask(follower.role().self(), new PeerMessage.Refused(leader)).join().get() == 1;
   }
@@ -151,7 +152,7 @@ class MemberUpdateTest {
       assertThat(etcdctl.run("member", "update", "1", "--peer-urls=https://127.0.0.1:1"))
           .contains(EtcdError.MEMBER_NOT_FOUND.message());
       update(etcdctl, id, "https://127.0.0.1:1");
-      // What is open goes on; a restart breaks it, and nobody finds the member any more.
+      // Open connections keep working. After a restart the peers can no longer reach the member.
       cluster.stop(3);
       client.put(KEY, ByteString.copyFromUtf8("alone"));
       cluster.start(3);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members come and go while the store is used. */
+/** Tests adding and removing members while the store is in use. */
 class MembershipTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
@@ -127,7 +127,9 @@ class MembershipTest {
     }
   }
 
-  /** Another leader may follow at once, and does not know yet who answers. */
+  /**
+   * A new leader may be elected immediately, and it does not know yet which members are reachable.
+   */
   @Test
   void aLeaderThatHasJustBegunLetsNobodyGoWhoRuns() throws IOException, InterruptedException {
     RaftSettings usual = RaftSettings.DEFAULT;
@@ -182,7 +184,8 @@ class MembershipTest {
             .isEqualTo(EtcdError.NOT_SUPPORTED_FOR_LEARNER.message());
         assertThat(error(() -> learner.put(KEY, KEY)))
             .isEqualTo(EtcdError.NOT_SUPPORTED_FOR_LEARNER.message());
-        // Ratis would wait for its end for ever, if it was just due when the member gets its vote.
+        // Ratis would wait forever for the timer to stop if it fired just as the member is
+        // promoted.
         assertThat(hasElectionTimer(id)).isFalse();
         TestCluster.await(
             "a promotion",
@@ -202,7 +205,7 @@ class MembershipTest {
                   .getMembersList())
           .hasSize(2)
           .noneMatch(Member::getIsLearner);
-      // Two members, and one goes: the other must not wait for it for ever.
+      // When one of two members is removed, the other must not wait for it forever.
       var unused = client.cluster().memberRemove(remove(id));
       assertThat(cluster.fault(2)).hasMessageContaining("was removed from the cluster");
       client.put(KEY, KEY);
@@ -219,7 +222,7 @@ class MembershipTest {
               etcdctl.run("member", "add", "m2", "--learner", "--peer-urls=" + cluster.peerUrl(2)))
           .contains("added to cluster");
       String printed = etcdctl.run("member", "add", "m3", "--peer-urls=" + cluster.peerUrl(3));
-      // The one that has never run has no name.
+      // The member that has never started has no name.
       assertThat(printed).containsPattern("[\",]=" + cluster.peerUrl(2));
       cluster.join(3, printed.replaceFirst("(?s).*ETCD_INITIAL_CLUSTER=\"([^\"]*)\".*", "$1"));
       cluster.awaitReady(3);

@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Prometheus sees, beside what it sees of Debian's etcd. */
+/** Compares the Prometheus metrics with those of Debian's etcd. */
 class MetricsTest {
-  /** Metrics of etcd that a member does not have, or all that begin so, and why. */
+  /** Names or prefixes of etcd metrics that this store does not export, with the reason. */
   private static final Map<String, String> LEFT_OUT =
       Map.ofEntries(
           Map.entry("go_", "the runtime is Java's: jvm_*"),
@@ -52,7 +52,7 @@ class MetricsTest {
           Map.entry("etcd_server_health_", "answers of /health are not counted"),
           Map.entry("etcd_server_learner_promote_successes", "grpc_server_handled_total has it"));
 
-  /** What the same requests must have counted here and there. */
+  /** Counters that must match on both servers after the same requests. */
   private static final List<String> COUNTED =
       List.of(
           "etcd_mvcc_put_total",
@@ -84,7 +84,7 @@ class MetricsTest {
         HttpsClient https = HttpsClient.create(cluster.clientIdentity())) {
       Page theirs = () -> plain(first.endpoint());
       Page ours = () -> secure(https, cluster.endpoint(1));
-      // Known from when the other member has answered for the first time.
+      // Exported only after the peer's first response.
       String trips = "etcd_network_peer_round_trip_time_seconds";
       awaitLabel(theirs, trips);
       awaitLabel(ours, trips);
@@ -125,7 +125,9 @@ class MetricsTest {
     }
   }
 
-  /** The disk and the engine are measured, not guessed: each put syncs, and each is written. */
+  /**
+   * Disk and storage engine metrics are measured, not estimated: every put is synced and written.
+   */
   @Test
   void aPutIsSyncedAndWritten() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory, 1);
@@ -146,7 +148,7 @@ class MetricsTest {
       }
       String log = "etcd_disk_wal_write_bytes_total";
       double written = after.value(log) - before.value(log);
-      // Ten keys and values with what raft and the log say of them.
+      // Ten keys and values plus raft and log overhead.
       assertThat(written).isBetween(10 * 60.0, 10 * 300.0);
       assertThat(after.value("process_resident_memory_bytes")).isGreaterThan(1 << 20);
     }

@@ -17,7 +17,9 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A range takes a negative revision for the newest; within a transaction it is an old one. */
+/**
+ * Tests that a negative revision means the latest in a range, but a compacted one in a transaction.
+ */
 class NegativeRevisionTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

@@ -9,14 +9,13 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts one member of this process off from the others: what raft sends in either direction hangs,
- * as in a network that drops packets, until the partition is healed.
+ * Isolates one in-process member. Raft messages in both directions hang, as if packets were
+ * dropped, until the partition is healed.
  */
 public final class Partition implements AutoCloseable {
   /**
-   * The others elect a leader after one to one and a half of these timeouts, and the old one
-   * notices after one and a half: the longer it is, the longer there are two, also on a busy
-   * machine.
+   * The others elect a leader after 1 to 1.5 election timeouts, and the old leader notices after
+   * 1.5. A long timeout keeps two leaders for longer, even on a busy host.
    */
   public static final RaftSettings SLOW_TO_NOTICE =
       new RaftSettings(

@@ -12,7 +12,7 @@ import kontiki.pki.transport.Admission;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The peer port is closed to some whom the authority has signed. */
+/** Tests that the peer listener can reject certificates that the CA has signed. */
 class PeerAdmissionTest {
   @TempDir Path directory;
 

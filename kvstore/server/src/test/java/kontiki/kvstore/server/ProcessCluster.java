@@ -25,7 +25,10 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
-/** Members in processes of their own, started through the command, killed without mercy. */
+/**
+ * A cluster whose members run as separate processes, started through the etcd command, so that
+ * tests can kill them.
+ */
 final class ProcessCluster implements AutoCloseable {
   private static final int LAST_LINES = 12;
 
@@ -39,14 +42,14 @@ final class ProcessCluster implements AutoCloseable {
   private final TreeMap<Integer, Process> running = new TreeMap<>();
 
   /**
-   * @param flags of every member, beside those that it cannot do without
+   * @param flags flags for every member, in addition to the required ones
    */
   ProcessCluster(Path root, int size, String... flags) throws IOException, InterruptedException {
     this(root, root, size, flags);
   }
 
   /**
-   * @param data where the members' directories lie; certificates and logs stay below {@code root}
+   * @param data the parent of the data directories; certificates and logs stay under {@code root}
    */
   ProcessCluster(Path root, Path data, int size, String... flags)
       throws IOException, InterruptedException {
@@ -58,7 +61,7 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   /**
-   * @param java of each member, with its options
+   * @param java the java command for each member, with its options
    */
   ProcessCluster(Path root, Path data, int size, IntFunction<List<String>> java, List<String> flags)
       throws IOException {
@@ -98,7 +101,7 @@ final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  /** Makes a member that runs fail on purpose; see {@link FailpointOptions}. */
+  /** Arms failpoints in a running member; see {@link FailpointOptions}. */
   void failAt(int member, String failpoints) throws IOException {
     Path next = root.resolve("failpoints.next");
     Files.writeString(next, failpoints);
@@ -111,7 +114,7 @@ final class ProcessCluster implements AutoCloseable {
 
   private Process launch(int member) throws IOException {
     List<String> command = new ArrayList<>(java.apply(member));
-    // A member that is killed leaves Netty's libraries there.
+    // A killed member leaves Netty's native libraries in this directory.
     command.add("-Djava.io.tmpdir=" + Files.createDirectories(root.resolve("tmp")));
     command.add(MemberMain.class.getName());
     command.addAll(arguments(member));
@@ -168,12 +171,12 @@ final class ProcessCluster implements AutoCloseable {
     return root.resolve("m" + member + ".log");
   }
 
-  /** As kill -9. */
+  /** Sends SIGKILL. */
   void kill(int member) throws InterruptedException {
     running.remove(member).destroyForcibly().waitFor();
   }
 
-  /** As SIGTERM; returns when it has ended. */
+  /** Sends SIGTERM and waits for the process to exit. */
   void terminate(int member) throws InterruptedException {
     Process process = running.remove(member);
     process.destroy();
@@ -184,7 +187,7 @@ final class ProcessCluster implements AutoCloseable {
     return running.get(member).isAlive();
   }
 
-  /** Waits until the member has ended by itself; returns its exit code. */
+  /** Waits for the member to exit by itself and returns its exit code. */
   int awaitEnd(int member) throws InterruptedException {
     Process process = running.remove(member);
     if (!process.waitFor(TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
@@ -217,7 +220,7 @@ final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  /** The end of each member's log. */
+  /** Returns the last lines of each member's log. */
   private String lastWords() {
     StringBuilder all = new StringBuilder();
     for (int member : running.keySet()) {
@@ -231,7 +234,7 @@ final class ProcessCluster implements AutoCloseable {
     return all.toString();
   }
 
-  /** Where each thread of each member stands, the virtual ones too. */
+  /** Returns a thread dump of each member, including virtual threads. */
   private String threads() throws InterruptedException {
     StringBuilder all = new StringBuilder();
     for (int member : running.keySet()) {
@@ -271,7 +274,7 @@ final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  /** The number of the member that all running ones take for the leader. */
+  /** Returns the number of the member that all running members consider the leader. */
   int leader() throws InterruptedException {
     int[] leader = {0};
     TestCluster.await("a leader", () -> (leader[0] = findLeader()) != 0);

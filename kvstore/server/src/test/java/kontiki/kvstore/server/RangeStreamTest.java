@@ -32,7 +32,7 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is in etcd only since 3.5 or later, so that Debian's cannot be the judge. */
+/** Tests features added in etcd 3.5 or later, which cannot be compared with Debian's etcd. */
 class RangeStreamTest {
   private static final int KEYS = 40;
   private static final int VALUE_BYTES = 200_000;
@@ -121,13 +121,13 @@ class RangeStreamTest {
     }
   }
 
-  /** What comes in the order of the keys anyway is no order of its own. */
+  /** A sort order that equals key order is not a custom order. */
   @Test
   void aStreamTakesTheOrderThatItHas() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1)) {
       KVBlockingStub stub = KVGrpc.newBlockingStub(client.channel());
-      // The versions are in another order than the keys.
+      // The version order differs from the key order.
       for (String key : List.of("a", "a", "b")) {
         client.put(bytes(key), ByteString.EMPTY);
       }

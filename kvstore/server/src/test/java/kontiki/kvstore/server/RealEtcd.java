@@ -17,7 +17,7 @@ import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.pki.transport.GrpcChannels;
 
-/** Debian's etcd, alone, on loopback. */
+/** A standalone instance of Debian's etcd on loopback. */
 final class RealEtcd implements AutoCloseable {
   private static final Path BINARY = Path.of("/usr/bin/etcd");
 
@@ -46,7 +46,7 @@ final class RealEtcd implements AutoCloseable {
         List.of(flags));
   }
 
-  /** Asks its clients for certificates, as the first member of the cluster does. */
+  /** Starts etcd with client certificate authentication, like the cluster's first member. */
   static RealEtcd startSecure(Path directory, TestCluster cluster)
       throws IOException, InterruptedException {
     List<Integer> ports = FreePorts.take(2);
@@ -65,7 +65,7 @@ final class RealEtcd implements AutoCloseable {
             "--bcrypt-cost=4"));
   }
 
-  /** Two members of one cluster, which show all the metrics that they have. */
+  /** Starts a two-member cluster that exports all of its metrics. */
   static List<RealEtcd> startTwo(Path directory) throws IOException, InterruptedException {
     List<Integer> ports = FreePorts.take(4);
     String peer = "=http://127.0.0.1:";
@@ -130,7 +130,7 @@ final class RealEtcd implements AutoCloseable {
               .range(RangeRequest.newBuilder().setKey(KeyRange.ZERO).build());
       return true;
     } catch (StatusRuntimeException e) {
-      // It wants to know who asks.
+      // etcd is up but requires authentication.
       return EtcdError.USER_EMPTY.matches(e.getStatus());
     }
   }
@@ -165,7 +165,7 @@ final class RealEtcd implements AutoCloseable {
     return channel;
   }
 
-  /** As kill -9 does; it is gone when this returns. */
+  /** Sends SIGKILL and waits for the process to exit. */
   void kill() {
     var unused = process.destroyForcibly().onExit().join();
   }

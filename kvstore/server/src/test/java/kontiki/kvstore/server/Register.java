@@ -3,20 +3,20 @@ package kontiki.kvstore.server;
 import java.util.OptionalLong;
 
 /**
- * One number that the members of a group replicate, as clients of single members see it. Members
- * are named as raft names them.
+ * A single replicated number, accessed through individual members. Members are identified by their
+ * raft names.
  */
 public interface Register extends AutoCloseable {
-  /** The member that leads, waiting for one. */
+  /** Waits for a leader and returns it. */
   String leader() throws InterruptedException;
 
-  /** Writes at a member other than this one; returns when the write is acknowledged. */
+  /** Writes through any member except the given one, and waits for the acknowledgement. */
   void writeNotAt(String member, long value) throws InterruptedException;
 
-  /** A linearizable read at a member; empty where no answer came for a while. */
+  /** Performs a linearizable read on a member; empty on timeout. */
   OptionalLong read(String member) throws InterruptedException;
 
-  /** What a member has itself, however old that is. */
+  /** Returns a member's local value, which may be stale. */
   long local(String member);
 
   @Override

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an earlier release has stored opens whole. Its files lie beside the repository. */
+/**
+ * Tests that data written by an earlier release opens intact. The files are stored next to the
+ * repository.
+ */
 class ReleasedTest {
   private static final Path FILES =
       Path.of(System.getProperty("kontiki.root", "../.."))
@@ -120,7 +123,7 @@ class ReleasedTest {
     return bytes.toStringUtf8();
   }
 
-  /** A line for each key, and one for its value. */
+  /** One line for each key and one for its value. */
   private static TreeMap<String, String> expected() throws IOException {
     List<String> lines = Files.readAllLines(FILES.resolve("keys.txt"));
     TreeMap<String, String> expected = new TreeMap<>();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** A member's log names requests by the ids that their callers gave. */
+/** Tests that a member logs requests with the IDs that their callers sent. */
 class RequestLogTest {
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("kontiki.kvstore.access");
   private static final PutRequest PUT =

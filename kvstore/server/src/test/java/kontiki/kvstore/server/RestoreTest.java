@@ -36,7 +36,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ScopeType;
 
-/** A snapshot that Debian's etcd gave becomes a cluster of this store. */
+/** Tests restoring a snapshot from Debian's etcd into a cluster of this store. */
 class RestoreTest {
   private static final long LEASE = 77;
   private static final RangeRequest ALL =
@@ -102,7 +102,7 @@ class RestoreTest {
       for (int member : new int[] {1, 2}) {
         assertThat(restore(cluster, member, file)).contains("restored");
       }
-      // The log alone would give it the changes since the restore, on nothing.
+      // The log alone would give it only the changes since the restore, without the restored data.
       cluster.startAll();
       try (KvClient there = cluster.client(3)) {
         assertThat(there.range(ALL).getKvsList())
@@ -152,7 +152,7 @@ class RestoreTest {
     }
   }
 
-  /** What the command said. */
+  /** Runs the restore command and returns its output. */
   static String restore(TestCluster cluster, int member, Path file, String... more) {
     StringWriter out = new StringWriter();
     CommandSpec above =
@@ -187,7 +187,10 @@ class RestoreTest {
     return out.toString();
   }
 
-  /** Deletions and new beginnings, transactions of several keys, a lease, a compaction. */
+  /**
+   * Writes a history with deleted and recreated keys, multi-key transactions, a lease and a
+   * compaction.
+   */
   private static void history(Channel channel) {
     var kv = KVGrpc.newBlockingStub(channel);
     for (int i = 0; i < 60; i++) {

@@ -42,8 +42,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Who may call what while users count: every RPC there is, over gRPC and as JSON, called by nobody,
- * by a certificate that names no user, by a user with a role, and by root.
+ * Tests authorization of every RPC, over gRPC and JSON, for an anonymous caller, a certificate of
+ * an unknown user, a user with a role, and root.
  */
 class RightsTest {
   private static final String MAY = "may";
@@ -51,13 +51,19 @@ class RightsTest {
   private static final String UNKNOWN = EtcdError.USER_NOT_FOUND.message();
   private static final String DENIED = EtcdError.PERMISSION_DENIED.message();
 
-  /** What is said to nobody, to the certificate of no user, and to a user; root always may. */
+  /**
+   * The expected results for an anonymous caller, an unknown user and a regular user. Root is
+   * always allowed.
+   */
   private enum For {
     ANYBODY(MAY, MAY, MAY),
     USERS(NOBODY, NOBODY, MAY),
-    /** The request is about keys that only root may read and write. */
+    /** The request uses keys that only root may read and write. */
     THE_KEYS_OWNER(NOBODY, DENIED, DENIED),
-    /** First a user: the call may make a lease, or it depends on the request what else it needs. */
+    /**
+     * Requires a user first: the call may grant a lease, or further permissions depend on the
+     * request.
+     */
     USERS_WITH_MORE(NOBODY, NOBODY, DENIED),
     ROOT(NOBODY, UNKNOWN, DENIED);
 
@@ -68,7 +74,10 @@ class RightsTest {
     }
   }
 
-  /** In this order: what one makes another one needs. Short names as in {@link #path}. */
+  /**
+   * The order matters: later rows use objects that earlier rows create. Short names are as in
+   * {@link #path}.
+   */
   private static final String TABLE =
       """
       grpc.health.v1.Health/Check         ANYBODY         -
@@ -126,8 +135,8 @@ class RightsTest {
       """;
 
   /**
-   * @param path of the JSON gateway; {@code -}: none
-   * @param request in text form
+   * @param path the JSON gateway path, or {@code -} for none
+   * @param request in protobuf text format
    */
   private record Row(MethodDescriptor<?, ?> method, For whom, String path, String request) {
     static Row parse(String line) {
@@ -191,7 +200,7 @@ class RightsTest {
   }
 
   private interface Caller {
-    /** The first that is said: a message, or an error. */
+    /** Returns the first message or the error. */
     String ask(Row row) throws IOException, InterruptedException;
   }
 
@@ -214,7 +223,7 @@ class RightsTest {
     }
   }
 
-  /** Makes the users, and lets them count; again where they no longer do. */
+  /** Creates the users and enables auth, again if it has been disabled. */
   private static void users(Channel root) {
     for (String step :
         """
@@ -239,7 +248,7 @@ class RightsTest {
         .getToken();
   }
 
-  /** As etcd's gateway does, whose certificate stands for nobody. */
+  /** Calls like etcd's gateway, whose certificate does not authenticate a user. */
   private static Channel anonymous(Channel channel) {
     Metadata gateway = new Metadata();
     gateway.put(

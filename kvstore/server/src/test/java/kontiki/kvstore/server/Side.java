@@ -12,11 +12,11 @@ import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * A running cluster that is asked the same as another one: Debian's etcd, or this store. Its
- * members are numbered from 1. Both have the same certificates.
+ * One of the two clusters in a parity test: Debian's etcd or this store. Members are numbered from
+ * 1. Both clusters use the same certificates.
  */
 public interface Side extends AutoCloseable {
-  /** How often an idle watcher that wants to know is told of progress. */
+  /** The progress notification interval for idle watchers. */
   Duration PROGRESS = Duration.ofMillis(300);
 
   int size();
@@ -25,25 +25,25 @@ public interface Side extends AutoCloseable {
 
   URI endpoint(int member);
 
-  /** Of the member's own; the side closes it. */
+  /** Returns a channel to the member. The cluster closes it. */
   ManagedChannel channel(int member);
 
-  /** Ends the member at once. */
+  /** Stops the member immediately. */
   void stop(int member) throws InterruptedException;
 
-  /** The members that were not stopped, in order. */
+  /** Returns the members that have not been stopped, in order. */
   List<Integer> running();
 
   TlsIdentity identity();
 
-  /** What etcdctl prints, both streams. */
+  /** Runs etcdctl and returns its stdout and stderr. */
   String etcdctl(String endpoint, String input, String... words)
       throws IOException, InterruptedException;
 
   @Override
   void close();
 
-  /** Waits, long enough for a busy machine; fails where it is in vain. */
+  /** Waits for a condition, long enough for a busy host; fails on timeout. */
   static void await(String what, BooleanSupplier condition) throws InterruptedException {
     TestCluster.await(what, condition);
   }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
-/** A file system in memory with little room; needs root. Unmounted when closed. */
+/** A small in-memory file system, unmounted on close. Requires root. */
 final class SmallDisk implements AutoCloseable {
   private static final int CHUNK_BYTES = 64 << 10;
 
@@ -18,7 +18,7 @@ final class SmallDisk implements AutoCloseable {
     this.path = path;
   }
 
-  /** Skips the test where nothing may be mounted. */
+  /** Skips the test if mounting is not permitted. */
   static SmallDisk mount(Path path, int mebibytes) throws IOException, InterruptedException {
     Files.createDirectories(path);
     String refusal =

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A quota that is used up, and a disk that runs full. */
+/** Tests an exceeded quota and a full disk. */
 class SpaceTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final ByteString LARGE = incompressible(100_000);
@@ -83,7 +83,7 @@ class SpaceTest {
     }
   }
 
-  /** etcd's own test of the alarm has one of thirteen pages. */
+  /** etcd's own alarm test uses a quota of thirteen pages. */
   @Test
   void aQuotaOfAFewPagesHoldsAFewPages() throws IOException, InterruptedException {
     ByteString page = ByteString.copyFrom(LARGE.toByteArray(), 0, 4096);
@@ -139,7 +139,7 @@ class SpaceTest {
       try (KvClient client = cluster.client(cluster.runningMembers(), Duration.ofSeconds(3))) {
         client.put(KEY, KEY);
         filler = disk.fill(0);
-        // Deletions go on under the alarm, until the log has no room for them.
+        // Deletions are allowed during the alarm, until the log runs out of space.
         while (error(() -> client.delete(deletion())).equals("none")) {
           acknowledged++;
         }
@@ -187,7 +187,7 @@ class SpaceTest {
         puts.add(new Interval(putBegin, System.nanoTime()));
       }
       long end = defragmentation.get();
-      // Where it held puts up, the one that it met would last from the first half to the end.
+      // If defragmentation blocked puts, one put would last from its first half to its end.
       long middle = begin + (end - begin) / 2;
       assertThat(puts).anyMatch(put -> put.begin > middle && put.end < end);
     }

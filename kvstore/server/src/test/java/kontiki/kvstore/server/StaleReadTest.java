@@ -8,13 +8,11 @@ import kontiki.kvstore.server.raft.RatisRegister;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A leader that is cut off from its peers must not answer a linearizable read with an old value.
- */
+/** Tests that a partitioned leader never returns a stale value for a linearizable read. */
 class StaleReadTest {
   private static final int ROUNDS = 2;
 
-  /** On a busy machine the old leader may notice before it is asked. */
+  /** On a busy host the old leader may notice the partition before the read arrives. */
   private static final int ROUNDS_UNTIL_RATIS_IS_STALE = 12;
 
   @TempDir Path directory;
@@ -29,7 +27,10 @@ class StaleReadTest {
     }
   }
 
-  /** The same history finds the reads that Ratis calls linearizable stale: it is able to. */
+  /**
+   * Shows that the scenario can detect stale reads: it finds them in Ratis's own linearizable
+   * reads.
+   */
   @Test
   void theSameHistoryFindsRatisOwnReadsStale() throws IOException, InterruptedException {
     try (Register ratis = new RatisRegister(directory, FreePorts.take(3));

@@ -32,9 +32,7 @@ import kontiki.kvstore.api.pb.WatchGrpc;
 import kontiki.kvstore.api.pb.WatchRequest;
 import kontiki.kvstore.api.pb.WatchResponse;
 
-/**
- * Everything that a store says of itself, a line each: two stores with the same lines are equal.
- */
+/** Dumps a store's observable state as lines of text. Two stores with the same lines are equal. */
 final class StorePicture {
   static final RangeRequest ALL =
       RangeRequest.newBuilder()
@@ -44,7 +42,7 @@ final class StorePicture {
 
   private StorePicture() {}
 
-  /** The channel of somebody who has logged in. */
+  /** Logs in and returns an authenticated channel. */
   static Channel login(Channel channel, String user, String password) {
     String token =
         AuthGrpc.newBlockingStub(channel)
@@ -58,7 +56,7 @@ final class StorePicture {
   }
 
   /**
-   * @param oldest revision that can be read
+   * @param oldest the oldest readable revision
    */
   static List<String> of(Channel channel, long oldest) throws Exception {
     List<String> lines = new ArrayList<>();
@@ -82,12 +80,12 @@ final class StorePicture {
         ClusterGrpc.newBlockingStub(channel)
             .memberList(MemberListRequest.getDefaultInstance())
             .getMembersList()) {
-      // Its name and its clients' URLs it says anew at each start.
+      // A member republishes its name and client URLs at every start.
       lines.add("member " + member.getID() + " " + member.getPeerURLsList());
     }
     leases(channel, lines);
     users(channel, lines);
-    // A deletion at the compacted revision itself is kept by etcd 3.5.16, and gone in 3.4.
+    // etcd 3.5.16 keeps a deletion at the compact revision itself; 3.4 drops it.
     events(channel, oldest + 1, revision, lines);
     return lines;
   }
@@ -120,7 +118,7 @@ final class StorePicture {
       lines.add("user " + user + " " + roles.getRolesList());
     }
     for (String role : auth.roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList()) {
-      // Of the role root etcd 3.4 does not show what it may.
+      // etcd 3.4 does not list the root role's permissions.
       if (!role.equals("root")) {
         var permissions = auth.roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build());
         lines.add("role " + role + " " + permissions.getPermList());
@@ -128,7 +126,7 @@ final class StorePicture {
     }
   }
 
-  /** What a watch tells of the history. */
+  /** Returns the history as a watch reports it. */
   private static void events(Channel channel, long from, long to, List<String> lines)
       throws Exception {
     BlockingClientCall<WatchRequest, WatchResponse> watch =

@@ -13,7 +13,7 @@ import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 
-/** A key of a real store with three members. */
+/** A register backed by one key in a real three-member store. */
 final class StoreRegister implements Register {
   private static final long READ_MILLIS = 100;
   private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
-/** This store, in this process. */
+/** This store's side of a parity test, running in process. */
 record StoreSide(TestCluster cluster, int size, Map<Integer, ManagedChannel> channels)
     implements Side {
   StoreSide(TestCluster cluster, int size) {

@@ -6,11 +6,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** To whom a leader that leaves gives its place. */
+/** Tests which member a stopping leader transfers leadership to. */
 class SuccessionTest {
   @TempDir Path directory;
 
-  /** The leader would wait for it, and clients and whoever stops the member with it. */
+  /** The leader would wait for the stopped member, delaying clients and its own shutdown. */
   @Test
   void nobodyIsAskedWhoIsGone() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3)) {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A data directory that Debian's etcd has left becomes a member of this store, or is refused. */
+/** Tests that a data directory of Debian's etcd is either migrated to this store or rejected. */
 class TakeoverTest {
   private static final RangeRequest ALL =
       RangeRequest.newBuilder()
@@ -86,7 +86,7 @@ class TakeoverTest {
     long end = EtcdLog.read(files).end();
     try (FileChannel log =
         FileChannel.open(files.getLast(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      // Again the second record, and of that only what fits before the file ends.
+      // Append the start of the second record again, cut off by the end of the file.
       log.truncate(end + 20);
       assertThat(log.transferTo(16, 20, log.position(end))).isEqualTo(20);
     }
@@ -94,8 +94,8 @@ class TakeoverTest {
   }
 
   /**
-   * etcd since 3.5 answers a client when the entry is on its disk, and writes later that it is
-   * committed. 3.4 writes both at once: here the second is taken away.
+   * Since 3.5, etcd responds once the entry is on disk and records the commit later. 3.4 writes
+   * both together, so this test removes the commit record.
    */
   @Test
   void whoeverIsAloneHasCommittedAllThatItsLogHas() throws IOException, InterruptedException {
@@ -106,7 +106,7 @@ class TakeoverTest {
     int last = 0;
     for (int at = 0; log.getLong(at) != 0; ) {
       last = at;
-      // The length, and how many zeros follow.
+      // The record length and its padding.
       at += Long.BYTES + log.getInt(at) + (log.get(at + Long.BYTES - 1) & 7);
     }
     assertThat(log.get(last + Long.BYTES + 1))
@@ -139,7 +139,7 @@ class TakeoverTest {
     }
   }
 
-  /** It may be at any step: what it had made is thrown away. */
+  /** The migration may be killed at any step; its partial output is discarded. */
   @Test
   void aTakeoverThatWasKilledBeginsAnew() throws IOException, InterruptedException {
     List<KeyValue> theirs = left(20);
@@ -192,7 +192,7 @@ class TakeoverTest {
     }
   }
 
-  /** None of them is sure to have every write. */
+  /** No single member is guaranteed to have every write. */
   @Test
   void aMemberOfSeveralIsRefused() throws IOException, InterruptedException {
     List<RealEtcd> both = RealEtcd.startTwo(directory);
@@ -215,7 +215,7 @@ class TakeoverTest {
       put(second.channel(), "a");
       long id = KVGrpc.newBlockingStub(second.channel()).range(ALL).getHeader().getMemberId();
       MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(id).build();
-      // etcd allows it once both have been connected for some seconds.
+      // etcd allows the removal once both members have been connected for a few seconds.
       TestCluster.await("the removal", () -> isDone(first.channel(), remove));
       TestCluster.await("a leader", () -> RealEtcd.serves(first.channel()));
       put(first.channel(), "b");
@@ -226,7 +226,7 @@ class TakeoverTest {
       Files.move(directory.resolve("e0/etcd"), cluster.dataDirectory(1));
       cluster.startAll();
       try (KvClient client = cluster.client(1)) {
-        // It has moved: etcd had another port.
+        // The peer URL has changed: etcd used a different port.
         MemberUpdateRequest move =
             MemberUpdateRequest.newBuilder()
                 .setID(client.range(ALL).getHeader().getMemberId())
@@ -280,7 +280,7 @@ class TakeoverTest {
         .hasMessageContaining(why);
   }
 
-  /** Stops etcd with kill -9 after that many puts; gives its keys. */
+  /** Sends that many puts, kills etcd with SIGKILL, and returns its keys. */
   private List<KeyValue> left(int keys, String... flags) throws IOException, InterruptedException {
     try (RealEtcd etcd = RealEtcd.start(directory, flags)) {
       for (int i = 0; i < keys; i++) {
@@ -302,7 +302,7 @@ class TakeoverTest {
     }
   }
 
-  /** It says this, each time, and nothing of this store is there. */
+  /** Asserts that every start fails with this message and leaves no data of this store. */
   private void assertRefused(String why, String advice) throws IOException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Files.move(directory.resolve("etcd"), cluster.dataDirectory(1));

@@ -33,12 +33,12 @@ import kontiki.pki.transport.Admission;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
-/** Members in this process, on free loopback ports, with certificates of their own. */
+/** An in-process cluster on free loopback ports, with its own certificates. */
 public final class TestCluster implements AutoCloseable {
-  /** Long, because a busy machine is slow; nothing waits longer than it must. */
+  /** Generous, for busy hosts. Waits return as soon as their condition holds. */
   public static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /** So many may join later. */
+  /** The number of members that can join later. */
   private static final int SPARE = 2;
 
   private static final CountDownLatch NEVER = new CountDownLatch(1);
@@ -112,7 +112,7 @@ public final class TestCluster implements AutoCloseable {
     return this;
   }
 
-  /** The members take only these for members. */
+  /** Restricts which peers the members accept. */
   TestCluster admitting(Admission members) {
     peers = members;
     return this;
@@ -136,7 +136,7 @@ public final class TestCluster implements AutoCloseable {
     return start(member, config(member));
   }
 
-  /** The same, with this --initial-cluster. */
+  /** Joins a member with the given --initial-cluster. */
   EtcdServer join(int member, String initialCluster) {
     return start(member, config(member, initialCluster, true));
   }
@@ -156,7 +156,7 @@ public final class TestCluster implements AutoCloseable {
     return server;
   }
 
-  /** Starts a member that the cluster expects. */
+  /** Starts a member that has been added to the cluster. */
   EtcdServer join(int member) {
     return start(member, config(member, true));
   }
@@ -165,13 +165,13 @@ public final class TestCluster implements AutoCloseable {
     return "https://127.0.0.1:" + peerPorts.get(member - 1);
   }
 
-  /** From its next start on the member listens for peers at another port, which is free. */
+  /** Assigns the member a new free peer port, effective at its next start. */
   String move(int member) throws IOException {
     peerPorts.set(member - 1, FreePorts.take(1).getFirst());
     return peerUrl(member);
   }
 
-  /** Deletes all that a member which does not run had stored. */
+  /** Deletes all data of a stopped member. */
   void wipe(int member) throws IOException {
     wipe(dataDirectory(member));
   }
@@ -190,7 +190,7 @@ public final class TestCluster implements AutoCloseable {
     return root.resolve("m" + member);
   }
 
-  /** Why a member cannot go on; waits until it says so. */
+  /** Waits for the member's fatal error and returns it. */
   Throwable fault(int member) throws InterruptedException {
     await("the end of m" + member, () -> faults.containsKey(member));
     return faults.get(member);
@@ -206,7 +206,7 @@ public final class TestCluster implements AutoCloseable {
     running.remove(member).close();
   }
 
-  /** The members that run now, in order. */
+  /** Returns the running members, in order. */
   List<Integer> running() {
     return List.copyOf(running.keySet());
   }
@@ -215,7 +215,7 @@ public final class TestCluster implements AutoCloseable {
     return running.get(member);
   }
 
-  /** The number of the member that leads, waiting for one. */
+  /** Waits for a leader and returns its member number. */
   int leader() throws InterruptedException {
     int[] found = {0};
     await(
@@ -227,7 +227,7 @@ public final class TestCluster implements AutoCloseable {
     return found[0];
   }
 
-  /** The first entry that the member's log still holds. */
+  /** Returns the index of the first entry still in the member's log. */
   long firstLogIndex(int member) {
     return running.get(member).node().firstLogIndex();
   }
@@ -237,7 +237,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * @param existing the member joins
+   * @param existing whether the member joins a running cluster
    */
   EtcdConfig config(int member, boolean existing) {
     String own = member > size ? ",m" + member + "=" + peerUrl(member) : "";
@@ -301,7 +301,7 @@ public final class TestCluster implements AutoCloseable {
     return URI.create("https://127.0.0.1:" + clientPorts.get(member));
   }
 
-  /** All members that have ever run, as etcdctl wants them. */
+  /** Returns the endpoints of all members that have ever run, in etcdctl's format. */
   String endpoints() {
     return String.join(
         ",", clientPorts.values().stream().map(port -> "https://127.0.0.1:" + port).toList());
@@ -311,7 +311,7 @@ public final class TestCluster implements AutoCloseable {
     return client(member, "kv");
   }
 
-  /** As whom that certificate names. */
+  /** Returns a client that authenticates with the named certificate. */
   KvClient client(int member, String certificate) {
     return new KvClient(
         GrpcChannels.open(List.of(endpoint(member)), clientIdentity(certificate)),

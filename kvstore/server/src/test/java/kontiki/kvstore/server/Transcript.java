@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What a server said, without the names by which servers differ. */
+/** A record of a server's responses, without server-specific IDs. */
 final class Transcript {
   private static final List<String> IDS = List.of("cluster_id", "member_id", "raft_term");
 
   private final List<String> lines = new ArrayList<>();
 
-  /** Notes an answer, or the refusal. */
+  /** Records a response or an error. */
   void add(String question, Supplier<? extends Message> call) {
     String answer;
     try {
@@ -34,7 +34,7 @@ final class Transcript {
     return lines;
   }
 
-  /** The message without the named fields, at any depth. */
+  /** Returns the message without the named fields, at any depth. */
   static Message without(List<String> names, Message message) {
     Message.Builder builder = message.toBuilder();
     for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {

@@ -23,11 +23,11 @@ import kontiki.pki.transport.GrpcPeer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who makes a request, while users count: by the token that came with it, else by the
- * common name of the client's certificate. Requests that change something carry their caller into
- * the log and are checked where they are applied; reads are checked on the view that they read;
- * what operators ask of one member is refused here to all but root. While users do not count, all
- * of this is one look at the state. Safe for many threads; a call may block for a read barrier.
+ * Authenticates requests while auth is enabled, by token or else by the common name of the client
+ * certificate. Writes carry the caller's identity into the raft log and are authorized when
+ * applied. Reads are authorized against the view they read. Administrative requests are rejected
+ * here unless the caller has the root role. With auth disabled, the cost is a single state lookup.
+ * Thread-safe; a call may block on a read barrier.
  */
 public final class AuthGate implements ServerInterceptor {
   private static final Metadata.Key<String> TOKEN =
@@ -39,9 +39,9 @@ public final class AuthGate implements ServerInterceptor {
   private static final Context.Key<Credentials> CREDENTIALS = Context.key("credentials");
 
   /**
-   * What a call came with.
+   * The credentials sent with a call.
    *
-   * @param commonName of the client's certificate; null where none counts
+   * @param commonName from the client certificate; null if no certificate applies
    */
   private record Credentials(@Nullable String token, @Nullable String commonName) {}
 
@@ -63,7 +63,7 @@ public final class AuthGate implements ServerInterceptor {
     } catch (StoreClosedException e) {
       return refuse(call, EtcdError.STOPPED);
     }
-    // A stream may live until users count.
+    // A stream may still be open when auth is enabled later.
     if (!auth.enabled() && call.getMethodDescriptor().getType() == MethodType.UNARY) {
       return next.startCall(call, headers);
     }
@@ -98,7 +98,7 @@ public final class AuthGate implements ServerInterceptor {
     }
   }
 
-  /** A certificate may name anybody: whoever is no user is nobody. */
+  /** A certificate can have any common name, so an unknown user is treated as anonymous. */
   private static void requireUser(StoreView view, Identity who) {
     view.access(who).somebody();
     if (view.auth().enabled() && view.auth().user(who.user()) == null) {
@@ -107,9 +107,9 @@ public final class AuthGate implements ServerInterceptor {
   }
 
   /**
-   * What the caller may do by this view, who is a user.
+   * Returns the permissions in this view of the caller, who must be an existing user.
    *
-   * @throws RefusedException the caller is none, or the token is not good
+   * @throws RefusedException if the caller is not a user or the token is invalid
    */
   public Access userAccess(StoreView view) {
     Identity who = caller(view.auth());
@@ -117,12 +117,14 @@ public final class AuthGate implements ServerInterceptor {
     return view.access(who);
   }
 
-  /** The command, on behalf of whoever calls here; errors are {@link Outcome.Refused}. */
+  /**
+   * Proposes the command on behalf of the caller. Errors are returned as {@link Outcome.Refused}.
+   */
   public CompletableFuture<Outcome> propose(Command command) {
     return propose(command, node.proposer()::propose);
   }
 
-  /** The same, where something else stands before the log. */
+  /** Proposes the command through the given proposer, such as the quota check. */
   public CompletableFuture<Outcome> propose(
       Command command, Function<Command, CompletableFuture<Outcome>> proposer) {
     AuthState auth = node.store().auth();
@@ -137,15 +139,15 @@ public final class AuthGate implements ServerInterceptor {
   }
 
   /**
-   * What the caller may do by this view.
+   * Returns the caller's permissions in this view.
    *
-   * @throws RefusedException the caller's token is not good
+   * @throws RefusedException if the caller's token is invalid
    */
   public Access access(StoreView view) {
     return view.access(caller(view.auth()));
   }
 
-  /** Throws RefusedException unless the caller has the role root, by the state of now. */
+  /** Throws RefusedException unless the caller currently has the root role. */
   public void requireAdmin() {
     if (node.store().auth().enabled()) {
       try (StoreView view = node.store().view()) {
@@ -155,9 +157,9 @@ public final class AuthGate implements ServerInterceptor {
   }
 
   /**
-   * {@link Identity#NOBODY} while users do not count.
+   * Returns the caller's identity, or {@link Identity#NOBODY} if auth is disabled.
    *
-   * @throws RefusedException the caller's token is not good
+   * @throws RefusedException if the caller's token is invalid
    */
   public Identity caller(AuthState auth) {
     if (!auth.enabled()) {
@@ -165,7 +167,7 @@ public final class AuthGate implements ServerInterceptor {
     }
     Credentials credentials = CREDENTIALS.get();
     if (credentials == null) {
-      // Users began to count after this call did: a client that tries again is asked.
+      // Auth was enabled after this call started. The client's retry will be authenticated.
       throw new RefusedException(EtcdError.AUTH_OLD_REVISION);
     }
     return identity(credentials, auth);
@@ -187,7 +189,7 @@ public final class AuthGate implements ServerInterceptor {
   private Identity bearer(String token, AuthState auth) {
     Identity known = tokens.bearer(token, auth);
     if (known == null && tokens instanceof SimpleTokens && isHeardOf(SimpleTokens.indexOf(token))) {
-      // Another member gave it, and its entry had not come here yet.
+      // Another member issued the token, and its entry had not been applied here yet.
       known = tokens.bearer(token, auth);
     }
     if (known == null) {
@@ -196,7 +198,7 @@ public final class AuthGate implements ServerInterceptor {
     return known;
   }
 
-  /** Waits until the token of this log index is known here, if it ever was given. */
+  /** Waits until the token issued at this log index, if any, is known to this member. */
   private boolean isHeardOf(long index) {
     return index >= 0
         && (node.reads().hasApplied(index)
@@ -211,7 +213,7 @@ public final class AuthGate implements ServerInterceptor {
     if (token != null && token.startsWith("Bearer ")) {
       token = token.substring("Bearer ".length());
     }
-    // A gateway's certificate would stand for all who use it.
+    // A gateway's certificate would authenticate all of the gateway's users.
     boolean gateway = headers.containsKey(GATEWAY);
     GrpcPeer peer = call.getAttributes().get(GrpcPeer.ATTRIBUTE);
     return new Credentials(

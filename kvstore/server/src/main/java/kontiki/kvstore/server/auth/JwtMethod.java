@@ -16,7 +16,7 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** The signatures of RFC 7518 and RFC 8037 that a token can have. */
+/** The supported JWT signature algorithms, from RFC 7518 and RFC 8037. */
 enum JwtMethod {
   HS256("HmacSHA256", "HMAC", 0),
   HS384("HmacSHA384", "HMAC", 0),
@@ -35,7 +35,7 @@ enum JwtMethod {
   private final String signature;
   private final String keyAlgorithm;
 
-  /** Of RSASSA-PSS's hash, or of the curve. */
+  /** Size of the RSASSA-PSS hash or of the curve. */
   private final int bits;
 
   JwtMethod(String signature, String keyAlgorithm, int bits) {
@@ -44,7 +44,7 @@ enum JwtMethod {
     this.bits = bits;
   }
 
-  /** Null where there is none of that name. */
+  /** Returns the method with this name, or null. */
   static @Nullable JwtMethod named(String name) {
     for (JwtMethod method : values()) {
       if (method.name().equals(name)) {
@@ -54,17 +54,17 @@ enum JwtMethod {
     return null;
   }
 
-  /** Whoever can check can sign as well: there is one key, and it is secret. */
+  /** Returns whether a single secret key both signs and verifies. */
   boolean isSymmetric() {
     return keyAlgorithm.equals("HMAC");
   }
 
-  /** The key of a symmetric method: any bytes, as many as there are. */
+  /** Creates the key for a symmetric method from bytes of any length. */
   SecretKey secret(byte[] bytes) {
     return new SecretKeySpec(bytes, signature);
   }
 
-  /** Whether the key is of the method's kind, and on its curve. */
+  /** Returns whether the key has the algorithm and curve that this method requires. */
   boolean takes(Key key) {
     return key.getAlgorithm().equals(isSymmetric() ? signature : keyAlgorithm)
         && (!(key instanceof ECPublicKey ec)
@@ -93,7 +93,7 @@ enum JwtMethod {
     try {
       return verifying.verify(signed);
     } catch (SignatureException e) {
-      // Of the wrong length, for example.
+      // For example, the signature has the wrong length.
       return false;
     }
   }

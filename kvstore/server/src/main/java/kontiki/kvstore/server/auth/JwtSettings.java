@@ -31,17 +31,17 @@ import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How tokens are signed and checked.
+ * The algorithm and keys that sign and verify JWTs.
  *
- * @param signing null: this member only checks
+ * @param signing null if this member only verifies tokens
  */
 record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Duration ttl) {
   private static final byte[] ED25519_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
   private static final byte[] PROBE = {1, 2, 3, 4};
 
   /**
-   * @param flag {@code jwt,sign-method=ES256,priv-key=FILE,pub-key=FILE,ttl=10m}: method and one of
-   *     the keys must be there
+   * @param flag {@code jwt,sign-method=ES256,priv-key=FILE,pub-key=FILE,ttl=10m}; the method and at
+   *     least one key are required
    */
   static JwtSettings parse(String flag) {
     TreeMap<String, String> options = options(flag);
@@ -49,16 +49,16 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
     JwtMethod method = JwtMethod.named(name == null ? "" : name);
     if (method == null) {
       throw bad(
-          "sign-method=" + Arrays.toString(JwtMethod.values()) + ", not " + name + ", is needed");
+          "sign-method must be one of " + Arrays.toString(JwtMethod.values()) + ", not " + name);
     }
     String ttl = options.remove("ttl");
     String privateFile = options.remove("priv-key");
     String publicFile = options.remove("pub-key");
     if (!options.isEmpty()) {
-      throw bad("there is no option " + options.firstKey());
+      throw bad("unknown option " + options.firstKey());
     }
     if (privateFile == null && publicFile == null) {
-      throw bad("priv-key=FILE or pub-key=FILE is needed");
+      throw bad("priv-key=FILE or pub-key=FILE is required");
     }
     Duration life =
         ttl == null ? Duration.ofMinutes(5) : GoDuration.parse("--auth-token: ttl", ttl);
@@ -82,11 +82,11 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
     }
   }
 
-  /** As in etcd, the file's bytes are the key, a line break at its end too. */
+  /** As in etcd, the key is the whole file, including any trailing newline. */
   private static JwtSettings symmetric(
       JwtMethod method, @Nullable String file, @Nullable String publicFile, Duration ttl) {
     if (file == null || publicFile != null) {
-      throw bad(method + " has one key, which is secret: priv-key=FILE, and no pub-key");
+      throw bad(method + " uses a single secret key: set priv-key=FILE and no pub-key");
     }
     byte[] bytes;
     try {
@@ -101,7 +101,7 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
     return new JwtSettings(method, key, key, ttl);
   }
 
-  /** As in etcd, a certificate stands for its key. */
+  /** As in etcd, a certificate is accepted in place of its public key. */
   private static PublicKey publicKey(String text, String origin) {
     return text.contains("-----BEGIN CERTIFICATE-----")
         ? Pem.certificates(text, origin).getFirst().getPublicKey()
@@ -114,7 +114,7 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
       int equals = option.indexOf('=');
       if (equals < 0
           || options.put(option.substring(0, equals), option.substring(equals + 1)) != null) {
-        throw bad("option " + option + " is not NAME=VALUE, or stands there twice");
+        throw bad("option " + option + " is not NAME=VALUE, or is given twice");
       }
     }
     return options;
@@ -128,10 +128,13 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
     }
   }
 
-  /** Tells before the first login that the keys are no pair, or not the method's. */
+  /**
+   * Fails at startup rather than at the first login if the keys do not match each other or the
+   * method.
+   */
   private void rehearse() throws GeneralSecurityException {
     if (!method.takes(checking)) {
-      throw bad(method + " needs a key of its own kind, not " + checking.getAlgorithm());
+      throw bad(method + " needs a key of the matching type, not " + checking.getAlgorithm());
     }
     if (signing != null && !method.verify(checking, PROBE, method.sign(signing, PROBE))) {
       throw bad("priv-key and pub-key are not a pair");
@@ -146,7 +149,7 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
               .generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent()));
       case ECPrivateKey ec -> publicOf(ec);
       case EdECPrivateKey ed -> publicOf(ed);
-      case null, default -> throw bad(origin + " holds a key of an unknown kind");
+      case null, default -> throw bad(origin + " contains an unsupported key type");
     };
   }
 

@@ -20,12 +20,12 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Signed tokens (RFC 7519): every member with the public key can check them, and they outlive
- * members. One says its user, the revision of users and roles that it was given at, and when it
- * ends. Safe for many threads.
+ * Issues and verifies JWTs (RFC 7519). Any member with the public key can verify them, and they
+ * survive restarts. A token holds the user name, the auth revision at which it was issued, and its
+ * expiry. Thread-safe.
  */
 public final class JwtTokens implements Tokens {
-  /** Longer ones are none of ours. */
+  /** Longer tokens cannot have been issued by this store. */
   static final int MAX_CHARACTERS = 8 << 10;
 
   private static final JsonFactory JSON = new JsonFactory();
@@ -39,9 +39,9 @@ public final class JwtTokens implements Tokens {
   }
 
   /**
-   * A token for a user whose password was checked.
+   * Issues a token for a user whose password has been verified.
    *
-   * @throws RefusedException this member has no key to sign with
+   * @throws RefusedException if this member has no signing key
    */
   public String sign(String user, long authRevision) {
     if (settings.signing() == null) {
@@ -57,7 +57,7 @@ public final class JwtTokens implements Tokens {
           settings.method().sign(settings.signing(), signed.getBytes(StandardCharsets.US_ASCII));
       return signed + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(signature);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a token cannot be signed", e);
+      throw new IllegalStateException("failed to sign the token", e);
     }
   }
 
@@ -71,7 +71,7 @@ public final class JwtTokens implements Tokens {
       Base64.Decoder base64 = Base64.getUrlDecoder();
       TreeMap<String, Object> header = members(base64.decode(parts[0]));
       byte[] signed = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
-      // The method is the flag's, never the token's own choice.
+      // Always use the configured algorithm, never the one that the token specifies.
       if (!settings.method().name().equals(header.get("alg"))
           || !settings.method().verify(settings.checking(), signed, base64.decode(parts[2]))) {
         return null;
@@ -95,12 +95,12 @@ public final class JwtTokens implements Tokens {
     return null;
   }
 
-  /** Strings and numbers of an object; what else it has is passed over. */
+  /** Returns the string and number properties of a JSON object, skipping all others. */
   private static TreeMap<String, Object> members(byte[] json) {
     TreeMap<String, Object> members = new TreeMap<>();
     try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw new IllegalArgumentException("no object");
+        throw new IllegalArgumentException("not a JSON object");
       }
       while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
         String name = parser.currentName();

@@ -3,11 +3,11 @@ package kontiki.kvstore.server.auth;
 import java.util.Set;
 
 /**
- * What a caller must be before a call reaches its service, while users count; as etcd has it since
- * 3.6.9. A call that is not named here needs root, so that none is open because it was forgotten.
+ * The access that an RPC requires before it reaches its service while auth is enabled, as in etcd
+ * since 3.6.9. Unlisted RPCs require root, so a forgotten RPC is never left open.
  */
 enum Need {
-  /** Nothing yet: the service asks, by the keys, users or roles in the request. */
+  /** No check here: the service authorizes the keys, users or roles in the request. */
   ASKED_THERE,
   USER,
   ROOT;
@@ -35,13 +35,13 @@ enum Need {
           "etcdserverpb.Lease/LeaseRevoke",
           "etcdserverpb.Lease/LeaseTimeToLive",
           "etcdserverpb.Lease/LeaseLeases",
-          // These grant a lease where the caller has none.
+          // These grant a lease if the caller has none.
           "v3lockpb.Lock/Lock",
           "v3electionpb.Election/Campaign",
           "v3electionpb.Election/Proclaim");
 
   /**
-   * @param method its full name, such as {@code etcdserverpb.KV/Range}
+   * @param method the full method name, such as {@code etcdserverpb.KV/Range}
    */
   static Need of(String method) {
     if (USERS.contains(method)) {

@@ -11,7 +11,10 @@ import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.mvcc.RefusedException;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
-/** bcrypt, as etcd stores it. Slow on purpose; safe for many threads, few of which work at once. */
+/**
+ * Hashes and verifies passwords with bcrypt, in etcd's format. Deliberately slow. Thread-safe, with
+ * limited concurrency.
+ */
 public final class Passwords {
   private static final Pattern HASH =
       Pattern.compile("\\$2[abxy]?\\$(0[4-9]|[12]\\d|3[01])\\$[./A-Za-z0-9]{53}");
@@ -21,18 +24,18 @@ public final class Passwords {
   private final int cost;
   private final SecureRandom random = new SecureRandom();
 
-  /** Logins that come together must leave a processor to the others. */
+  /** Concurrent logins must leave CPU for other requests. */
   private final Semaphore workers =
       new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
   /**
-   * @param cost 4 to 31; one more takes twice the time
+   * @param cost 4 to 31; each increment doubles the time
    */
   public Passwords(int cost) {
     this.cost = cost;
   }
 
-  /** The hash as requests carry it: base64 of its text. */
+  /** Returns the hash in the form used in requests: its text, base64-encoded. */
   public String hash(String password) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     if (bytes.length > MAX_BYTES) {
@@ -44,7 +47,7 @@ public final class Passwords {
     return Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** False also where the hash is none. */
+  /** Returns whether the password matches; false if the hash is malformed. */
   public boolean matches(ByteString hash, String password) {
     String text = hash.toStringUtf8();
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);

@@ -12,13 +12,12 @@ import kontiki.kvstore.mvcc.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tokens that mean nothing by themselves: each member remembers whom the log gave them to. A token
- * that is not used for its time is forgotten by that member, as are all of them when it ends; its
- * bearer then gives the password again. Safe for many threads; hears of the log on the thread that
- * applies.
+ * Opaque tokens, issued through the raft log and kept in each member's memory. A member drops a
+ * token that is unused for its TTL, and loses all tokens on restart; the client then authenticates
+ * again. Thread-safe; log changes arrive on the apply thread.
  */
 public final class SimpleTokens implements Tokens {
-  /** More than this at a time: the one that was not used for longest is forgotten. */
+  /** Beyond this limit, the least recently used token is evicted. */
   static final int MAX_TOKENS = 100_000;
 
   private static final int PREFIX_LETTERS = 16;
@@ -30,7 +29,7 @@ public final class SimpleTokens implements Tokens {
   private final LongSupplier nanoTime;
   private final SecureRandom random = new SecureRandom();
 
-  /** In the order of their last use, which is that of their ends. Guarded by this. */
+  /** Ordered by last use, which is also expiry order. Guarded by this. */
   private final LinkedHashMap<String, Holder> holders = new LinkedHashMap<>(16, 0.75f, true);
 
   SimpleTokens(Duration ttl, LongSupplier nanoTime) {
@@ -38,7 +37,7 @@ public final class SimpleTokens implements Tokens {
     this.nanoTime = nanoTime;
   }
 
-  /** The random part of a new token. */
+  /** Generates the random part of a new token. */
   public String newPrefix() {
     StringBuilder prefix = new StringBuilder(PREFIX_LETTERS);
     for (int i = 0; i < PREFIX_LETTERS; i++) {
@@ -47,7 +46,7 @@ public final class SimpleTokens implements Tokens {
     return prefix.toString();
   }
 
-  /** The log index that gave the token; -1 where it is none of ours. */
+  /** Returns the log index at which the token was issued, or -1 if it is malformed. */
   static long indexOf(String token) {
     int dot = token.indexOf('.');
     try {
@@ -74,12 +73,12 @@ public final class SimpleTokens implements Tokens {
     }
   }
 
-  /** The state was replaced: whose passwords changed meanwhile is not known. */
+  /** Drops all tokens after a snapshot is installed, because any password may have changed. */
   public synchronized void replaced() {
     holders.clear();
   }
 
-  /** Each use makes it last as long as a new one. */
+  /** Each use resets the token's TTL. */
   @Override
   public synchronized @Nullable Identity bearer(String token, AuthState auth) {
     forgetExpired();

@@ -6,14 +6,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns, once for each name, of clients whose certificate names no user while users count: often
- * somebody has forgotten them, and a whole cluster above the store stands still. Safe for many
- * threads.
+ * Warns, once per name, when auth is enabled and a client certificate's common name is not a user.
+ * Often the user was simply never added, which can stall a whole Kubernetes cluster. Thread-safe.
  */
 final class Strangers {
   private static final Logger LOG = LoggerFactory.getLogger(Strangers.class);
 
-  /** Names that are remembered; whoever comes after them is not warned of. */
+  /** Maximum number of names to remember; further names are not logged. */
   static final int NAMES = 100;
 
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
@@ -21,9 +20,9 @@ final class Strangers {
   void met(String name) {
     if (!warned.contains(name) && warned.size() < NAMES && warned.add(name)) {
       LOG.warn(
-          "auth is enabled, and a client's certificate names a user that does not exist: it may do"
-              + " nothing here user=\"{}\"; to let it in: kontiki kv user add {} --no-password, and"
-              + " grant it a role",
+          "auth is enabled and the client certificate's user does not exist, denying its requests"
+              + " user=\"{}\"; to allow them: kontiki kv user add {} --no-password, and grant it a"
+              + " role",
           name,
           name);
     }

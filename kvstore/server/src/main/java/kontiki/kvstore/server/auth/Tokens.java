@@ -7,14 +7,14 @@ import kontiki.kvstore.mvcc.Identity;
 import kontiki.kvstore.server.StartException;
 import org.jspecify.annotations.Nullable;
 
-/** What a token says of its bearer. Safe for many threads. */
+/** Resolves auth tokens to identities. Thread-safe. */
 public sealed interface Tokens permits SimpleTokens, JwtTokens {
-  /** Null where the token is not good, or not any more. */
+  /** Returns the token's identity, or null if the token is invalid or expired. */
   @Nullable Identity bearer(String token, AuthState auth);
 
   /**
-   * @param nanoTime as {@link System#nanoTime}, for simple tokens
-   * @throws StartException the settings make no sense
+   * @param nanoTime a clock like {@link System#nanoTime}, for simple tokens
+   * @throws StartException if the settings are invalid
    */
   static Tokens of(AuthSettings settings, InstantSource clock, LongSupplier nanoTime) {
     if (settings.token().equals("simple")) {
@@ -24,8 +24,8 @@ public sealed interface Tokens permits SimpleTokens, JwtTokens {
       return new JwtTokens(JwtSettings.parse(settings.token()), clock);
     }
     throw new StartException(
-        "--auth-token is simple, or jwt,sign-method=METHOD,priv-key=FILE,pub-key=FILE,ttl=DURATION;"
-            + " not "
+        "--auth-token must be simple or"
+            + " jwt,sign-method=METHOD,priv-key=FILE,pub-key=FILE,ttl=DURATION; not "
             + settings.token());
   }
 }

@@ -1,4 +1,4 @@
-/** Who calls: tokens, passwords, certificates. What they may do is decided in the state machine. */
+/** Authentication by token, password and certificate. The state machine decides authorization. */
 @NullMarked
 package kontiki.kvstore.server.auth;
 

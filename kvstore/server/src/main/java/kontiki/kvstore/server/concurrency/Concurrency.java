@@ -5,15 +5,15 @@ import kontiki.kvstore.api.pb.LeaseGrpc.LeaseImplBase;
 import kontiki.kvstore.server.watch.WatchHub;
 
 /**
- * The services that keep locks and elections. They share one bound of waiting calls.
+ * The lock and election services, which share one limit on blocked calls.
  *
- * @param lock of v3lockpb
- * @param election of v3electionpb
+ * @param lock implements v3lockpb
+ * @param election implements v3electionpb
  */
 public record Concurrency(LockService lock, ElectionService election) {
   /**
-   * @param kv asked in the caller's gRPC context, so that the caller needs what it would need there
-   * @param leases grants where a caller gives no lease
+   * @param kv called in the caller's gRPC context, so the caller needs the usual KV permissions
+   * @param leases grants a lease if the caller provides none
    */
   public static Concurrency of(KVImplBase kv, LeaseImplBase leases, WatchHub hub) {
     LocalStore store = new LocalStore(kv, leases);

@@ -26,8 +26,8 @@ import kontiki.kvstore.server.concurrency.WaitingLine.Place;
 import kontiki.kvstore.server.watch.WatchHub;
 
 /**
- * Elections: the leader is who has the oldest key of the line, and the key's value is what it
- * proclaims. Safe for many threads.
+ * Implements elections. The candidate with the oldest key under the prefix is the leader, and that
+ * key holds the proclaimed value. Thread-safe.
  */
 public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private static final String NOT_LEADER = "election: not leader";
@@ -82,7 +82,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         });
   }
 
-  /** A candidate whose client has gone stands no longer. */
+  /** Waits to be elected, and withdraws the candidate if its client disconnects. */
   private void awaitLeadership(Place mine, WaitingCall call) {
     try {
       if (line.awaitTurn(mine, call) == null) {
@@ -180,7 +180,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         });
   }
 
-  /** Returns when there may be a leader. */
+  /** Blocks until there may be a leader. */
   private void awaitCandidate(ByteString prefix, long from, WaitingCall call) {
     KeyRange range = KeyRange.prefix(prefix);
     try (WatchFeed feed = new WatchFeed(hub).with(range.key(), range.end(), from)) {
@@ -191,7 +191,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     }
   }
 
-  /** Tells what the leader proclaims until its key goes. */
+  /** Sends each value that the leader proclaims until its key is deleted. */
   private void followLeader(
       ByteString key, long from, WaitingCall call, BiConsumer<ResponseHeader, KeyValue> tell) {
     try (WatchFeed feed = new WatchFeed(hub).with(key, ByteString.EMPTY, from)) {

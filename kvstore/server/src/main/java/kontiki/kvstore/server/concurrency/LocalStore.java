@@ -24,11 +24,11 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 
 /**
- * The store, asked by this member's own services in the caller's gRPC context: a request meets the
- * same checks as one that came over the wire. Blocks; safe for many threads.
+ * An in-process client for this member's KV and lease services. Calls run in the caller's gRPC
+ * context, so they get the same checks as remote requests. Blocking and thread-safe.
  */
 final class LocalStore {
-  /** Of a lease that the server makes because the caller gave none; etcd's. */
+  /** TTL of the lease that is granted when the caller provides none, as in etcd. */
   static final long LEASE_TTL_SECONDS = 60;
 
   private final KVImplBase kv;
@@ -51,7 +51,7 @@ final class LocalStore {
     return answer(DeleteRangeRequest.newBuilder().setKey(key).build(), kv::deleteRange);
   }
 
-  /** Deletes the key, if it is the one that was created at the revision. */
+  /** Deletes the key if its create revision matches. */
   TxnResponse deleteCreatedAt(ByteString key, long revision) {
     return txn(
         TxnRequest.newBuilder()
@@ -61,7 +61,7 @@ final class LocalStore {
                     .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))));
   }
 
-  /** The lease itself, or a new one where there is none. */
+  /** Returns the given lease, or grants a new one if it is 0. */
   long leaseOr(long lease) {
     if (lease != 0) {
       return lease;
@@ -89,12 +89,14 @@ final class LocalStore {
     return RequestOp.newBuilder().setRequestRange(range).build();
   }
 
-  /** The key of the prefix that was created first. */
+  /** Builds a request for the oldest key under the prefix. */
   static RangeRequest.Builder first(ByteString prefix) {
     return byCreation(prefix, SortOrder.ASCEND);
   }
 
-  /** The key of the prefix that was created last before {@code revision}. */
+  /**
+   * Builds a request for the newest key under the prefix that was created before {@code revision}.
+   */
   static RangeRequest.Builder lastBefore(ByteString prefix, long revision) {
     return byCreation(prefix, SortOrder.DESCEND).setMaxCreateRevision(revision - 1);
   }
@@ -127,7 +129,7 @@ final class LocalStore {
           @Override
           public void onCompleted() {
             answer.completeExceptionally(
-                Status.INTERNAL.withDescription("no answer").asRuntimeException());
+                Status.INTERNAL.withDescription("no response").asRuntimeException());
           }
         });
     try {

@@ -15,9 +15,9 @@ import kontiki.kvstore.api.pb.UnlockResponse;
 import kontiki.kvstore.server.concurrency.WaitingLine.Place;
 
 /**
- * Locks: {@code Lock} answers when its key is the oldest of the line, and {@code Unlock} deletes
- * it. As with every lock that ends with a lease, a holder that pauses may find it taken: the create
- * revision of the key is the fencing token. Safe for many threads.
+ * Implements locks. {@code Lock} returns once the caller's key is the oldest under the prefix, and
+ * {@code Unlock} deletes the key. As with any lease-based lock, a paused holder may lose it; use
+ * the key's create revision as a fencing token. Thread-safe.
  */
 public final class LockService extends LockGrpc.LockImplBase {
   private final LocalStore store;
@@ -60,7 +60,7 @@ public final class LockService extends LockGrpc.LockImplBase {
         });
   }
 
-  /** A caller that gets no lock leaves no key behind. */
+  /** Waits for the lock, and deletes the caller's key if the wait fails. */
   private ResponseHeader wait(Place mine, WaitingCall call) {
     ResponseHeader turn;
     try {

@@ -5,15 +5,15 @@ import java.util.concurrent.CompletableFuture;
 import kontiki.kvstore.api.EtcdError;
 
 /**
- * A call that may wait as long as its client pleases. Its thread waits for news or for the client's
- * leaving, whichever is first; the handlers may be called by any thread.
+ * An RPC that may block for as long as its client stays connected. Its thread waits for an event or
+ * for cancellation, whichever comes first. The handlers may run on any thread.
  */
 final class WaitingCall {
   private final ServerCallStreamObserver<?> client;
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
   private volatile CompletableFuture<Void> room = new CompletableFuture<>();
 
-  /** Made on the thread that gRPC calls, before the call's method returns. */
+  /** Must be called on the gRPC thread, before the service method returns. */
   WaitingCall(ServerCallStreamObserver<?> client) {
     this.client = client;
     client.setOnCancelHandler(() -> gone.complete(null));
@@ -24,20 +24,19 @@ final class WaitingCall {
     return gone.isDone();
   }
 
-  /** Throws where the client has gone. */
   void requireClient() {
     if (isGone()) {
       throw EtcdError.CANCELED.asException();
     }
   }
 
-  /** Waits for {@code news}; throws where the client has gone first. */
+  /** Waits for the future to complete; throws if the client cancels first. */
   void await(CompletableFuture<Void> news) {
     var unused = CompletableFuture.anyOf(news, gone).join();
     requireClient();
   }
 
-  /** Waits until the client takes more. */
+  /** Waits until the client can receive more messages. */
   void awaitRoom() {
     while (!client.isReady()) {
       CompletableFuture<Void> next = new CompletableFuture<>();

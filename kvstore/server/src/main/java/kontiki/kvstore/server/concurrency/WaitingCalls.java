@@ -12,9 +12,9 @@ import kontiki.kvstore.api.EtcdError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs calls that may wait long, each on a virtual thread; more than a bound are refused. */
+/** Runs long-blocking RPCs, each on a virtual thread, and rejects those beyond a limit. */
 final class WaitingCalls {
-  /** Locks, campaigns and observations of one member together. */
+  /** Maximum number of concurrent Lock, Campaign and Observe calls per member. */
   static final int LIMIT = 10_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(WaitingCalls.class);
@@ -25,7 +25,7 @@ final class WaitingCalls {
     this.permits = new Semaphore(limit);
   }
 
-  /** Runs {@code body} in the caller's context; what it throws is told to the client. */
+  /** Runs {@code body} in the caller's context and sends any exception to the client. */
   <T> void start(StreamObserver<T> client, Consumer<WaitingCall> body) {
     if (!permits.tryAcquire()) {
       client.onError(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException());
@@ -45,7 +45,9 @@ final class WaitingCalls {
     var unused = Thread.ofVirtual().name("waiting-call").start(Context.current().wrap(run));
   }
 
-  /** Answers at once, on this thread: never refused, because it lets the waiting go on. */
+  /**
+   * Responds on the calling thread. Not subject to the limit, because these calls unblock waiters.
+   */
   static <T> void now(StreamObserver<T> client, Supplier<T> answer) {
     try {
       client.onNext(answer.get());
@@ -55,14 +57,15 @@ final class WaitingCalls {
     }
   }
 
-  /** An error of a recipe, as etcd sends it. */
+  /** Creates a lock or election error in the form that etcd sends. */
   static StatusRuntimeException refusal(String text) {
     return Status.UNKNOWN.withDescription(text).asRuntimeException();
   }
 
   /**
-   * Tells the client what went wrong. etcd's recipes lose the code of what the store said to them,
-   * so clients know the text with code Unknown; what may be tried again elsewhere keeps its code.
+   * Sends a failure to the client. etcd's lock and election services drop the store's status code,
+   * so clients expect the message with code Unknown. Errors that can be retried on another member
+   * keep their code.
    */
   private static void fail(RuntimeException failure, StreamObserver<?> client) {
     if (!(failure instanceof StatusRuntimeException said)) {

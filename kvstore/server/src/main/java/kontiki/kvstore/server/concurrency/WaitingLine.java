@@ -17,16 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A line of keys under one prefix, in the order of their creation: the oldest has what the others
- * wait for. Each waiter watches its own key and the one before it, so a key that goes wakes one
- * waiter. The form of the keys is that of etcd's {@code concurrency} package, {@code
- * NAME/LEASE-IN-HEX}, so its clients and these calls can wait in one line. Safe for many threads.
+ * A queue of keys under one prefix, ordered by create revision; the oldest key holds the lock or
+ * leadership. Each waiter watches its own key and its predecessor's, so a deletion wakes one
+ * waiter. Keys use the {@code NAME/LEASE-IN-HEX} format of etcd's {@code concurrency} package, so
+ * its clients can share a queue with these RPCs. Thread-safe.
  */
 final class WaitingLine {
   private static final Logger LOG = LoggerFactory.getLogger(WaitingLine.class);
 
   /**
-   * A place in the line.
+   * An entry in the queue.
    *
    * @param created the key's create revision
    */
@@ -44,17 +44,17 @@ final class WaitingLine {
     return name.concat(ByteString.copyFromUtf8("/"));
   }
 
-  /** The key of a lease, in Go's hexadecimal: a sign before the digits. */
+  /** Returns the key for a lease. As in Go's hex format, a negative ID gets a minus sign. */
   static ByteString key(ByteString prefix, long lease) {
     String digits = lease < 0 ? "-" + Long.toHexString(-lease) : Long.toHexString(lease);
     return prefix.concat(ByteString.copyFromUtf8(digits));
   }
 
   /**
-   * Waits for the turn of a place.
+   * Waits until the waiter is at the head of the queue.
    *
-   * @return as of when it had its turn; null where the place is lost: the lease has ended, or
-   *     somebody has deleted the key
+   * @return the header of the read that found it there; null if its key is gone because the lease
+   *     expired or the key was deleted
    */
   @Nullable ResponseHeader awaitTurn(Place mine, WaitingCall call) {
     while (true) {
@@ -84,24 +84,23 @@ final class WaitingLine {
     }
   }
 
-  /** Takes the key of somebody who waits no longer; where that fails, its lease will remove it. */
+  /** Deletes the key of a waiter that gave up. If that fails, the key expires with its lease. */
   void leave(Place mine) {
     try {
       var unused = store.deleteCreatedAt(mine.key, mine.created);
     } catch (StatusRuntimeException e) {
       LOG.warn(
-          "key of a waiter not removed key={} reason={}",
+          "failed to delete a waiter's key key={} reason={}",
           TextFormat.escapeBytes(mine.key),
           e.getMessage());
     }
   }
 
-  /** The one key. */
   static RangeRequest.Builder one(ByteString key) {
     return RangeRequest.newBuilder().setKey(key);
   }
 
-  /** A deletion; or the watch ended because its history is compacted. */
+  /** Returns whether a key was deleted or the watch was canceled by a compaction. */
   private static boolean worthALook(WatchResponse news) {
     return news.getCanceled()
         || news.getEventsList().stream().anyMatch(e -> e.getType() == Event.EventType.DELETE);

@@ -14,11 +14,10 @@ import kontiki.kvstore.server.watch.WatchSink;
 import kontiki.kvstore.server.watch.WatchStream;
 
 /**
- * A watch of this member's own, read by one thread. What its reader has not taken is bounded: the
- * hub keeps the rest, or reads it from history again.
+ * An in-process watch, read by one thread. Its queue is bounded: the hub buffers further responses
+ * or rereads them from history.
  */
 final class WatchFeed implements WatchSink, AutoCloseable {
-  /** Responses that wait here. */
   private static final int QUEUED_RESPONSES = 16;
 
   private final WatchHub hub;
@@ -32,7 +31,7 @@ final class WatchFeed implements WatchSink, AutoCloseable {
     this.stream = hub.open(this);
   }
 
-  /** Adds a key, or a range of keys, from a revision on. */
+  /** Starts watching a key or key range from the given revision. */
   WatchFeed with(ByteString key, ByteString end, long fromRevision) {
     hub.create(
         stream,
@@ -45,9 +44,9 @@ final class WatchFeed implements WatchSink, AutoCloseable {
   }
 
   /**
-   * The next response; waits for it in {@code call}.
+   * Returns the next response, blocking {@code call} until there is one.
    *
-   * @throws io.grpc.StatusRuntimeException the server stops, or the caller has gone
+   * @throws io.grpc.StatusRuntimeException if the server stops or the client cancels
    */
   WatchResponse next(WaitingCall call) {
     while (true) {
@@ -95,7 +94,7 @@ final class WatchFeed implements WatchSink, AutoCloseable {
           ? plain
           : WatchResponse.parseFrom(response.toByteString());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the watch hub sent no WatchResponse", e);
+      throw new IllegalStateException("the watch hub sent an invalid WatchResponse", e);
     }
   }
 

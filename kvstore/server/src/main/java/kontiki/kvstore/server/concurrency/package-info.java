@@ -1,4 +1,7 @@
-/** Locks and elections that the server keeps for clients that cannot, as etcd's v3lock does. */
+/**
+ * Server-side locks and elections (etcd's v3lock and v3election) for clients that do not implement
+ * them.
+ */
 @NullMarked
 package kontiki.kvstore.server.concurrency;
 

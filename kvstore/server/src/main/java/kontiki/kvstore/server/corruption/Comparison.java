@@ -6,18 +6,18 @@ import java.util.TreeMap;
 import kontiki.kvstore.mvcc.Checksum;
 
 /**
- * Whose data is not what the others have. Pure.
+ * Determines which members' data differs from the majority's. Has no side effects.
  *
- * @param checksums of members whose checksums are comparable, by id
- * @param members of the cluster, those that did not answer too
+ * @param checksums the comparable checksums, by member ID
+ * @param members the cluster size, including members that did not respond
  */
 public record Comparison(TreeMap<Long, Checksum> checksums, int members) {
-  /** Stands for a member that is not known, as in etcd's alarms. */
+  /** The member ID for an unidentified member, as in etcd's alarms. */
   static final long SOMEBODY = 0;
 
   /**
-   * Those that have something else than a majority of the cluster; {@link #SOMEBODY} where members
-   * differ and no majority says who is right. Nobody where all agree.
+   * Returns the members whose checksum differs from the majority's, or {@link #SOMEBODY} if
+   * checksums differ and there is no majority. Empty if all match.
    */
   public List<Long> corrupt() {
     List<Long> different = List.copyOf(checksums.keySet());
@@ -35,7 +35,7 @@ public record Comparison(TreeMap<Long, Checksum> checksums, int members) {
     return different.isEmpty() ? different : List.of(SOMEBODY);
   }
 
-  /** Every member has answered. */
+  /** Returns whether every member responded. */
   public boolean isComplete() {
     return checksums.size() == members;
   }

@@ -28,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the data of all members at one revision, as etcd does. The leader raises the alarm
- * CORRUPT for those that have something else than a majority; with it every member refuses changes.
- * Members that are away, or compacted at another revision, are left out until the next time. What
- * is read is read by one thread. Safe for many threads; {@link #tick} is called regularly by one.
+ * Compares the data of all members at one revision, as etcd does. The leader raises the CORRUPT
+ * alarm for members that differ from the majority, and every member then rejects writes. Members
+ * that are unreachable or compacted at a different revision are skipped until the next check.
+ * Checksums are computed on one thread. Thread-safe; one thread calls {@link #tick} periodically.
  */
 public final class CorruptionCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
@@ -39,19 +39,19 @@ public final class CorruptionCheck implements AutoCloseable {
   /** How long another member may take to read all of its data. */
   private static final Duration ANSWER = Duration.ofMinutes(10);
 
-  /** The same for a member that starts, and serves nobody meanwhile. */
+  /** The timeout at startup, when this member is not serving clients yet. */
   private static final Duration START_ANSWER = Duration.ofSeconds(30);
 
-  /** Checksums that wait for the thread; one more is refused. */
+  /** Maximum number of queued checksum requests; further ones are rejected. */
   private static final int MAX_WAITING = 4;
 
   private static final int ANSWER_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
 
   /**
-   * @param atStart a member whose data differs does not start
-   * @param interval between two comparisons of everything; zero: none
-   * @param compactionInterval between two looks whether there was a compaction, after which what it
-   *     left is compared; zero: none
+   * @param atStart whether to fail startup if this member's data differs
+   * @param interval time between full comparisons; zero disables them
+   * @param compactionInterval time between checks for a new compaction, after which the data at the
+   *     compact revision is compared; zero disables them
    */
   public record Settings(boolean atStart, Duration interval, Duration compactionInterval) {
     public static final Settings NONE = new Settings(false, Duration.ZERO, Duration.ZERO);
@@ -68,7 +68,7 @@ public final class CorruptionCheck implements AutoCloseable {
   private volatile long comparedCompaction;
 
   /**
-   * @param nanoTime as {@link System#nanoTime}
+   * @param nanoTime a clock like {@link System#nanoTime}
    */
   public CorruptionCheck(
       RaftNode node, Membership membership, Settings settings, LongSupplier nanoTime) {
@@ -89,7 +89,7 @@ public final class CorruptionCheck implements AutoCloseable {
     reading.allowCoreThreadTimeOut(true);
   }
 
-  /** Compares where this member leads and it is time. */
+  /** Starts a comparison if one is due and this member is the leader. */
   public void tick() {
     if (!comparing.isDone() || !node.role().leads()) {
       return;
@@ -120,9 +120,9 @@ public final class CorruptionCheck implements AutoCloseable {
   }
 
   /**
-   * Compares before this member serves anybody; blocks meanwhile.
+   * Runs the initial check before this member serves clients. Blocks.
    *
-   * @throws kontiki.kvstore.server.StartException its data is not what the others have
+   * @throws kontiki.kvstore.server.StartException if its data differs from the other members'
    */
   public void start() {
     if (!settings.atStart || node.store().state().revision() <= StoreState.INITIAL.revision()) {
@@ -132,12 +132,12 @@ public final class CorruptionCheck implements AutoCloseable {
     List<Long> corrupt = comparison.corrupt();
     if (corrupt.contains(node.role().self()) || corrupt.contains(Comparison.SOMEBODY)) {
       throw Damage.of(
-          "the data of this member is not what the others have: " + describe(comparison));
+          "this member's data differs from the other members': " + describe(comparison));
     }
-    LOG.info("data compared at the start members={}", comparison.checksums().size());
+    LOG.info("initial corruption check passed members={}", comparison.checksums().size());
   }
 
-  /** Another member's question. Blocks. */
+  /** Handles a checksum request from a peer. Blocks. */
   public byte[] answer(PeerMessage.DataChecksum question) {
     Checksum checksum = reached(question.revision()).join();
     return ByteBuffer.allocate(ANSWER_BYTES)
@@ -153,9 +153,8 @@ public final class CorruptionCheck implements AutoCloseable {
   }
 
   /**
-   * A follower may be a moment behind whoever asks. What that one has applied is committed, so it
-   * is there when this member has applied all that is. Where that cannot be had, what is there
-   * counts.
+   * A follower may lag slightly behind the requester. The requested revision is committed, so it is
+   * available after a read barrier. If the barrier fails, the current data is used.
    */
   private CompletableFuture<Checksum> reached(long revision) {
     if (node.store().state().revision() < revision) {
@@ -164,7 +163,7 @@ public final class CorruptionCheck implements AutoCloseable {
     return read(node.store().view(), revision);
   }
 
-  /** Closes the view. */
+  /** Computes the checksum asynchronously and closes the view. */
   private CompletableFuture<Checksum> read(StoreView view, long revision) {
     try {
       return CompletableFuture.supplyAsync(() -> view.checksum(revision), reading)
@@ -175,7 +174,7 @@ public final class CorruptionCheck implements AutoCloseable {
     }
   }
 
-  /** Everything up to this member's newest revision. Blocks. */
+  /** Compares all data up to this member's latest revision. Blocks. */
   public Comparison compare() {
     return compare(StoreState::revision, ANSWER);
   }
@@ -205,11 +204,13 @@ public final class CorruptionCheck implements AutoCloseable {
         if (other.isComparable(mine)) {
           checksums.put(member, other);
         } else {
-          LOG.info("data not compared, compacted meanwhile member={}", Long.toHexString(member));
+          LOG.info(
+              "corruption check skipped a member, compact revision differs member={}",
+              Long.toHexString(member));
         }
       } catch (CompletionException e) {
         LOG.info(
-            "data not compared, no answer member={} reason={}",
+            "corruption check skipped a member, no response member={} reason={}",
             Long.toHexString(member),
             String.valueOf(e.getCause()));
       }
@@ -220,7 +221,7 @@ public final class CorruptionCheck implements AutoCloseable {
   private void raise(Comparison comparison) {
     List<Long> corrupt = comparison.corrupt();
     if (corrupt.isEmpty()) {
-      LOG.info("data compared members={}", comparison.checksums().size());
+      LOG.info("corruption check passed members={}", comparison.checksums().size());
       return;
     }
     LOG.error("members have different data: {}", describe(comparison));
@@ -256,7 +257,7 @@ public final class CorruptionCheck implements AutoCloseable {
   private CompletableFuture<Void> inBackground(Runnable work) {
     return CompletableFuture.runAsync(work, node.background())
         .exceptionally(failure -> {
-          LOG.warn("comparing the members' data failed, will be repeated", failure);
+          LOG.warn("corruption check failed to run, will retry", failure);
           return null;
         });
   }

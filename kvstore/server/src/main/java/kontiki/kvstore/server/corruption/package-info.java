@@ -1,4 +1,4 @@
-/** Members compare their data with each other. */
+/** Detects data corruption by comparing checksums between members. */
 @NullMarked
 package kontiki.kvstore.server.corruption;
 

@@ -4,32 +4,35 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /**
- * A place between two steps towards the disk. Where etcd has the same step, the name is that of its
- * gofail point. {@link Failpoints} says what happens there: nothing, unless asked for.
+ * A point on the write path where a failure can be injected. Where etcd has the same step, the name
+ * matches its gofail point. A failpoint does nothing unless armed through {@link Failpoints}.
  */
 public enum Failpoint {
-  RAFT_BEFORE_APPEND("raftBeforeAppend", "the leader has an entry that is not in its log"),
-  RAFT_BEFORE_SAVE("raftBeforeSave", "entries are in the log, and not synced"),
+  RAFT_BEFORE_APPEND("raftBeforeAppend", "the leader has an entry that is not in its log yet"),
+  RAFT_BEFORE_SAVE("raftBeforeSave", "entries are in the log but not synced"),
   RAFT_BEFORE_FOLLOWER_SEND(
-      "raftBeforeFollowerSend", "a follower has synced entries, and the leader does not know"),
-  BEFORE_COMMIT("beforeCommit", "an entry is on the disks of a majority, and not in the engine"),
-  AFTER_COMMIT("afterCommit", "an entry is in the engine, and no client has its answer"),
-  AFTER_ACKNOWLEDGE("afterAcknowledge", "the clients have their answers"),
-  BEFORE_FLUSH("beforeFlush", "the engine is about to sync what it holds"),
-  AFTER_FLUSH("afterFlush", "the engine has synced, and Ratis does not know"),
-  RAFT_BEFORE_PURGE("raftBeforePurge", "Ratis is about to delete old files of the log"),
-  RAFT_AFTER_PURGE("raftAfterPurge", "Ratis has begun to delete them"),
-  SNAP_BEFORE_SEND("snapBeforeSend", "a checkpoint is made for a follower, and nothing sent"),
-  SNAP_DURING_SEND("snapDuringSend", "a piece of it is about to be sent"),
-  SNAP_AFTER_SEND("snapAfterSend", "the follower has all of it"),
+      "raftBeforeFollowerSend", "a follower has synced entries but not acknowledged them"),
+  BEFORE_COMMIT("beforeCommit", "an entry is on disk on a majority but not applied"),
+  AFTER_COMMIT("afterCommit", "an entry is applied but no response is sent"),
+  AFTER_ACKNOWLEDGE("afterAcknowledge", "the responses are sent"),
+  BEFORE_FLUSH("beforeFlush", "the storage engine is about to flush"),
+  AFTER_FLUSH("afterFlush", "the storage engine has flushed but Ratis is not notified"),
+  RAFT_BEFORE_PURGE("raftBeforePurge", "Ratis is about to delete old log files"),
+  RAFT_AFTER_PURGE("raftAfterPurge", "Ratis has started deleting old log files"),
+  SNAP_BEFORE_SEND("snapBeforeSend", "a checkpoint is created for a follower but not sent"),
+  SNAP_DURING_SEND("snapDuringSend", "a checkpoint chunk is about to be sent"),
+  SNAP_AFTER_SEND("snapAfterSend", "the follower has received the whole checkpoint"),
   RAFT_BEFORE_SAVE_SNAP(
-      "raftBeforeSaveSnap", "a follower has fetched a checkpoint, and it does not count yet"),
-  RAFT_AFTER_SAVE_SNAP("raftAfterSaveSnap", "the checkpoint counts, and is not in use"),
-  RAFT_BEFORE_APPLY_SNAP("raftBeforeApplySnap", "the log is cut, and the checkpoint not open"),
-  RAFT_AFTER_APPLY_SNAP("raftAfterApplySnap", "the checkpoint is in use, the old state still open"),
-  SNAP_DURING_SWAP("snapDuringSwap", "nobody reads the old state, and it is about to be deleted"),
-  COMPACT_BEFORE_COMMIT_BATCH("compactBeforeCommitBatch", "a step of a compaction is to be done"),
-  COMPACT_AFTER_COMMIT_BATCH("compactAfterCommitBatch", "a step of a compaction is in the engine");
+      "raftBeforeSaveSnap", "a follower has fetched a checkpoint but not committed it"),
+  RAFT_AFTER_SAVE_SNAP("raftAfterSaveSnap", "the checkpoint is committed but not in use"),
+  RAFT_BEFORE_APPLY_SNAP(
+      "raftBeforeApplySnap", "the log is truncated but the checkpoint is not open"),
+  RAFT_AFTER_APPLY_SNAP(
+      "raftAfterApplySnap", "the checkpoint is in use and the old state is still open"),
+  SNAP_DURING_SWAP("snapDuringSwap", "the old state has no readers and is about to be deleted"),
+  COMPACT_BEFORE_COMMIT_BATCH("compactBeforeCommitBatch", "a compaction batch is about to run"),
+  COMPACT_AFTER_COMMIT_BATCH(
+      "compactAfterCommitBatch", "a compaction batch is written to the storage engine");
 
   private final String label;
   private final String description;
@@ -39,18 +42,18 @@ public enum Failpoint {
     this.description = description;
   }
 
-  /** As written on the command line: {@code raftBeforeSave}. */
+  /** Returns the name used on the command line, such as {@code raftBeforeSave}. */
   public String label() {
     return label;
   }
 
-  /** What is done at this place, and what is not. */
+  /** Returns which steps have and have not completed at this point. */
   public String description() {
     return description;
   }
 
   /**
-   * @throws IllegalArgumentException naming every failpoint there is
+   * @throws IllegalArgumentException if the label is unknown; the message lists all failpoints
    */
   static Failpoint of(String label) {
     return Arrays.stream(values())
@@ -58,9 +61,9 @@ public enum Failpoint {
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "there is no failpoint '"
+                "unknown failpoint '"
                     + label
-                    + "'; there are "
+                    + "'; valid failpoints are "
                     + Arrays.stream(values())
                         .map(Failpoint::label)
                         .collect(Collectors.joining(", "))));

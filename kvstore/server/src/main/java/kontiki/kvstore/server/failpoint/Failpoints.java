@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What happens at each {@link Failpoint} of this process. Nothing, until {@link #arm} is called;
- * then passing one costs a volatile read. Safe for many threads.
+ * The actions armed for each {@link Failpoint} in this process. There are none until {@link #arm}
+ * is called, and an unarmed failpoint costs one volatile read. Thread-safe.
  */
 public final class Failpoints {
   private static final Logger LOG = LoggerFactory.getLogger(Failpoints.class);
@@ -23,11 +23,11 @@ public final class Failpoints {
   private Failpoints() {}
 
   /**
-   * Replaces what was armed before.
+   * Arms the given failpoints, replacing any that were armed before.
    *
-   * @param text as in {@code GOFAIL_FAILPOINTS} of etcd's test builds: {@code NAME=TERMS}, several
-   *     with a semicolon between; for TERMS see {@link Terms}
-   * @throws IllegalArgumentException it is not understood; says why
+   * @param text semicolon-separated {@code NAME=TERMS} pairs, as in {@code GOFAIL_FAILPOINTS} of
+   *     etcd's test builds; see {@link Terms}
+   * @throws IllegalArgumentException if the text is invalid
    */
   public static void arm(String text) {
     Map<Failpoint, Terms> points = new EnumMap<>(Failpoint.class);
@@ -40,10 +40,10 @@ public final class Failpoints {
           Failpoint.of(part.substring(0, equals).strip()), Terms.parse(part.substring(equals + 1)));
     }
     armed = points;
-    LOG.warn("this member will fail on purpose: {}", text);
+    LOG.warn("failpoints are armed, this member will fail on purpose: {}", text);
   }
 
-  /** The process passes this place. May not return, or throw what was armed. */
+  /** Runs the action armed for this point, if any. May throw or kill the process. */
   public static void pass(Failpoint point) {
     Map<Failpoint, Terms> points = armed;
     if (points != null) {
@@ -55,9 +55,9 @@ public final class Failpoints {
   }
 
   /**
-   * Arms what stands in a file, now and whenever it changes; nothing where it is empty.
+   * Arms the failpoints listed in a file, now and whenever it changes. An empty file disarms all.
    *
-   * @throws IllegalArgumentException what stands there now is not understood
+   * @throws IllegalArgumentException if the initial content is invalid
    */
   public static void follow(Path file) throws IOException {
     String first = Files.readString(file).strip();
@@ -76,7 +76,7 @@ public final class Failpoints {
                 rearm(now);
               }
             } catch (IOException | IllegalArgumentException e) {
-              LOG.warn("failpoints stay as they were: {}", e.toString());
+              LOG.warn("failed to reload failpoints, keeping the previous ones: {}", e.toString());
             } catch (InterruptedException e) {
               return;
             }

@@ -10,22 +10,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What happens each time that a failpoint is passed, in gofail's words: {@code ACTION}, {@code
- * N*ACTION} for the first N times, and {@code ->} before what comes after them. {@code
- * 99*off->kill} ends the process at the hundredth time. Actions are
+ * The actions of one failpoint, in gofail's syntax: {@code ACTION}, {@code N*ACTION} for the first
+ * N hits, and {@code ->} to chain terms. {@code 99*off->kill} kills the process at the hundredth
+ * hit. The actions are:
  *
  * <ul>
- *   <li>{@code off}: nothing;
- *   <li>{@code kill}: the process ends at once, as by SIGKILL (not gofail's);
- *   <li>{@code panic}: an Error is thrown, as by a defect;
- *   <li>{@code return("text")}: an I/O error is thrown, as by a disk;
- *   <li>{@code sleep(100)}: so many milliseconds pass.
+ *   <li>{@code off}: does nothing;
+ *   <li>{@code kill}: exits immediately, like SIGKILL (not in gofail);
+ *   <li>{@code panic}: throws an Error, like a bug;
+ *   <li>{@code return("text")}: throws an I/O error, like a failing disk;
+ *   <li>{@code sleep(100)}: sleeps for that many milliseconds.
  * </ul>
  */
 final class Terms {
   private static final Logger LOG = LoggerFactory.getLogger(Terms.class);
 
-  /** As a shell reports SIGKILL. */
   private static final int KILLED = 137;
 
   private static final Pattern TERM =
@@ -62,8 +61,8 @@ final class Terms {
       throw new IllegalArgumentException(
           "'"
               + text
-              + "' is not an action of a failpoint: off, kill, panic, return(\"text\") or"
-              + " sleep(MILLISECONDS), with N* before it for the first N times");
+              + "' is not a failpoint action: use off, kill, panic, return(\"text\") or"
+              + " sleep(MILLISECONDS), prefixed with N* for the first N times");
     }
     String times = matcher.group(1);
     Action action =
@@ -90,7 +89,7 @@ final class Terms {
     switch (term.action) {
       case OFF -> {}
       case KILL -> Runtime.getRuntime().halt(KILLED);
-      case PANIC -> throw new AssertionError("failpoint " + point.label() + " was told to panic");
+      case PANIC -> throw new AssertionError("failpoint " + point.label() + " panicked");
       case RETURN ->
           throw new UncheckedIOException(
               new IOException("failpoint " + point.label() + ": " + term.argument));
@@ -110,7 +109,7 @@ final class Terms {
   }
 
   private static void sleep(Failpoint point, long millis) {
-    LOG.info("failpoint {} sleeps millis={}", point.label(), millis);
+    LOG.info("failpoint {} sleeping millis={}", point.label(), millis);
     try {
       Thread.sleep(millis);
     } catch (InterruptedException e) {

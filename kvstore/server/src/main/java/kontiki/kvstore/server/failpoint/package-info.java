@@ -1,4 +1,4 @@
-/** Places at which a member can be made to fail on purpose; see {@link Failpoint}. */
+/** Failure injection for tests; see {@link Failpoint}. */
 @NullMarked
 package kontiki.kvstore.server.failpoint;
 

@@ -11,8 +11,8 @@ import kontiki.kvstore.mvcc.RangeAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RangeAnswer} as gRPC takes it: written straight into the connection's buffers. Only who
- * reads it instead, in this process, holds it in memory. Closing closes the answer.
+ * Adapts a {@link RangeAnswer} for gRPC, which drains it directly into the connection's buffers. It
+ * is buffered in memory only for in-process readers. Closing the stream closes the response.
  */
 final class AnswerStream extends InputStream implements Drainable, KnownLength {
   private final RangeAnswer answer;

@@ -61,13 +61,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users, roles and logins. Changes go through the log, which is where it is decided whether the
- * caller may; passwords are hashed and checked here and never reach it. Calls may block.
+ * Implements the Auth API: users, roles and logins. Changes go through the raft log and are
+ * authorized when applied. Passwords are hashed and verified here, so plaintext never reaches the
+ * log. Calls may block.
  */
 public final class AuthService extends AuthGrpc.AuthImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AuthService.class);
 
-  /** What the role root can do, as etcd shows it. */
+  /** The permission that etcd reports for the root role. */
   private static final Permission EVERYTHING =
       Permission.newBuilder()
           .setPermType(Permission.Type.READWRITE)
@@ -126,11 +127,11 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
       if (node.store().auth().revision() == revision) {
         return response;
       }
-      // The password that was checked may be an old one by now.
+      // The password may have changed since it was verified, so retry.
     }
   }
 
-  /** The revision of users and roles that the password is good for. */
+  /** Verifies the password and returns the auth revision at which it is valid. */
   private long checkPassword(AuthenticateRequest request) {
     AuthState auth = node.store().auth();
     if (!auth.enabled()) {
@@ -141,7 +142,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
       throw new RefusedException(EtcdError.NO_PASSWORD_USER);
     }
     if (user == null || !passwords.matches(user.getPassword(), request.getPassword())) {
-      LOG.debug("login refused user={}", request.getName());
+      LOG.debug("authentication failed user={}", request.getName());
       throw new RefusedException(EtcdError.AUTH_FAILED);
     }
     return auth.revision();
@@ -317,7 +318,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     Replies.whenDone(gate.propose(new Command.Auth(wanted)), type, client);
   }
 
-  /** Answers from a state that has everything that was acknowledged before. */
+  /** Responds from a linearizable view of the store. */
   private <T> void read(Function<StoreView, T> answer, StreamObserver<T> client) {
     Replies.now(
         () -> {

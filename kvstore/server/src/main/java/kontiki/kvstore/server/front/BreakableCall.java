@@ -8,9 +8,9 @@ import io.grpc.Status;
 import java.util.function.Consumer;
 
 /**
- * A stream that the member can end at any moment, whatever its service is doing: the client hears
- * why at once, and the service hears what it hears when a client goes away. What it still sends is
- * dropped. Safe for many threads.
+ * A streaming call that the server can abort at any time, whatever its service is doing. The client
+ * gets the status immediately, and the service sees a cancellation. Later messages are dropped.
+ * Thread-safe.
  */
 final class BreakableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   private final Consumer<BreakableCall<?, ?>> onEnd;
@@ -18,20 +18,20 @@ final class BreakableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   private boolean ended;
 
   /**
-   * @param onEnd told once or more when the stream is over
+   * @param onEnd called at least once when the stream closes
    */
   BreakableCall(ServerCall<Q, R> call, Consumer<BreakableCall<?, ?>> onEnd) {
     super(call);
     this.onEnd = onEnd;
   }
 
-  /** What gRPC tells the service from now on, one thing at a time. */
+  /** Wraps the service's listener so that its callbacks are serialized. */
   ServerCall.Listener<Q> listen(ServerCall.Listener<Q> listener) {
     service = new Heard(listener);
     return service;
   }
 
-  /** Blocks while the service handles what it heard before. */
+  /** Aborts the call. Blocks while the service is handling an earlier callback. */
   void breakOff(Status reason) {
     close(reason, new Metadata());
     service.onCancel();

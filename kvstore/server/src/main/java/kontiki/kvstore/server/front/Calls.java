@@ -20,10 +20,10 @@ import kontiki.kvstore.server.telemetry.Trace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees every call from its begin to its end: counts it, and tells the {@link RequestLog} of those
- * with a single answer. Streams are not logged: they last as long as their client pleases. A client
- * may have any number of calls on a connection, so it is here that all of them together are
- * bounded: one more is refused. Thread-safe; a call's end is seen by the thread that answers.
+ * Tracks every call from start to finish: records metrics and passes unary calls to the {@link
+ * RequestLog}. Streams are not logged, because the client controls their duration. Also limits the
+ * total number of open calls, since one connection may carry any number. Thread-safe; completion is
+ * recorded on the responding thread.
  */
 public final class Calls implements ServerInterceptor {
   private final RpcMeters meters;
@@ -33,8 +33,8 @@ public final class Calls implements ServerInterceptor {
   private final AtomicLong open = new AtomicLong();
 
   /**
-   * @param nanoTime as {@link System#nanoTime}
-   * @param most calls at a time
+   * @param nanoTime a clock like {@link System#nanoTime}
+   * @param most the maximum number of concurrent calls
    */
   public Calls(RpcMeters meters, RequestLog log, LongSupplier nanoTime, long most) {
     this.most = most;
@@ -85,7 +85,7 @@ public final class Calls implements ServerInterceptor {
           super.onMessage(message);
         }
 
-        /** Here gRPC runs the service of a call with a single request. */
+        /** gRPC invokes the service method of a unary call from this callback. */
         @Override
         public void onHalfClose() {
           if (trace == null) {
@@ -95,7 +95,7 @@ public final class Calls implements ServerInterceptor {
           }
         }
 
-        /** The client waits no longer; whether the service still answers is not certain. */
+        /** The client stopped waiting; the service may or may not still respond. */
         @Override
         public void onCancel() {
           end(Status.Code.CANCELLED);
@@ -136,7 +136,7 @@ public final class Calls implements ServerInterceptor {
     }
   }
 
-  /** Protobuf keeps what it has counted, and has to count it anyway. */
+  /** Protobuf caches the size and has to compute it anyway. */
   private static int size(Object message) {
     return message instanceof MessageLite known ? known.getSerializedSize() : 0;
   }

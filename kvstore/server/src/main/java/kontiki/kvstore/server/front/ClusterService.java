@@ -28,9 +28,12 @@ import kontiki.kvstore.server.membership.MemberIds;
 import kontiki.kvstore.server.membership.Membership;
 import kontiki.kvstore.server.raft.RaftNode;
 
-/** Who the members are, and who shall be. Headers carry no revision, as etcd's. */
+/**
+ * Implements the Cluster API: lists and changes members. As in etcd, response headers have no
+ * revision.
+ */
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
-  /** Members that listen at {@code http://} URLs do not prove who they are. */
+  /** Peers that listen on {@code http://} URLs are not authenticated. */
   private static final Set<String> SCHEMES = Set.of("https", "http");
 
   private final RaftNode node;

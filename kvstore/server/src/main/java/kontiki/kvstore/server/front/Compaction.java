@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees what compactions made unreadable, step by step with pauses between, on a thread of its own,
- * so that requests go on meanwhile. Safe for many threads.
+ * Physically removes compacted versions on a background thread, in steps with pauses so that
+ * requests are not blocked. Thread-safe.
  */
 public final class Compaction implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
 
-  /** A full disk, for example, is not asked again at once. */
+  /** Backs off after a failure such as a full disk. */
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
 
   private final Supplier<MvccStore> store;
@@ -44,8 +44,8 @@ public final class Compaction implements AutoCloseable {
   private record Waiter(long revision, CompletableFuture<Void> future) {}
 
   /**
-   * @param stepRecords records of history looked at in one step
-   * @param pause between two steps
+   * @param stepRecords history records scanned per step
+   * @param pause the pause between steps
    */
   public Compaction(Supplier<MvccStore> store, int stepRecords, Duration pause) {
     this.store = store;
@@ -58,7 +58,7 @@ public final class Compaction implements AutoCloseable {
     thread.start();
   }
 
-  /** The store was compacted at this revision; nothing is removed yet. */
+  /** Schedules the removal of data after the store was compacted at this revision. */
   public void compacted(long revision) {
     lock.lock();
     try {
@@ -71,9 +71,7 @@ public final class Compaction implements AutoCloseable {
     }
   }
 
-  /**
-   * Another state is in use, compacted at this revision: nobody knows how much of it is removed.
-   */
+  /** Restarts the removal after a snapshot is installed, since its progress there is unknown. */
   public void replaced(long revision) {
     lock.lock();
     try {
@@ -85,7 +83,9 @@ public final class Compaction implements AutoCloseable {
     }
   }
 
-  /** Completes when everything that a compaction at {@code revision} removes is gone. */
+  /**
+   * Returns a future that completes when all data compacted at {@code revision} has been removed.
+   */
   public CompletableFuture<Void> reaches(long revision) {
     Waiter waiter = new Waiter(revision, new CompletableFuture<>());
     lock.lock();
@@ -101,17 +101,17 @@ public final class Compaction implements AutoCloseable {
     return waiter.future;
   }
 
-  /** Old versions that are gone. */
+  /** Returns the number of old versions removed. */
   public long removedCount() {
     return removed.sum();
   }
 
-  /** How long whole compactions took, pauses included. */
+  /** Returns the durations of whole compactions, including pauses. */
   public Histogram durations() {
     return durations;
   }
 
-  /** How long single steps took. */
+  /** Returns the durations of single steps. */
   public Histogram steps() {
     return steps;
   }
@@ -151,12 +151,12 @@ public final class Compaction implements AutoCloseable {
     }
   }
 
-  /** Returns false when the thread must end. */
+  /** Returns false if the thread must exit. */
   private boolean goesOn(long target) {
     try {
       return removeUpTo(target);
     } catch (RuntimeException e) {
-      LOG.warn("the compaction failed, will go on where it ended revision={}", target, e);
+      LOG.warn("compaction failed, will resume revision={}", target, e);
       return rest(AFTER_FAILURE);
     }
   }
@@ -192,7 +192,7 @@ public final class Compaction implements AutoCloseable {
       MvccStore now = store.get();
       return step(new Compactor(now.engine())) && reached(target, now);
     } catch (StoreClosedException e) {
-      // Another state has taken its place, or the member ends.
+      // A snapshot replaced the store, or the member is stopping.
       return false;
     }
   }
@@ -207,7 +207,7 @@ public final class Compaction implements AutoCloseable {
     return finished;
   }
 
-  /** False where another state has taken the place of the one that was worked on. */
+  /** Completes the waiters. Returns false if a snapshot replaced the store in the meantime. */
   private boolean reached(long target, MvccStore worked) {
     List<Waiter> done;
     lock.lock();

@@ -11,19 +11,19 @@ import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.server.EtcdVersion;
 
 /**
- * What this server says of downgrades. It checks the target as etcd does, and then says what is
- * true: it has one storage format, so there is nothing to prepare. Pure.
+ * Handles Downgrade requests. Validates the target version as etcd does, then reports that this
+ * server has a single storage format and nothing to prepare. Stateless.
  */
 final class DowngradeAnswers {
   private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)(\\.\\d+)?([-+].*)?");
 
   private DowngradeAnswers() {}
 
-  /** Throws RefusedException or StatusRuntimeException where there is nothing to answer. */
+  /** Returns the response, or throws RefusedException or StatusRuntimeException. */
   static DowngradeResponse answer(DowngradeRequest request, ResponseHeader header) {
     return switch (request.getAction()) {
       case VALIDATE, ENABLE -> throw refusal(request.getVersion());
-      // etcd says so too where no downgrade is under way.
+      // etcd also returns success when no downgrade is in progress.
       case CANCEL ->
           DowngradeResponse.newBuilder().setHeader(header).setVersion(clusterVersion()).build();
       case UNRECOGNIZED ->
@@ -42,7 +42,7 @@ final class DowngradeAnswers {
     }
     return Status.FAILED_PRECONDITION
         .withDescription(
-            "this server has one storage format and no downgrade: to move to etcd "
+            "this server has one storage format and does not support downgrades: to move to etcd "
                 + wanted
                 + ", save a snapshot and restore it there")
         .asRuntimeException();

@@ -3,13 +3,13 @@ package kontiki.kvstore.server.front;
 import java.time.Duration;
 
 /**
- * What one request may ask for.
+ * Limits on client requests.
  *
- * @param maxRequestBytes of one request
- * @param maxTxnOps operations in each list of a transaction
- * @param minLeaseTtlSeconds shorter leases are lengthened to this
- * @param noLeaderTimeout after which streams that want a leader are ended
- * @param maxRangeBytes that one range may hold in memory
+ * @param maxRequestBytes maximum size of a request
+ * @param maxTxnOps maximum operations in each list of a transaction
+ * @param minLeaseTtlSeconds shorter lease TTLs are raised to this
+ * @param noLeaderTimeout time without a leader after which streams that require one are closed
+ * @param maxRangeBytes maximum memory for one range response
  */
 public record FrontLimits(
     int maxRequestBytes,
@@ -17,6 +17,6 @@ public record FrontLimits(
     long minLeaseTtlSeconds,
     Duration noLeaderTimeout,
     long maxRangeBytes) {
-  /** etcd's longest lease, in seconds. */
+  /** etcd's maximum lease TTL. */
   static final long MAX_LEASE_TTL_SECONDS = 9_000_000_000L;
 }

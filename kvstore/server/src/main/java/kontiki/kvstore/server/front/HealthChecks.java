@@ -14,9 +14,9 @@ import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.raft.RaftNode;
 import org.jspecify.annotations.Nullable;
 
-/** The checks behind /health, /livez and /readyz, under etcd's names. Blocks; thread-safe. */
+/** The checks behind /health, /livez and /readyz, named as in etcd. Blocking and thread-safe. */
 final class HealthChecks {
-  /** How a check went; {@code why} is empty where it is well. */
+  /** The result of a check. The reason is empty if it passed. */
   record Result(String name, String why) {
     boolean ok() {
       return why.isEmpty();
@@ -31,7 +31,7 @@ final class HealthChecks {
   private final Map<String, Map<String, Supplier<String>>> checks = new LinkedHashMap<>();
 
   /**
-   * @param learner this member has no vote
+   * @param learner whether this member is a learner
    */
   HealthChecks(RaftNode node, BooleanSupplier learner) {
     this.node = node;
@@ -47,9 +47,10 @@ final class HealthChecks {
   }
 
   /**
-   * Runs the checks of a path: {@code /readyz}, or one of its own, {@code /readyz/data_corruption}.
+   * Runs the checks for a path: a group such as {@code /readyz}, or a single check such as {@code
+   * /readyz/data_corruption}.
    *
-   * @return null where there is no such path
+   * @return null if the path is unknown
    */
   @Nullable List<Result> run(String path, Collection<String> excluded) {
     Map<String, Supplier<String>> all = checks.get(path);
@@ -69,7 +70,7 @@ final class HealthChecks {
     return check == null ? null : List.of(new Result(name, check.get()));
   }
 
-  /** What /health says; empty where the member is healthy. */
+  /** Returns the failure reason for /health, or an empty string if the member is healthy. */
   String health(boolean serializable, Collection<String> excludedAlarms) {
     for (AlarmMember alarm : alarms()) {
       if (!excludedAlarms.contains(alarm.getAlarm().name())) {

@@ -13,11 +13,11 @@ import kontiki.kvstore.api.pb.HealthCheckResponse.ServingStatus;
 import kontiki.kvstore.api.pb.HealthGrpc;
 
 /**
- * gRPC's own health question: this member, the service without a name, serves while it knows a
- * leader. Safe for many threads; {@link #tick} is called regularly.
+ * Implements the gRPC health checking protocol. The unnamed service, which stands for this member,
+ * is SERVING while there is a known leader. Thread-safe; {@link #tick} must be called periodically.
  */
 public final class HealthService extends HealthGrpc.HealthImplBase {
-  /** At one member. */
+  /** Per member. */
   static final int WATCHERS = 1024;
 
   private final BooleanSupplier serving;
@@ -50,7 +50,7 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
     watcher.tell();
   }
 
-  /** Tells the watchers what has changed. */
+  /** Notifies watchers of status changes. */
   public void tick() {
     watchers.forEach(Watcher::tell);
   }
@@ -73,7 +73,7 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
       this.known = known;
     }
 
-    /** A client that does not read is told when it reads again. */
+    /** A client that is not reading gets the update once it is ready again. */
     synchronized void tell() {
       ServingStatus status = known ? now() : ServingStatus.SERVICE_UNKNOWN;
       boolean first = told == ServingStatus.UNKNOWN;

@@ -15,7 +15,7 @@ import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.HttpHandler;
 
-/** What a member answers over plain HTTP requests on its client port. Safe for many threads. */
+/** Serves the non-gRPC HTTP requests on the client port. Thread-safe. */
 public final class HttpFront implements HttpHandler {
   private static final Headers JSON = Headers.of("content-type", "application/json");
   private static final Headers METRICS =
@@ -26,7 +26,7 @@ public final class HttpFront implements HttpHandler {
   private final Gateway gateway;
 
   /**
-   * @param learner this member has no vote
+   * @param learner whether this member is a learner
    */
   public HttpFront(RaftNode node, BooleanSupplier learner, Metrics metrics, Gateway gateway) {
     this.checks = new HealthChecks(node, learner);
@@ -43,7 +43,7 @@ public final class HttpFront implements HttpHandler {
     }
   }
 
-  /** Health, metrics and version alone. */
+  /** Returns a handler that serves only health, metrics and version. */
   public HttpHandler withoutGateway() {
     return this::page;
   }

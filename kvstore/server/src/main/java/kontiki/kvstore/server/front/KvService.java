@@ -36,11 +36,11 @@ import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.telemetry.Trace;
 
 /**
- * Key-value requests. Writes go to the proposer and are answered by the thread that applies; reads
- * run on a thread of their own, which may block, after a barrier unless they are serializable.
+ * Implements the KV API. Writes are proposed to raft and completed on the apply thread. Reads run
+ * on a background thread that may block, after a read barrier unless they are serializable.
  */
 public final class KvService extends KVGrpc.KVImplBase {
-  /** These methods hand their work on; all others may wait. */
+  /** Methods that hand off their work to another thread. All others may block. */
   private static final Set<String> ONLY_HAND_ON =
       Set.of(
           KVGrpc.getRangeMethod().getFullMethodName(),
@@ -48,7 +48,7 @@ public final class KvService extends KVGrpc.KVImplBase {
           KVGrpc.getDeleteRangeMethod().getFullMethodName(),
           KVGrpc.getTxnMethod().getFullMethodName());
 
-  /** What etcd's log entry has around a write; its limit is one of entries. */
+  /** Overhead of a write in an etcd log entry; etcd applies the size limit to the entry. */
   private static final int ENVELOPE_BYTES = 18;
 
   private final RaftNode node;
@@ -74,14 +74,14 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   /**
-   * Whether a call of this method hands its request on and waits for nothing. Who makes it may have
-   * to be found out first, while users count.
+   * Returns whether the method hands off its request without blocking. False while auth is enabled,
+   * because authenticating the caller may block.
    */
   public boolean neverBlocks(String method) {
     return ONLY_HAND_ON.contains(method) && !node.store().auth().enabled();
   }
 
-  /** The service for the wire: ranges are sent as they lie in the store. */
+  /** Returns the service definition that sends ranges in their stored encoding. */
   ServerServiceDefinition onWire() {
     return new WireAnswers(bindService())
         .with(KVGrpc.getRangeMethod(), ServerCalls.asyncUnaryCall(this::encodedRange))
@@ -125,8 +125,8 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   /**
-   * Answers on a thread of its own, once what is read there is no older than the request, unless
-   * that does not matter. This thread only hands on.
+   * Runs a read on a background thread, after a read barrier unless it is serializable. Does not
+   * block the calling thread.
    */
   private <T> void read(
       boolean serializable, Function<StoreView, T> reading, StreamObserver<T> client) {
@@ -172,7 +172,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
   }
 
-  /** A view that the caller may read the range of, and that its holder closes. */
+  /** Opens a view and checks that the client may read the range. The caller must close the view. */
   private StoreView permitted(RangeRequest request) {
     StoreView view = node.store().view();
     try {
@@ -230,9 +230,9 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   /**
-   * A plain range takes what is negative for now; in a transaction it is older than all that is
-   * kept, as in etcd. That is decided here and not where the transaction is applied, because
-   * members of every version must apply the same.
+   * As in etcd, a negative revision means the latest in a plain range, but is treated as compacted
+   * in a transaction. The check is here rather than at apply time, because members of all versions
+   * must apply entries identically.
    */
   private static void checkRevisions(TxnRequest txn, long oldest) {
     for (List<RequestOp> ops : List.of(txn.getSuccessList(), txn.getFailureList())) {
@@ -273,7 +273,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     return response;
   }
 
-  /** Waits until what is read here is no older than the request, unless that does not matter. */
+  /** Waits for a read barrier unless the read is serializable. */
   private void confirm(boolean serializable) {
     if (!serializable) {
       Trace.enter(Trace.Step.INDEX);
@@ -314,8 +314,8 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   /**
-   * How many keys it may answer; 2 stands for any number. One is as small as the request that wrote
-   * it and needs no bound, as in the updates of Kubernetes.
+   * Returns how many keys the response may hold, where 2 or more means any number. A single key, as
+   * in Kubernetes updates, is no larger than the request that wrote it and needs no limit.
    */
   private static int readable(TxnRequest txn) {
     return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())

@@ -17,9 +17,9 @@ import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.server.raft.Role;
 
 /**
- * Keeps the promise to clients that want no answer without a leader: any call of theirs is refused
- * while there is none, and their streams are ended when there has been none for too long, so that
- * they go to a member of the majority. Safe for many threads; {@link #tick} is called regularly.
+ * Tracks the leader and enforces the require-leader metadata. Such calls are rejected while there
+ * is no leader, and such streams are closed after a timeout without one, so that clients move to a
+ * member of the majority. Thread-safe; {@link #tick} must be called periodically.
  */
 public final class LeaderWatch implements ServerInterceptor {
   private static final Metadata.Key<String> HAS_LEADER =
@@ -35,7 +35,7 @@ public final class LeaderWatch implements ServerInterceptor {
   private final AtomicLong changes = new AtomicLong();
 
   /**
-   * @param background runs what may block
+   * @param background runs tasks that may block
    */
   public LeaderWatch(Supplier<Role> role, Executor background, Duration timeout) {
     this.role = role;
@@ -61,17 +61,17 @@ public final class LeaderWatch implements ServerInterceptor {
     return stream.listen(next.startCall(stream, headers));
   }
 
-  /** How often another leader was seen. */
+  /** Returns the number of leader changes seen. */
   public long changes() {
     return changes.get();
   }
 
-  /** Has the task run with each {@link #tick}. */
+  /** Registers a task to run on every {@link #tick}. */
   public void onTick(Runnable task) {
     tasks.add(task);
   }
 
-  /** Called by one thread, several times in the timeout. */
+  /** Must be called by one thread, several times per timeout. */
   public void tick() {
     tasks.forEach(Runnable::run);
     Role now = role.get();

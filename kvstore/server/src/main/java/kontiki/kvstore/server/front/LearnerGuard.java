@@ -14,7 +14,10 @@ import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 
-/** A learner answers serializable ranges, and what is asked about itself; it refuses the rest. */
+/**
+ * On a learner, rejects all RPCs except serializable ranges, status, snapshot, member list and
+ * health checks.
+ */
 public final class LearnerGuard implements ServerInterceptor {
   private static final Set<String> ALLOWED =
       Set.of(

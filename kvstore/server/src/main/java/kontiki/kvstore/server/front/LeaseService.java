@@ -33,8 +33,8 @@ import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.Role;
 
 /**
- * Lease requests. Grants and revocations go through the log; renewals and remaining times are the
- * leader's, which is asked where it is another member. Calls may block.
+ * Implements the Lease API. Grants and revocations go through the raft log. Renewals and TTL
+ * queries are served by the leader, and other members forward them. Calls may block.
  */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private static final long NOT_LEADER = -2;
@@ -49,7 +49,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private final LongSupplier ids;
 
   /**
-   * @param ids gives positive numbers that no member has used for a lease
+   * @param ids supplies positive lease IDs that no member has used
    */
   public LeaseService(
       RaftNode node,
@@ -99,7 +99,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         }
         try {
           checkRenewal(request.getID());
-          // First the header: a lease that ends at a later revision was renewed before that.
+          // Take the header first, so that a lease that expires at a later revision was renewed
+          // before it.
           LeaseKeepAliveResponse.Builder response =
               LeaseKeepAliveResponse.newBuilder().setHeader(header()).setID(request.getID());
           long ttl = fromLeader(new PeerMessage.LeaseRenew(request.getID()));
@@ -178,14 +179,18 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         client);
   }
 
-  /** Answers another member, or this one: as {@link PeerMessage} says, in 8 bytes. May block. */
+  /**
+   * Handles a local or forwarded lease request. Returns 8 bytes, as specified in {@link
+   * PeerMessage}. May block.
+   */
   public byte[] answer(PeerMessage message) {
     return ByteBuffer.allocate(Long.BYTES).putLong(ask(message)).array();
   }
 
   /**
-   * The clocks of this member count while it leads, and it may have been replaced without knowing:
-   * a majority is asked first. The same question shows what was granted elsewhere a moment ago.
+   * This member's lease timers are valid only while it is the leader, and it may have been deposed
+   * without noticing, so a quorum must confirm first. The same barrier makes recent grants through
+   * other members visible.
    */
   private long ask(PeerMessage message) {
     Role before = node.role();
@@ -200,11 +205,11 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     return switch (message) {
       case PeerMessage.LeaseRenew renew -> lessor.renew(renew.id());
       case PeerMessage.LeaseRemaining remaining -> lessor.remainingMillis(remaining.id());
-      default -> throw new IllegalArgumentException("not about leases: " + message);
+      default -> throw new IllegalArgumentException("not a lease message: " + message);
     };
   }
 
-  /** Asks the leader, whoever it is, until it answers or the time is over. */
+  /** Sends the request to the current leader, retrying until it responds or the timeout expires. */
   private long fromLeader(PeerMessage message) {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(ASK_TIMEOUT_SECONDS);
     while (true) {
@@ -232,7 +237,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     try {
       return node.ask(role.leader(), message).get(ASK_TIMEOUT_SECONDS, TimeUnit.SECONDS).getLong();
     } catch (ExecutionException | TimeoutException e) {
-      // The leader may be gone: look for the next one.
+      // The leader may be down; retry with the next one.
       return NOT_LEADER;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

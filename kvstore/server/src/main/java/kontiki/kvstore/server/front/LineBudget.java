@@ -2,7 +2,7 @@ package kontiki.kvstore.server.front;
 
 import java.util.concurrent.TimeUnit;
 
-/** Bounds how many lines are written in a second. Thread-safe. */
+/** Limits the number of log lines per second. Thread-safe. */
 final class LineBudget {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -17,10 +17,10 @@ final class LineBudget {
   }
 
   /**
-   * Whether a line may be written now.
+   * Tries to acquire a permit for one line.
    *
-   * @param now of {@link System#nanoTime}
-   * @return how many lines were left out before this one, or -1: leave it out
+   * @param now from {@link System#nanoTime}
+   * @return the number of lines suppressed before this one, or -1 if this line must be suppressed
    */
   synchronized int take(long now) {
     if (!begun || now - since >= SECOND) {

@@ -42,7 +42,10 @@ import kontiki.kvstore.server.raft.Role;
 import kontiki.kvstore.server.snapshot.Snapshots;
 import kontiki.kvstore.server.snapshot.Snapshots.Snapshot;
 
-/** What operators ask of one member. */
+/**
+ * Implements the Maintenance API: status, alarms, defragmentation, hashes, snapshots and leader
+ * transfer.
+ */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -119,7 +122,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     }
   }
 
-  /** Gives back space beside the requests: nothing stops meanwhile. */
+  /** Reclaims space without blocking other requests. */
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> client) {
     Replies.now(
@@ -239,7 +242,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     return node.store().ids().header(state.revision(), state.appliedTerm());
   }
 
-  /** As etcd prints an alarm. */
+  /** Formats an alarm as etcd does. */
   private static String alarmText(AlarmMember alarm) {
     return "memberID:"
         + Long.toUnsignedString(alarm.getMemberID())

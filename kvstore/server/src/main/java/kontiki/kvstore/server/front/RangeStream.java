@@ -13,11 +13,11 @@ import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.StoreView;
 
 /**
- * Sends a range piece by piece as its client takes it, all of one revision: memory is one piece,
- * however large the range is. Runs on the call's own threads, one at a time.
+ * Streams a range in chunks from a single revision, at the client's pace. Holds one chunk in memory
+ * regardless of the range size. Runs on the call's threads, one at a time.
  */
 final class RangeStream {
-  /** In one process together: each keeps old data of the engine from being removed. */
+  /** Limit per process. Each stream keeps the storage engine from removing old data. */
   static final int STREAMS = 256;
 
   private static final int CHUNK_BYTES = 256 << 10;
@@ -32,7 +32,7 @@ final class RangeStream {
     this.client = client;
   }
 
-  /** Refuses what a stream cannot do, in etcd's words: what needs every key before the first. */
+  /** Rejects, with etcd's messages, options that need all keys before the first can be sent. */
   static void check(RangeRequest request) {
     boolean inOrder =
         request.getSortOrder() == SortOrder.NONE
@@ -54,8 +54,8 @@ final class RangeStream {
   }
 
   /**
-   * @param view is the stream's from now on
-   * @throws RefusedException the revision cannot be read, or there are too many streams
+   * @param view the stream takes ownership of it
+   * @throws RefusedException if the revision cannot be read or there are too many streams
    */
   static void start(StoreView view, RangeRequest request, ServerCallStreamObserver<Object> client) {
     if (!PERMITS.tryAcquire()) {
@@ -90,7 +90,7 @@ final class RangeStream {
     }
   }
 
-  /** Frees the view; also for a client that went away. */
+  /** Releases the view. Also called when the client cancels. */
   private synchronized void end() {
     if (!ended) {
       ended = true;

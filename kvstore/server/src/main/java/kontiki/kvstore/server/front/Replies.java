@@ -14,16 +14,16 @@ import kontiki.kvstore.mvcc.StoreClosedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the outcome of a request to its client. */
+/** Sends the result of a request to its gRPC client. */
 final class Replies {
   private static final Logger LOG = LoggerFactory.getLogger(Replies.class);
 
   private Replies() {}
 
   /**
-   * Answers when the future completes, on the thread that completes it.
+   * Responds when the future completes, on the completing thread.
    *
-   * @param <T> the type of response that the state machine gives to this kind of command
+   * @param <T> the response type that the state machine returns for this command
    */
   static <T extends MessageLite> void whenDone(
       CompletableFuture<Outcome> outcome, Class<T> type, StreamObserver<T> client) {
@@ -36,7 +36,7 @@ final class Replies {
           switch (done) {
             case Outcome.Done answered -> send(type.cast(answered.response()), client);
             case Outcome.Refused refused -> client.onError(refused.error().asException());
-            // It took effect, and its answer was lost with the state it was made on.
+            // The command took effect, but its response was lost when the state was replaced.
             case Outcome.Unanswered _ -> client.onError(EtcdError.LEADER_CHANGED.asException());
           }
         });
@@ -47,7 +47,7 @@ final class Replies {
     T get();
   }
 
-  /** Runs {@code answer} now, on this thread, and sends what it gives or why it cannot. */
+  /** Computes the response on the calling thread and sends it, or the error. */
   static <T> void now(Answer<T> answer, StreamObserver<T> client) {
     T response;
     try {
@@ -59,7 +59,7 @@ final class Replies {
     send(response, client);
   }
 
-  /** Waits for a barrier; throws {@link RefusedException} where there is none. Blocks. */
+  /** Blocks on a read barrier; throws {@link RefusedException} if it fails. */
   static void await(CompletableFuture<Outcome> barrier) {
     if (barrier.join() instanceof Outcome.Refused refused) {
       throw new RefusedException(refused.error());

@@ -19,20 +19,20 @@ import kontiki.kvstore.mvcc.RangeAnswer;
 import kontiki.kvstore.server.telemetry.Trace;
 import org.jspecify.annotations.Nullable;
 
-/** What the log says of a request: its id and key, the revision of its answer; never a value. */
+/** Formats a request for the log: its ID, key and response revision. Never includes values. */
 final class RequestLine {
-  /** Longer keys are cut. */
+  /** Longer keys are truncated. */
   static final int KEY_BYTES = 128;
 
   private RequestLine() {}
 
   /**
-   * The line, such as {@code request=6f1c rpc=etcdserverpb.KV/Txn key="/registry/pods/default/a"
-   * revision=12 bytes=31 code=OK ms=2 succeeded=true}; an id that is absent or unusable is {@code
-   * -}, and whether the comparisons held is told of a transaction.
+   * Returns a line such as {@code request=6f1c rpc=etcdserverpb.KV/Txn
+   * key="/registry/pods/default/a" revision=12 bytes=31 code=OK ms=2 succeeded=true}. A missing or
+   * invalid ID is shown as {@code -}, and only transactions have {@code succeeded}.
    *
-   * @param request null where none arrived
-   * @param answer null where none was given; the revision is then 0
+   * @param request null if none was received
+   * @param answer null if none was sent; the revision is then 0
    */
   static String of(
       @Nullable String id,
@@ -67,11 +67,11 @@ final class RequestLine {
   }
 
   /**
-   * What took the time, such as {@code slowest=commit receive_ms=0 queue_ms=2 commit_ms=807
-   * apply_ms=1 answer_ms=0 } with a blank at its end; of a transaction also how many comparisons
-   * and operations it has. Empty where the request takes no steps.
+   * Returns the time per step with a trailing space, such as {@code slowest=commit receive_ms=0
+   * queue_ms=2 commit_ms=807 apply_ms=1 answer_ms=0 }. For a transaction, adds the number of
+   * comparisons and operations. Empty if the request has no steps.
    *
-   * @param now when it ended, of {@link System#nanoTime}
+   * @param now the completion time, from {@link System#nanoTime}
    */
   static String steps(@Nullable Object request, Trace trace, long now) {
     String steps = trace.text(now);
@@ -95,7 +95,7 @@ final class RequestLine {
         : TextFormat.escapeBytes(key.substring(0, KEY_BYTES)) + "...";
   }
 
-  /** The first key that the request names. */
+  /** Returns the first key in the request. */
   private static ByteString keyOf(@Nullable Object request) {
     return switch (request) {
       case RangeRequest range -> range.getKey();
@@ -115,7 +115,7 @@ final class RequestLine {
     };
   }
 
-  /** Every answer of etcd's services has a header, and most have the store's revision in it. */
+  /** Every etcd response has a header, and most headers hold the store's revision. */
   private static long revisionOf(@Nullable Object answer) {
     if (answer instanceof RangeAnswer range) {
       return range.header().getRevision();

@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One line a request with a single answer, with the id that its caller gave it ({@link RequestId}):
- * at level debug, and at level warn where it took longer than the limit, as etcd does; then it says
- * which step was slow. What is logged is put into words only when it is logged. Thread-safe.
+ * Logs one line per unary request with the caller's {@link RequestId}, at debug level. As in etcd,
+ * a slow request is logged as a warning, which also names the slowest step. Lines are formatted
+ * only if they are logged. Thread-safe.
  */
 public final class RequestLog {
-  /** Requests become slow together: more lines a second than this are counted, not written. */
+  /** Slow requests come in bursts, so lines beyond this rate are only counted. */
   static final int SLOW_LINES_PER_SECOND = 10;
 
   private static final Logger LOG = LoggerFactory.getLogger("kontiki.kvstore.access");
@@ -27,11 +27,11 @@ public final class RequestLog {
   private final LineBudget slowLines = new LineBudget(SLOW_LINES_PER_SECOND);
 
   /**
-   * A request that has ended.
+   * A completed request.
    *
-   * @param id null where the caller gave none
-   * @param request null where none arrived
-   * @param answer null where none was given
+   * @param id null if the caller sent none
+   * @param request null if none was received
+   * @param answer null if none was sent
    */
   record Call(
       MethodDescriptor<?, ?> method,
@@ -42,19 +42,19 @@ public final class RequestLog {
       Trace trace) {}
 
   /**
-   * @param slow a request that takes longer is warned of
+   * @param slow requests that take longer are logged as warnings
    */
   public RequestLog(Duration slow) {
     this.slowNanos = slow.toNanos();
   }
 
-  /** Whether a call that took so long is worth a line. */
+  /** Returns whether a call of this duration should be logged. */
   boolean wants(long nanos) {
     return nanos > slowNanos || LOG.isDebugEnabled();
   }
 
   /**
-   * @param now when it ended, and {@code started} when it began, of {@link System#nanoTime}
+   * @param now the completion time; like {@code started}, from {@link System#nanoTime}
    */
   void ended(Call call, long started, long now) {
     long nanos = now - started;
@@ -73,7 +73,7 @@ public final class RequestLog {
     }
   }
 
-  /** Waiting is what these are for. */
+  /** Lock and election calls are expected to block. */
   private static boolean waits(MethodDescriptor<?, ?> method) {
     String service = method.getServiceName();
     return LockGrpc.SERVICE_NAME.equals(service) || ElectionGrpc.SERVICE_NAME.equals(service);

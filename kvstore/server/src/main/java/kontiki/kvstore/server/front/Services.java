@@ -9,16 +9,16 @@ import kontiki.kvstore.server.auth.AuthGate;
 import kontiki.kvstore.server.concurrency.Concurrency;
 import kontiki.kvstore.server.metrics.RpcMeters;
 
-/** All gRPC services of a member, those that it must refuse included. */
+/** Assembles all gRPC services of a member, including those whose calls it rejects. */
 public final class Services {
   private Services() {}
 
   /**
-   * @param rpcs get to know every service
-   * @param calls sees every call
-   * @param gate finds out who makes it, while users count
-   * @param learners refuses what a learner does not answer
-   * @param leaders refuses and ends what wants a leader
+   * @param rpcs every service is registered with these metrics
+   * @param calls tracks every call
+   * @param gate authenticates the caller while auth is enabled
+   * @param learners rejects calls that a learner does not serve
+   * @param leaders rejects and closes calls that require a leader while there is none
    */
   public static List<ServerServiceDefinition> of(
       RpcMeters rpcs,

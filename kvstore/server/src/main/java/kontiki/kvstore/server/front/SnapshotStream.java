@@ -13,8 +13,8 @@ import kontiki.kvstore.api.pb.SnapshotResponse;
 import kontiki.kvstore.server.snapshot.Snapshots.Snapshot;
 
 /**
- * Sends a snapshot as its client takes it: blobs of 32 KiB, and then their SHA-256, as etcd does.
- * Runs on the call's own threads, one at a time.
+ * Streams a snapshot at the client's pace: 32 KiB blobs followed by their SHA-256, as etcd does.
+ * Runs on the call's threads, one at a time.
  */
 final class SnapshotStream {
   private static final int BLOB_BYTES = 32 << 10;
@@ -38,7 +38,7 @@ final class SnapshotStream {
     }
   }
 
-  /** Sends while the client takes. */
+  /** Sends blobs while the client is ready. */
   synchronized void pump() {
     try {
       while (!ended && client.isReady()) {
@@ -56,7 +56,7 @@ final class SnapshotStream {
     }
   }
 
-  /** Frees the file; also for a client that went away. */
+  /** Releases the file. Also called when the client cancels. */
   synchronized void end() {
     if (ended) {
       return;
@@ -65,7 +65,7 @@ final class SnapshotStream {
     try {
       snapshot.close();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot remove a snapshot's file", e);
+      throw new UncheckedIOException("failed to remove the snapshot file", e);
     }
   }
 
@@ -73,7 +73,7 @@ final class SnapshotStream {
     ByteBuffer blob = ByteBuffer.allocate((int) Math.min(BLOB_BYTES, snapshot.size() - sent));
     while (blob.hasRemaining()) {
       if (snapshot.file().read(blob, sent + blob.position()) < 0) {
-        throw new IOException("the snapshot's file has become shorter");
+        throw new IOException("the snapshot file was truncated");
       }
     }
     sent += blob.flip().remaining();

@@ -19,31 +19,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the data within its quota and the disk from running full. What would not fit is refused
- * before it is proposed, and the member raises the NOSPACE alarm through the log: from there on
- * every member refuses it, until the alarm is disarmed. Space is measured from time to time, and
- * what was let through since then counts as used. Safe for many threads.
+ * Enforces the storage quota and keeps the disk from filling up. A write that would not fit is
+ * rejected before it is proposed, and the member raises the NOSPACE alarm through raft; every
+ * member then rejects such writes until the alarm is disarmed. Usage is measured periodically, and
+ * writes admitted since the last measurement count as used. Thread-safe.
  */
 public final class SpaceQuota {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceQuota.class);
 
-  /** What is used without a setting, as in etcd. */
+  /** The default quota, as in etcd. */
   public static final long DEFAULT_BYTES = 2L << 30;
 
-  /** etcd's estimates of what a key and a lease take beside their own bytes. */
+  /** etcd's estimates of the overhead per key and per lease. */
   static final long KEY_OVERHEAD = 256;
 
   static final long LEASE_OVERHEAD = 64;
 
-  /** So much of the disk, or an eighth of a small one, is left to the log and to compactions. */
+  /** Disk space reserved for the raft log and compactions; at most an eighth of the disk. */
   static final long RESERVED_BYTES = 64 << 20;
 
   /**
-   * A measurement.
+   * A measurement of disk usage.
    *
-   * @param usedBytes of the engine, on disk and in its write buffers
-   * @param freeBytes of the file system that it lies on
-   * @param diskBytes its size
+   * @param usedBytes used by the storage engine, on disk and in write buffers
+   * @param freeBytes free on its file system
+   * @param diskBytes the size of that file system
    */
   public record Space(long usedBytes, long freeBytes, long diskBytes) {
     private long reservedBytes() {
@@ -59,7 +59,7 @@ public final class SpaceQuota {
   private long measuredRevision;
 
   /**
-   * @param quotaBytes negative: none
+   * @param quotaBytes negative for no quota
    */
   public SpaceQuota(RaftNode node, long memberId, long quotaBytes, Supplier<Space> measurement) {
     this.node = node;
@@ -69,8 +69,8 @@ public final class SpaceQuota {
   }
 
   /**
-   * Proposes the command where there is room for it. The future completes always. Under the alarm,
-   * whoever raised it, that is what is said first, also to those who may not write: as in etcd.
+   * Proposes the command if there is space for it. The future always completes. As in etcd, while
+   * any member's alarm is active the no-space error takes precedence over permission errors.
    */
   public CompletableFuture<Outcome> propose(Command command) {
     long cost = cost(command);
@@ -86,12 +86,12 @@ public final class SpaceQuota {
     return raise().thenApply(_ -> new Outcome.Refused(EtcdError.NO_SPACE));
   }
 
-  /** Negative: none. */
+  /** Returns the quota; negative if there is none. */
   long bytes() {
     return quotaBytes;
   }
 
-  /** Looks at the disk; raises the alarm where there is no room left. Called by one thread. */
+  /** Measures disk usage and raises the alarm if no space is left. Called by one thread. */
   public void measure() {
     Space space = measurement.get();
     long inQuota = quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes - space.usedBytes;
@@ -102,9 +102,9 @@ public final class SpaceQuota {
     measuredRevision = revision;
     if (isAlarming(inQuota, onDisk, more) && !isRaised(alarm::equals)) {
       LOG.warn(
-          "no space: only reads, deletions and compactions go on; {} used_bytes={} quota_bytes={}"
-              + " disk_free_bytes={}",
-          onDisk <= 0 ? "the disk is nearly full" : "the quota is used up",
+          "no space: only reads, deletions and compactions are allowed; {} used_bytes={}"
+              + " quota_bytes={} disk_free_bytes={}",
+          onDisk <= 0 ? "the disk is nearly full" : "the quota is exceeded",
           space.usedBytes,
           quotaBytes,
           space.freeBytes);
@@ -113,16 +113,16 @@ public final class SpaceQuota {
   }
 
   /**
-   * Whether the member speaks up by itself. A used up quota alarms when something was written, or
-   * is to be: who disarms the alarm finds it disarmed, as in etcd. A full disk always does.
+   * Returns whether a measurement should raise the alarm. A full disk always does. An exceeded
+   * quota does so only on a write, so that a disarmed alarm stays disarmed until then, as in etcd.
    *
-   * @param more something was written since the last look
+   * @param more whether anything was written since the last measurement
    */
   static boolean isAlarming(long inQuota, long onDisk, boolean more) {
     return onDisk <= 0 || (inQuota <= 0 && more);
   }
 
-  /** etcd's estimate of the bytes that a command adds, 0: none. */
+  /** Returns etcd's estimate of the bytes that a command adds, or 0. */
   static long cost(Command command) {
     return switch (command) {
       case Command.Put put -> cost(put.request());

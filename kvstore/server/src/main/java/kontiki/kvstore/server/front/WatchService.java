@@ -21,12 +21,11 @@ import kontiki.kvstore.server.watch.WatchHub;
 import kontiki.kvstore.server.watch.WatchSink;
 import kontiki.kvstore.server.watch.WatchStream;
 
-/**
- * Watch streams: asks whether the client may see what it wants, and hands requests to the {@link
- * WatchHub}.
- */
+/** Implements the Watch API: authorizes requests and passes them to the {@link WatchHub}. */
 public final class WatchService {
-  /** Of one stream on their way to the network, before responses wait in the hub's buffer. */
+  /**
+   * Bytes per stream that may be queued in the transport before responses wait in the hub's buffer.
+   */
   private static final int UNSENT_BYTES = 128 << 10;
 
   private final WatchHub hub;
@@ -67,14 +66,14 @@ public final class WatchService {
         case CREATE_REQUEST -> create(request.getCreateRequest());
         case CANCEL_REQUEST -> hub.cancel(stream, request.getCancelRequest().getWatchId());
         case PROGRESS_REQUEST -> hub.progress(stream);
-        // Of a later version: ignored, as etcd does.
+        // A request type from a newer version is ignored, as in etcd.
         case REQUESTUNION_NOT_SET -> {}
       }
     }
 
     private void create(WatchCreateRequest request) {
       ByteString key = request.getKey().isEmpty() ? KeyRange.ZERO : request.getKey();
-      // A start that never was is refused before the caller is, as in etcd.
+      // As in etcd, an invalid start revision is reported before a permission error.
       if (request.getStartRevision() >= 0) {
         try (StoreView view = node.store().view()) {
           gate.access(view).read(key, request.getRangeEnd());
@@ -94,12 +93,14 @@ public final class WatchService {
       hub.close(stream);
     }
 
-    /** The client has nothing more to ask, and goes on to listen. */
+    /** The client has half-closed the stream and still receives events. */
     @Override
     public void onCompleted() {}
   }
 
-  /** As Go's gRPC prints an error, which is what clients compare the reason with. */
+  /**
+   * Formats an error as Go's gRPC does, because clients compare the cancel reason with that text.
+   */
   private static String goText(Status status) {
     String code =
         switch (status.getCode()) {

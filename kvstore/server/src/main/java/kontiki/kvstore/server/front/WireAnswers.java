@@ -13,9 +13,9 @@ import kontiki.kvstore.mvcc.RangeAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service some of whose methods answer with messages of another type than they declare, but with
- * the same bytes on the wire: large parts are then sent as they lie in memory. Callers, those in
- * this process too, read the declared type.
+ * Builds a gRPC service in which some methods respond with a different type than declared but the
+ * same wire bytes, so that large pre-encoded data is sent as is. Clients, including in-process
+ * ones, read the declared type.
  */
 final class WireAnswers {
   private final ServerServiceDefinition service;
@@ -28,7 +28,7 @@ final class WireAnswers {
     }
   }
 
-  /** Writes any message, and a {@link RangeAnswer}; reads what is declared. */
+  /** Serializes any message or a {@link RangeAnswer}, and parses the declared type. */
   private record AnyMessage(MethodDescriptor.PrototypeMarshaller<?> declared)
       implements MethodDescriptor.PrototypeMarshaller<Object> {
     @Override
@@ -61,7 +61,7 @@ final class WireAnswers {
     this.service = service;
   }
 
-  /** From now on {@code handler} answers the method. */
+  /** Replaces the method's handler with {@code handler}. */
   <Q> WireAnswers with(MethodDescriptor<Q, ?> method, ServerCallHandler<Q, Object> handler) {
     if (!(method.getResponseMarshaller()
         instanceof MethodDescriptor.PrototypeMarshaller<?> declared)) {

@@ -1,4 +1,4 @@
-/** What clients meet: the etcd v3 services, gRPC health, and HTTP. */
+/** The client-facing API: the etcd v3 services, gRPC health and HTTP endpoints. */
 @NullMarked
 package kontiki.kvstore.server.front;
 

@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A body of which one value may have only so many bytes. Used by one thread. */
+/** A request body stream that limits the size of each JSON value. Not thread-safe. */
 final class BoundedBody extends FilterInputStream {
   private final int limit;
   private long read;
@@ -16,12 +16,12 @@ final class BoundedBody extends FilterInputStream {
     this.limit = limit;
   }
 
-  /** True where the whole body has nothing but space in it. */
+  /** Returns true if the body was fully read and held only whitespace. */
   boolean isBlank() {
     return ended && blank;
   }
 
-  /** A value has ended. */
+  /** Resets the byte count for the next value. */
   void nextValue() {
     read = 0;
   }
@@ -41,7 +41,7 @@ final class BoundedBody extends FilterInputStream {
       blank = Character.isWhitespace(into[offset + i]);
     }
     if (read > limit) {
-      throw new IOException("the request's body is larger than " + limit + " bytes");
+      throw new IOException("the request body is larger than " + limit + " bytes");
     }
     return got;
   }

@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 import kontiki.kvstore.api.pb.Member;
 
 /**
- * Who belongs to a cluster of etcd: begins with what its snapshot says, and follows its log. What
- * etcd refuses when it applies an entry changes nothing here either. Used by one thread.
+ * Reconstructs an etcd cluster's membership from its snapshot and WAL. Changes that etcd would
+ * reject at apply time are ignored. Not thread-safe.
  */
 final class EtcdMembers {
   private final TreeMap<Long, Member> members = new TreeMap<>();
@@ -83,17 +83,17 @@ final class EtcdMembers {
     members.computeIfPresent(id, (_, member) -> change.apply(member));
   }
 
-  /** By id. */
+  /** Returns the members ordered by ID. */
   List<Member> all() {
     return List.copyOf(members.values());
   }
 
-  /** Whether this member alone decides what is committed. */
+  /** Returns whether this is the only member, so that it alone decides what is committed. */
   boolean isAlone(long id) {
     return members.size() == 1 && members.containsKey(id);
   }
 
-  /** Keys of etcd's API version 2. */
+  /** Returns the keys in etcd's v2 store. */
   Set<String> version2Keys() {
     return version2Keys;
   }

@@ -12,10 +12,10 @@ import kontiki.kvstore.api.bolt.BoltReader;
 import kontiki.kvstore.api.pb.AlarmMember;
 
 /**
- * What etcd's database says of itself.
+ * Metadata from etcd's bbolt database.
  *
- * @param appliedIndex of the last entry that is in it
- * @param version of its schema, such as {@code 3.6.0}; empty before 3.6
+ * @param appliedIndex the index of the last applied entry
+ * @param version the storage schema version, such as {@code 3.6.0}; empty before 3.6
  */
 record FormerDatabase(Path file, long appliedIndex, String version, List<AlarmMember> alarms) {
 
@@ -23,7 +23,7 @@ record FormerDatabase(Path file, long appliedIndex, String version, List<AlarmMe
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       BoltReader reader = new BoltReader(file);
       if (!reader.buckets().contains("key") || !reader.buckets().contains("meta")) {
-        throw new IOException("it has no keys of etcd's API version 3");
+        throw new IOException("it has no etcd v3 data");
       }
       long[] applied = {0};
       String[] version = {""};
@@ -44,7 +44,7 @@ record FormerDatabase(Path file, long appliedIndex, String version, List<AlarmMe
 
   private static long number(byte[] value) throws IOException {
     if (value.length != Long.BYTES) {
-      throw new IOException("it does not say up to where it goes");
+      throw new IOException("its consistent index is invalid");
     }
     return ByteBuffer.wrap(value).getLong();
   }

@@ -15,25 +15,25 @@ import kontiki.kvstore.api.wal.WalDirectory;
 import kontiki.kvstore.server.StartException;
 
 /**
- * A stopped member of etcd, as its directory tells it: looked through before anything is copied, so
- * that what cannot be taken over is refused at once.
+ * A stopped etcd member, as read from its data directory. It is validated before anything is
+ * copied, so that a directory that cannot be migrated is rejected early.
  *
- * @param logFiles of the log, in order
- * @param members of its cluster
- * @param last index of the newest entry that counts
+ * @param logFiles the WAL files, in order
+ * @param members the members of its cluster
+ * @param last the index of the last committed entry
  */
 record FormerMember(
     EtcdLog log, List<Path> logFiles, FormerDatabase database, List<Member> members, long last) {
 
-  /** Major and minor number of the newest schema that is read here. */
+  /** Major and minor version of the newest supported schema. */
   private static final String NEWEST_SCHEMA = "3.6";
 
-  /** The members of a cluster take some thousand. */
+  /** A snapshot that holds only the membership is a few kilobytes. */
   private static final long MAX_SNAPSHOT_BYTES = 64 << 20;
 
   /**
    * @param root the data directory
-   * @throws StartException it cannot be taken over; says why, and what to do
+   * @throws StartException if it cannot be migrated; the message says why and what to do
    */
   static FormerMember read(Path root) throws IOException {
     Path member = root.resolve("member");
@@ -47,14 +47,14 @@ record FormerMember(
     FormerDatabase database = database(snapshots.resolve("db"));
     RaftPosition snapshot = newestSnapshot(log, snapshots, database);
     if (snapshot.index() > database.appliedIndex()) {
-      // It ended between taking another member's database and putting it in the place of its own.
+      // etcd stopped after receiving another member's database but before moving it into place.
       database = database(snapshots.resolve("%016x.snap.db".formatted(snapshot.index())));
     }
     requireKnownSchema(root, database);
     long known = Math.min(snapshot.index(), database.appliedIndex());
     if (log.last() > known && log.first() > known + 1) {
       throw new DamagedLogException(
-          "the log begins with entry " + log.first() + ", and lacks those after " + known);
+          "the log begins with entry " + log.first() + ", but needs all entries after " + known);
     }
     return follow(root, log, files, database, members(snapshots, snapshot), snapshot.index());
   }
@@ -77,7 +77,7 @@ record FormerMember(
     }
   }
 
-  /** The beginning where there is none. */
+  /** Returns the newest committed snapshot, or position 0 if there is none. */
   private static RaftPosition newestSnapshot(EtcdLog log, Path directory, FormerDatabase database) {
     long committed = Math.max(log.committed(), database.appliedIndex());
     return log.snapshots().reversed().stream()
@@ -93,16 +93,16 @@ record FormerMember(
     }
     Path file = directory.resolve(SnapshotFile.name(snapshot));
     if (Files.size(file) > MAX_SNAPSHOT_BYTES) {
-      throw new IOException(file + " is too large: it must have many keys of etcd's API version 2");
+      throw new IOException(file + " is too large: it probably holds many etcd v2 keys");
     }
     try {
       return new EtcdMembers(Version2Store.parse(SnapshotFile.read(file)));
     } catch (JsonParseException e) {
-      throw new IOException(file + " does not say who the members are", e);
+      throw new IOException(file + " has no valid member list", e);
     }
   }
 
-  /** Goes through the log behind the snapshot: who are the members, and what is committed? */
+  /** Scans the log after the snapshot to find the membership and the last committed entry. */
   private static FormerMember follow(
       Path root,
       EtcdLog log,
@@ -117,8 +117,8 @@ record FormerMember(
         Math.max(snapshot + 1, log.first()),
         log.last(),
         entry -> {
-          // Who is alone has committed whatever is on its disk: clients were told so before the log
-          // said it.
+          // A sole member has committed every entry on its disk: it responds to clients before it
+          // logs the commit index.
           if (entry.index() <= committed
               || (entry.index() == last[0] + 1 && members.isAlone(log.memberId()))) {
             members.apply(read(entry));
@@ -131,7 +131,7 @@ record FormerMember(
     if (members.all().stream().noneMatch(member -> member.getID() == log.memberId())) {
       throw Refusal.removed(root);
     }
-    // Those that a snapshot was restored for and that never ran have the same state, and no more.
+    // Members that were restored from a snapshot and never started all have the same state.
     boolean ran = log.first() > 1 || log.last() > members.all().size();
     if (ran && !members.isAlone(log.memberId())) {
       throw Refusal.several(root, members.all().size());
@@ -151,8 +151,7 @@ record FormerMember(
     try {
       return EntryReader.read(entry);
     } catch (IOException e) {
-      throw new IOException(
-          "entry " + entry.index() + " of the log cannot be understood: " + e.getMessage(), e);
+      throw new IOException("cannot parse log entry " + entry.index() + ": " + e.getMessage(), e);
     }
   }
 }

@@ -11,9 +11,9 @@ import java.util.List;
 import kontiki.kvstore.api.pb.Member;
 
 /**
- * Members as etcd writes them into its log and its snapshots: {@code {"id":1,"peerURLs":["..."],
- * "isLearner":true,"name":"m1","clientURLs":["..."]}}; what is empty may be missing. Wrong forms
- * give a {@link JsonParseException}.
+ * Parses members as etcd encodes them in its WAL and snapshots: {@code {"id":1,"peerURLs":["..."],
+ * "isLearner":true,"name":"m1","clientURLs":["..."]}}. Empty fields may be omitted. Malformed input
+ * throws {@link JsonParseException}.
  */
 final class MemberJson {
   private MemberJson() {}
@@ -33,7 +33,7 @@ final class MemberJson {
     throw new JsonParseException("not an object");
   }
 
-  /** Without its id where the object has none. */
+  /** Parses a member. Its ID is 0 if the object has none. */
   static Member member(JsonObject json) {
     return Member.newBuilder()
         .setID(json.has("id") ? id(json.get("id")) : 0)
@@ -56,7 +56,7 @@ final class MemberJson {
     return strings;
   }
 
-  /** Empty where there is none. */
+  /** Returns the field's value, or an empty string if it is absent. */
   static String text(JsonObject json, String name) {
     JsonElement value = json.get(name);
     return value == null || value.isJsonNull() ? "" : text(value);
@@ -64,7 +64,7 @@ final class MemberJson {
 
   private static String text(JsonElement element) {
     if (!element.isJsonPrimitive()) {
-      throw new JsonParseException("not a text");
+      throw new JsonParseException("not a string");
     }
     return element.getAsString();
   }
@@ -73,7 +73,7 @@ final class MemberJson {
     try {
       return Long.parseUnsignedLong(text(id));
     } catch (NumberFormatException e) {
-      throw new JsonParseException("not an id", e);
+      throw new JsonParseException("not a member ID", e);
     }
   }
 }

@@ -3,44 +3,42 @@ package kontiki.kvstore.server.takeover;
 import java.nio.file.Path;
 import kontiki.kvstore.server.StartException;
 
-/** Why a directory is not taken over, and what to do instead. Nothing was changed in it then. */
+/**
+ * Errors that explain why an etcd data directory cannot be migrated and what to do instead. The
+ * directory is unchanged in every case.
+ */
 final class Refusal {
   private Refusal() {}
 
   private static StartException of(Path root, String why, String advice) {
     return new StartException(
-        "the data directory "
-            + root
-            + " is etcd's, and was not taken over: "
-            + why
-            + ". "
-            + advice);
+        "the etcd data directory " + root + " was not migrated: " + why + ". " + advice);
   }
 
   /**
-   * @param why names the file
+   * @param why the reason, including the file name
    */
   static StartException damaged(Path root, String why) {
     return of(
         root,
         why,
-        "Nothing in it was changed. If etcd still starts on it, start it, stop it and try again;"
-            + " else restore a snapshot: kontiki kv snapshot restore FILE, or what the database"
-            + " has without the newest writes: kontiki kv snapshot restore "
+        "Nothing in it was changed. If etcd still starts on it, start it, stop it and try again."
+            + " Otherwise restore a snapshot: kontiki kv snapshot restore FILE, or restore the"
+            + " database without the latest writes: kontiki kv snapshot restore "
             + root.resolve("member/snap/db")
             + " --skip-hash-check");
   }
 
   static StartException running(Path root, Path file) {
-    return of(root, "a process holds " + file, "Stop etcd first");
+    return of(root, "another process has locked " + file, "Stop etcd first");
   }
 
   static StartException withoutLog(Path root, Path missing) {
     return of(
         root,
         "it has no log in " + missing,
-        "If etcd ran with --wal-dir, move the files of that directory there; else restore its"
-            + " database: kontiki kv snapshot restore "
+        "If etcd ran with --wal-dir, move the files from that directory there. Otherwise restore"
+            + " its database: kontiki kv snapshot restore "
             + root.resolve("member/snap/db")
             + " --skip-hash-check");
   }
@@ -48,16 +46,19 @@ final class Refusal {
   static StartException newer(Path root, FormerDatabase database) {
     return of(
         root,
-        database.file() + " has the schema of etcd " + database.version() + ", and 3.6 is known",
+        database.file()
+            + " has the schema of etcd "
+            + database.version()
+            + ", but the newest supported is 3.6",
         "Convert it first: etcdutl migrate --data-dir " + root + " --target-version 3.6");
   }
 
   static StartException version2(Path root, String key) {
     return of(
         root,
-        "it has keys of etcd's API version 2, such as " + key + ", which this store does not have",
-        "Start etcd again and delete them, or copy them with etcdctl 3.4's migrate; what API"
-            + " version 3 has alone: kontiki kv snapshot restore "
+        "it has etcd v2 keys, such as " + key + ", which this store does not support",
+        "Restart etcd and delete them, or copy them with etcdctl 3.4's migrate. To keep only the v3"
+            + " data: kontiki kv snapshot restore "
             + root.resolve("member/snap/db")
             + " --skip-hash-check");
   }
@@ -65,41 +66,39 @@ final class Refusal {
   static StartException removed(Path root) {
     return of(
         root,
-        "this member was removed from its cluster, or never took part in it",
-        "Name an empty --data-dir to begin anew");
+        "this member was removed from its cluster, or never joined it",
+        "Use an empty --data-dir to start from scratch");
   }
 
   /**
-   * @param members how many the cluster has
+   * @param members the cluster size
    */
   static StartException several(Path root, int members) {
     return of(
         root,
         "its cluster has "
             + members
-            + " members, and none of them alone is sure to have every"
-            + " write",
-        "Start etcd again on all of them, remove all members but one (etcdctl member remove),"
-            + " stop etcd there, and start this again; then add the others anew (kontiki kv member"
-            + " add)");
+            + " members, and no single one is guaranteed to have every write",
+        "Restart etcd on all of them, remove all members but one (etcdctl member remove), stop etcd"
+            + " on that one and retry; then add the others back (kontiki kv member add)");
   }
 
   /**
-   * @param since whether this store took it over before
+   * @param since whether the directory was migrated before
    */
   static StartException both(Path root, boolean since) {
     return new StartException(
         "the data directory "
             + root
-            + " has data of this store and of etcd, "
+            + " has data from both this store and etcd, "
             + (since
-                ? "which has run on it again since it was taken over"
-                : "and neither was made from the other")
-            + ": it is not certain which count. To go on with this store's, move "
+                ? "which has run on it again since the migration"
+                : "and neither was derived from the other")
+            + ": cannot tell which is current. To keep this store's data, move "
             + root.resolve("member/wal")
             + " and "
             + root.resolve("member/snap")
-            + " away; to take over etcd's, move these two into member/ of a new directory, and name"
-            + " that with --data-dir");
+            + " elsewhere; to migrate etcd's, move both into member/ of a new directory and pass"
+            + " that as --data-dir");
   }
 }

@@ -16,8 +16,8 @@ import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 
 /**
- * Brings a copy of etcd's database to the end of etcd's log: the entries that the database lacks go
- * through the same state machine as those of this store. Used once, by one thread.
+ * Replays etcd's WAL onto a copy of its database, applying the missing entries through this store's
+ * state machine. Single use; not thread-safe.
  */
 final class Replay {
   private static final int PASSWORD_BYTES = 72;
@@ -30,7 +30,7 @@ final class Replay {
     this.rules = rules;
   }
 
-  /** Gives the revision that was reached. */
+  /** Replays the log and returns the resulting revision. */
   long run(Path engineDirectory, HeaderIds ids) throws IOException {
     try (MvccStore store =
         new MvccStore(RocksEngine.open(engineDirectory, RocksSettings.DEFAULT), ids)) {
@@ -51,7 +51,7 @@ final class Replay {
     }
   }
 
-  /** What is refused was refused by etcd, too. */
+  /** The result is ignored: a command that is rejected here was also rejected by etcd. */
   private static void apply(MvccStore store, Command command) {
     long index = store.state().appliedIndex() + 1;
     long term = store.state().appliedTerm();
@@ -70,7 +70,7 @@ final class Replay {
     };
   }
 
-  /** etcd 3.4 has passwords in its log, and hashes them when it applies the entry. */
+  /** etcd 3.4 logs plaintext passwords and hashes them at apply time. */
   private AuthCommand hashed(AuthCommand command) {
     return switch (command) {
       case AuthCommand.UserAdd(AuthUserAddRequest add)
@@ -88,7 +88,7 @@ final class Replay {
     };
   }
 
-  /** etcd 3.4 ignores what is beyond 72 bytes. */
+  /** etcd 3.4 ignores everything after the first 72 bytes. */
   private String hash(String password) {
     String counts = password.substring(0, Math.min(password.length(), PASSWORD_BYTES));
     while (counts.getBytes(StandardCharsets.UTF_8).length > PASSWORD_BYTES) {

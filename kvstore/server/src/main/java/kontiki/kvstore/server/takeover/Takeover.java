@@ -17,21 +17,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes over the data directory of a stopped member of etcd. The new state grows in a folder of its
- * own and counts once it is whole: a crash before that leaves a directory that is taken over anew.
- * The caller holds the directory's lock.
+ * Migrates the data directory of a stopped etcd member. The new state is built in a staging
+ * directory and takes effect only when complete, so the migration restarts after a crash. The
+ * caller must hold the directory's lock.
  */
 public final class Takeover {
   private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
 
-  /** Where the new state grows, below {@code member/}. */
+  /** Relative to {@code member/}. */
   private static final String GROWING = "db.taken";
 
   /**
-   * What etcd decides when it applies an entry, and this store before it proposes one.
+   * Settings that etcd uses at apply time, and this store before proposing.
    *
-   * @param passwords hashes those that etcd 3.4 has in its log
-   * @param minLeaseTtlSeconds no lease lives shorter
+   * @param passwords hashes the plaintext passwords in an etcd 3.4 log
+   * @param minLeaseTtlSeconds the minimum lease TTL
    */
   public record Rules(Passwords passwords, long minLeaseTtlSeconds) {}
 
@@ -49,9 +49,9 @@ public final class Takeover {
   }
 
   /**
-   * Whether a member of etcd has run in the directory, and no member of this store since.
+   * Returns whether the directory has etcd data that has not been migrated.
    *
-   * @throws StartException both have, and it is not certain whose data count
+   * @throws StartException if it has data from both etcd and this store, and either may be current
    */
   public static boolean isDue(Path root) throws IOException {
     Path member = root.resolve("member");
@@ -68,12 +68,12 @@ public final class Takeover {
   }
 
   /**
-   * @throws StartException it cannot be taken over; says why, and what to do
+   * @throws StartException if the directory cannot be migrated; the message says why and what to do
    */
   public void run() throws IOException {
     long began = System.nanoTime();
     FormerMember former = read();
-    LOG.info("taking over the data of etcd directory={} entries={}", root, former.last());
+    LOG.info("migrating etcd data directory={} entries={}", root, former.last());
     Path growing = member.resolve(GROWING);
     Directories.delete(growing);
     Restore.Summary restored = restore(former, growing);
@@ -83,7 +83,7 @@ public final class Takeover {
     Traces.of(former.logFiles().getLast(), former.log().end()).write(member);
     StateFolders.add(growing, member);
     LOG.info(
-        "took over the data of etcd versions={} revision={} seconds={}",
+        "migrated etcd data versions={} revision={} seconds={}",
         restored.versions(),
         revision,
         (System.nanoTime() - began) / 1_000_000_000);
@@ -107,7 +107,7 @@ public final class Takeover {
     }
   }
 
-  /** etcd locks the files of its log while it runs. */
+  /** etcd locks its WAL files while it runs. */
   private void requireStopped() throws IOException {
     for (Path file : WalDirectory.files(member.resolve("wal"))) {
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {

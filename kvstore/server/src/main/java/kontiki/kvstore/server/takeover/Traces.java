@@ -15,19 +15,19 @@ import kontiki.kvstore.api.wal.WalDirectory;
 import kontiki.kvstore.server.raft.Directories;
 
 /**
- * Where etcd's log ended when it was taken over, kept in {@code member/etcd}: etcd cannot run
- * without writing behind that.
+ * Records in {@code member/etcd} where etcd's WAL ended at migration time. etcd cannot run without
+ * writing past that position.
  *
- * @param file name of the log's last file
- * @param end byte behind its last record
- * @param next what stands there: zeros, or the beginning of a record that was cut
+ * @param file the name of the last WAL file
+ * @param end the offset after its last record
+ * @param next the bytes at that offset: zeros, or the start of a torn record
  */
 record Traces(String file, long end, String next) {
   private static final String NAME = "etcd";
   private static final int NEXT_BYTES = 64;
 
   /**
-   * @param last file of the log
+   * @param last the last WAL file
    */
   static Traces of(Path last, long end) throws IOException {
     try (FileChannel channel = FileChannel.open(last, StandardOpenOption.READ)) {
@@ -54,7 +54,7 @@ record Traces(String file, long end, String next) {
     return Files.exists(member.resolve(NAME));
   }
 
-  /** Whether etcd has written to its log since; not where its files are gone. */
+  /** Returns whether etcd has written to its WAL since the migration; false if the WAL is gone. */
   static boolean areOld(Path member) throws IOException {
     Properties said = new Properties();
     try (var reader = Files.newBufferedReader(member.resolve(NAME))) {

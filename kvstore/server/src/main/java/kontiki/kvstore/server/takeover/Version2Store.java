@@ -10,17 +10,16 @@ import java.util.Map;
 import kontiki.kvstore.api.pb.Member;
 
 /**
- * The store of etcd's API version 2, which every snapshot holds: a tree of nodes with {@code
- * Children} and {@code Value}. Below {@code /0} etcd keeps who its members are, below {@code /1}
- * lie the keys of clients.
+ * etcd's v2 store, which every raft snapshot contains: a tree of nodes with {@code Children} and
+ * {@code Value}. The membership is under {@code /0} and client keys are under {@code /1}.
  *
- * @param keys of clients
+ * @param keys the client keys
  */
 record Version2Store(List<Member> members, List<String> keys) {
   private static final String KEYS = "/1";
 
   /**
-   * @throws JsonParseException it is none
+   * @throws JsonParseException if the JSON is not a v2 store
    */
   static Version2Store parse(ByteString json) {
     JsonObject root = MemberJson.object(MemberJson.object(json).get("Root"));
@@ -43,7 +42,7 @@ record Version2Store(List<Member> members, List<String> keys) {
     try {
       return member.setID(Long.parseUnsignedLong(id, 16)).build();
     } catch (NumberFormatException e) {
-      throw new JsonParseException("not an id: " + id, e);
+      throw new JsonParseException("not a member ID: " + id, e);
     }
   }
 
@@ -51,7 +50,7 @@ record Version2Store(List<Member> members, List<String> keys) {
     return MemberJson.object(MemberJson.text(node, "Value"));
   }
 
-  /** A folder has children, and be it none; a key has null. */
+  /** A directory has a Children object, possibly empty; a key has null. */
   private static void addKeys(String path, JsonObject node, List<String> keys) {
     if (node.has("Value") && !(node.get("Children") instanceof JsonObject)) {
       keys.add(path);
@@ -62,7 +61,7 @@ record Version2Store(List<Member> members, List<String> keys) {
             addKeys(path + "/" + child.getKey(), MemberJson.object(child.getValue()), keys));
   }
 
-  /** An empty one where there is none. */
+  /** Returns the named child, or an empty object if there is none. */
   private static JsonObject child(JsonObject node, String name) {
     return children(node).get(name) instanceof JsonObject child ? child : new JsonObject();
   }

@@ -1,6 +1,6 @@
 /**
- * Makes a member of this store out of the data directory that a stopped member of etcd has left.
- * etcd's files are only read.
+ * Migrates the data directory of a stopped etcd member to this store. etcd's files are never
+ * modified.
  */
 @NullMarked
 package kontiki.kvstore.server.takeover;

@@ -3,9 +3,8 @@ package kontiki.kvstore.server.telemetry;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts values by size, as a Prometheus histogram. Recording takes no lock and allocates nothing;
- * safe for many threads. Who reads while others record may miss the newest values, never count one
- * twice.
+ * A Prometheus-style histogram. Thread-safe; recording is lock-free and does not allocate. A
+ * concurrent reader may miss the latest values but never counts one twice.
  */
 public final class Histogram {
   private static final double NANOS_PER_SECOND = 1e9;
@@ -30,25 +29,25 @@ public final class Histogram {
   }
 
   /**
-   * Of durations, recorded in nanoseconds and shown in seconds.
+   * Creates a histogram of durations, recorded in nanoseconds and exported in seconds.
    *
-   * @param bounds in seconds, each greater than the one before
+   * @param bounds in seconds, strictly increasing
    */
   public static Histogram seconds(double... bounds) {
     return new Histogram(bounds.clone(), NANOS_PER_SECOND);
   }
 
-  /** Of durations, recorded in nanoseconds and shown in milliseconds. */
+  /** Creates a histogram of durations, recorded in nanoseconds and exported in milliseconds. */
   public static Histogram milliseconds(double... bounds) {
     return new Histogram(bounds.clone(), NANOS_PER_SECOND / 1000);
   }
 
-  /** Of whole numbers, shown as they are recorded. */
+  /** Creates a histogram of integers, exported unscaled. */
   public static Histogram numbers(double... bounds) {
     return new Histogram(bounds.clone(), 1);
   }
 
-  /** {@code count} bounds: the first, and each twice the one before. */
+  /** Returns {@code count} bucket bounds that start at {@code first} and double each time. */
   public static double[] doubling(double first, int count) {
     double[] bounds = new double[count];
     double bound = first;
@@ -59,7 +58,7 @@ public final class Histogram {
     return bounds;
   }
 
-  /** A value counts in the first bucket whose bound is not below it. */
+  /** Adds the value to the first bucket whose bound is at least the value. */
   public void record(long value) {
     int bucket = 0;
     while (bucket < limits.length && value > limits[bucket]) {
@@ -73,7 +72,7 @@ public final class Histogram {
     return bounds;
   }
 
-  /** How many values there are up to each bound, and in the end how many there are. */
+  /** Returns the cumulative count for each bound, followed by the total count. */
   long[] cumulative() {
     long[] cumulative = new long[counts.length];
     long below = 0;
@@ -84,7 +83,7 @@ public final class Histogram {
     return cumulative;
   }
 
-  /** In the unit that is shown. */
+  /** Returns the sum in the exported unit. */
   double sum() {
     return sum.sum() / unit;
   }

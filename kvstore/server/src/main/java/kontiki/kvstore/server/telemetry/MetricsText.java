@@ -2,16 +2,16 @@ package kontiki.kvstore.server.telemetry;
 
 import java.math.BigDecimal;
 
-/** Writes numbers in Prometheus' text format 0.0.4. Used by one thread. */
+/** Writes metrics in the Prometheus text format 0.0.4. Not thread-safe. */
 public final class MetricsText {
-  /** Go's shortest form of a number has an exponent from here on. */
+  /** Go's shortest float format uses scientific notation from this exponent on. */
   private static final int EXPONENT_FROM = 6;
 
   private static final int EXPONENT_BELOW = -4;
 
   private final StringBuilder out = new StringBuilder(1 << 16);
 
-  /** What the samples that follow belong to. */
+  /** Starts the metric family for the samples that follow. */
   public void family(String name, String type, String help) {
     out.append("# HELP ").append(name).append(' ').append(help).append('\n');
     out.append("# TYPE ").append(name).append(' ').append(type).append('\n');
@@ -33,7 +33,7 @@ public final class MetricsText {
   }
 
   /**
-   * @param labels {@code a="b",c="d"} or nothing
+   * @param labels {@code a="b",c="d"}, or empty
    */
   public void sample(String name, String labels, long value) {
     begin(name, labels).append(value).append('\n');
@@ -43,7 +43,7 @@ public final class MetricsText {
     begin(name, labels).append(number(value)).append('\n');
   }
 
-  /** The samples of one histogram of a family. */
+  /** Writes the samples of one histogram in a family. */
   public void samples(String name, String labels, Histogram histogram) {
     double[] bounds = histogram.bounds();
     long[] cumulative = histogram.cumulative();
@@ -69,7 +69,10 @@ public final class MetricsText {
     return out.append(' ');
   }
 
-  /** As Go writes it, and so etcd: buckets of both can be summed. */
+  /**
+   * Formats a number as Go does, so that bucket labels match etcd's and can be aggregated with
+   * them.
+   */
   static String number(double value) {
     if (value == 0) {
       return "0";

@@ -7,54 +7,54 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the time of one request went: when it entered each {@link Step}. A step lasts until the
- * next one begins. The request's thread finds it with {@link #current}; who takes the request over
- * takes it along. Entering a step takes no lock and allocates nothing; safe for many threads.
+ * Records when a request entered each {@link Step}. A step lasts until the next one starts. The
+ * serving thread gets the trace from {@link #current} and must pass it on with the request.
+ * Thread-safe; entering a step is lock-free and does not allocate.
  */
 public final class Trace {
-  /** In the order in which a request takes them; no request takes all. */
+  /** The steps in order. No request goes through all of them. */
   public enum Step {
-    /** Until the service has the whole request and has checked it. */
+    /** Receiving and validating the request. */
     RECEIVE,
-    /** A change waits for being proposed. */
+    /** A write is waiting to be proposed. */
     QUEUE,
-    /** Its entry is written and sent, until a majority has it on disk. */
+    /** The entry is being replicated, until a majority has it on disk. */
     COMMIT,
-    /** The engine changes. */
+    /** The entry is being applied to the storage engine. */
     APPLY,
-    /** A read waits for the confirmation that the leader leads, and for what was written before. */
+    /** A read is waiting for the leader's read index and for earlier writes to be applied. */
     INDEX,
-    /** The engine is read. */
+    /** Reading from the storage engine. */
     RANGE,
-    /** Until the answer is on its way. */
+    /** Sending the response. */
     ANSWER
   }
 
-  /** Whose request the running thread serves. */
+  /** The trace of the request that the current thread is serving. */
   private static final ScopedValue<Trace> CURRENT = ScopedValue.newInstance();
 
   private static final Step[] STEPS = Step.values();
   private static final VarHandle ENTERED = MethodHandles.arrayElementVarHandle(long[].class);
 
-  /** Nanoseconds after the beginning, and one; 0: not entered. */
+  /** Nanoseconds since the start plus one, per step; 0 if the step was not entered. */
   private final long[] entered = new long[STEPS.length];
 
   private final long began;
 
   /**
-   * @param began of {@link System#nanoTime}
+   * @param began from {@link System#nanoTime}
    */
   public Trace(long began) {
     this.began = began;
     entered[Step.RECEIVE.ordinal()] = 1;
   }
 
-  /** That of the request which the running thread serves; null where it serves none. */
+  /** Returns the current thread's trace, or null if it is not serving a request. */
   public static @Nullable Trace current() {
     return CURRENT.isBound() ? CURRENT.get() : null;
   }
 
-  /** The request that the running thread serves enters the step now. */
+  /** Records that the current thread's request enters the step now. */
   public static void enter(Step step) {
     Trace trace = current();
     if (trace != null) {
@@ -62,25 +62,27 @@ public final class Trace {
     }
   }
 
-  /** The same task, on behalf of the request that the running thread serves now. */
+  /** Wraps the task so that it runs with the current thread's trace. */
   public static Runnable carry(Runnable task) {
     Trace trace = current();
     return trace == null ? task : () -> trace.serve(task);
   }
 
-  /** Runs {@code service} on this thread, on behalf of this request. */
+  /** Runs the task on the calling thread with this trace as the current one. */
   public void serve(Runnable service) {
     ScopedValue.where(CURRENT, this).run(service);
   }
 
-  /** A step that is entered again begins anew: so much longer lasted the one before. */
+  /**
+   * Records the start of a step. Re-entering a step restarts it, which extends the previous step.
+   */
   public void enter(Step step, long now) {
     ENTERED.setRelease(entered, step.ordinal(), Math.max(0, now - began) + 1);
   }
 
   /**
-   * The steps and how long each took, such as {@code slowest=commit receive_ms=0 queue_ms=2
-   * commit_ms=807 apply_ms=1 answer_ms=0}; empty where no step is known but the first.
+   * Returns the duration of each step, such as {@code slowest=commit receive_ms=0 queue_ms=2
+   * commit_ms=807 apply_ms=1 answer_ms=0}; empty if only the first step was entered.
    */
   public String text(long now) {
     StringBuilder text = new StringBuilder();

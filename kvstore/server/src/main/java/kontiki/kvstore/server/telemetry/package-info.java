@@ -1,3 +1,3 @@
-/** What everything that is measured is measured with: histograms, their text, a request's steps. */
+/** Instrumentation primitives: histograms, the Prometheus text format and request traces. */
 @org.jspecify.annotations.NullMarked
 package kontiki.kvstore.server.telemetry;

@@ -15,8 +15,8 @@ import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.mvcc.StoreView;
 
 /**
- * Reads history for watchers that are behind: a bounded piece for each in turn, as long as its
- * client takes more. One thread; a watcher in its list belongs to it until it is given back.
+ * Serves unsynced watchers from history, round-robin in bounded batches, while their clients can
+ * receive more. Runs on one thread, which owns each watcher until it is released to the hub.
  */
 final class CatchUp implements AutoCloseable {
   private final WatchLimits limits;
@@ -30,9 +30,9 @@ final class CatchUp implements AutoCloseable {
   private boolean woken;
   private boolean closed;
 
-  /** Why a watcher is given back. */
+  /** The reason a watcher is released to the hub. */
   sealed interface Result {
-    /** It was told everything up to the revision before its next. */
+    /** The watcher has been sent all events before its next revision. */
     record UpTo() implements Result {}
 
     record Compacted(long compactRevision) implements Result {}
@@ -65,7 +65,7 @@ final class CatchUp implements AutoCloseable {
     }
   }
 
-  /** A client takes more. */
+  /** Wakes the thread because a client can receive more. */
   void wake() {
     lock.lock();
     try {
@@ -122,7 +122,7 @@ final class CatchUp implements AutoCloseable {
     }
   }
 
-  /** Returns true when somebody can be served again at once. */
+  /** Returns true if any watcher can be served again immediately. */
   private boolean serve(List<Watcher> round) {
     boolean more = false;
     for (Watcher watcher : round) {
@@ -135,7 +135,7 @@ final class CatchUp implements AutoCloseable {
     return more;
   }
 
-  /** Sends one piece; returns true when there is more for this watcher. */
+  /** Sends one batch; returns true if there is more for this watcher. */
   private boolean serve(Watcher watcher) {
     try (StoreView view = store.get().view()) {
       StoreState state = view.state();
@@ -159,7 +159,7 @@ final class CatchUp implements AutoCloseable {
       }
       return !all;
     } catch (StoreClosedException e) {
-      // Another member's state takes its place; this thread is woken when it is there.
+      // A snapshot is replacing the store; this thread is woken once it is installed.
       return false;
     }
   }
@@ -174,7 +174,7 @@ final class CatchUp implements AutoCloseable {
     done.accept(watcher, result);
   }
 
-  /** Gathers events of whole revisions until there are enough bytes. */
+  /** Collects the events of whole revisions until the target size is reached. */
   private static final class Piece {
     private final Watcher watcher;
     private final int enough;

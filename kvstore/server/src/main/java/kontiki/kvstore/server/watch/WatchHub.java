@@ -26,12 +26,12 @@ import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.StoreState;
 
 /**
- * Brings changes to watchers. Watchers that are up to date are served from what was just applied,
- * by the hub's one thread, in revision order; watchers that start in the past, or whose client is
- * slow, read history on the {@link CatchUp} thread until they are up to date again. So nobody waits
- * for anybody, no queue grows without bound, and no event is lost or told twice.
+ * Delivers changes to watchers. The hub's single thread serves synced watchers from newly applied
+ * entries, in revision order. Watchers that start in the past or have a slow client read history on
+ * the {@link CatchUp} thread until they are synced. So no watcher blocks another, all queues are
+ * bounded, and no event is lost or duplicated.
  *
- * <p>All methods are safe for many threads and return at once.
+ * <p>All methods are thread-safe and non-blocking.
  */
 public final class WatchHub implements AutoCloseable {
   private final WatchLimits limits;
@@ -47,7 +47,7 @@ public final class WatchHub implements AutoCloseable {
   private final LongAdder sentEvents = new LongAdder();
   private final AtomicLong buffered = new AtomicLong();
   private final AtomicInteger clients = new AtomicInteger();
-  // What was applied while there were none.
+  // The last revision that was applied while no stream was open.
   private volatile long unheard;
   private volatile long term;
   private volatile boolean closed;
@@ -55,8 +55,7 @@ public final class WatchHub implements AutoCloseable {
   private long nextProgressNanos;
 
   /**
-   * @param store the present one; it may be replaced by another member's state, and there is none
-   *     meanwhile
+   * @param store supplies the current store, which is unavailable while a snapshot replaces it
    */
   public WatchHub(WatchLimits limits, HeaderIds ids, Supplier<MvccStore> store) {
     this.limits = limits;
@@ -75,7 +74,7 @@ public final class WatchHub implements AutoCloseable {
     catchUp.start();
   }
 
-  /** Called on the thread that applies, in order. */
+  /** Called on the apply thread, in log order. */
   public void applied(Applied applied) {
     List<Change> changes = applied.changes();
     if (changes.isEmpty()) {
@@ -84,7 +83,8 @@ public final class WatchHub implements AutoCloseable {
     long last = applied.state().revision();
     term = applied.state().appliedTerm();
     if (clients.get() == 0) {
-      // Nobody listens: the thread is not woken. Who comes next begins behind this.
+      // No stream is open, so do not wake the hub's thread. The next stream starts after this
+      // revision.
       unheard = last;
       if (clients.get() > 0) {
         queue.add(() -> skipTo(last));
@@ -102,7 +102,10 @@ public final class WatchHub implements AutoCloseable {
     });
   }
 
-  /** The store was replaced by one that may be further: what lies between is in its history. */
+  /**
+   * Called after a snapshot replaced the store. Watchers read any skipped revisions from its
+   * history.
+   */
   public void replaced(long newRevision) {
     queue.add(() -> skipTo(newRevision));
     catchUp.wake();
@@ -122,7 +125,7 @@ public final class WatchHub implements AutoCloseable {
     queue.add(() -> createNow(stream, request));
   }
 
-  /** Answers a wish for a watcher with why there will be none. */
+  /** Rejects a watch creation request with the given reason. */
   public void refuse(WatchStream stream, String reason) {
     queue.add(() -> {
       if (!stream.ended()) {
@@ -131,7 +134,7 @@ public final class WatchHub implements AutoCloseable {
     });
   }
 
-  /** An unknown id is silence, as in etcd. */
+  /** Cancels a watcher. An unknown ID gets no response, as in etcd. */
   public void cancel(WatchStream stream, long id) {
     queue.add(() -> {
       Watcher watcher = stream.watchers().remove(id);
@@ -143,8 +146,9 @@ public final class WatchHub implements AutoCloseable {
   }
 
   /**
-   * Answered once all watchers of the stream are up to date; as in etcd not at all where one waits
-   * for a revision that is to come: its client would believe to be further back than it is.
+   * Sends a progress notification once all watchers of the stream are synced. As in etcd, none is
+   * sent if a watcher starts at a future revision, because its client would move its position
+   * backwards.
    */
   public void progress(WatchStream stream) {
     queue.add(() -> {
@@ -153,19 +157,19 @@ public final class WatchHub implements AutoCloseable {
     });
   }
 
-  /** The client of the stream can take more. */
+  /** Called when the stream's client can receive more. */
   public void ready(WatchStream stream) {
     stream.drain();
     catchUp.wake();
   }
 
-  /** The client of the stream has gone. */
+  /** Called when the stream's client has disconnected. */
   public void close(WatchStream stream) {
     stream.gone();
     queue.add(() -> remove(stream));
   }
 
-  /** Ends every stream that {@code chosen} names, with an error. */
+  /** Closes the stream with the given status. */
   public void end(WatchStream stream, Status status) {
     stream.end(status);
     queue.add(() -> remove(stream));
@@ -175,7 +179,7 @@ public final class WatchHub implements AutoCloseable {
     return clients.get();
   }
 
-  /** Since the member started. */
+  /** Returns the number of events sent since the member started. */
   public long sentEvents() {
     return sentEvents.sum();
   }
@@ -224,7 +228,7 @@ public final class WatchHub implements AutoCloseable {
     if (last <= revision) {
       return;
     }
-    // By stream: what goes to one client goes together.
+    // Group by stream, so that each client's responses are sent together.
     Map<WatchStream, List<Watcher>> touched = new LinkedHashMap<>();
     for (Change change : changes) {
       synced.forEach(
@@ -248,15 +252,14 @@ public final class WatchHub implements AutoCloseable {
       stream.sendEvents(watcher, watcher.gathered(), header, limits.fragmentBytes());
       watcher.heardNow();
     } else {
-      // It was told everything before these changes; the rest it reads when there is room.
+      // The watcher has all earlier events; it reads the rest from history when its stream has
+      // capacity.
       fallBehind(watcher, Math.max(watcher.next(), revision + 1));
     }
     watcher.gathered().clear();
   }
 
-  /**
-   * Passes over changes that were not kept: those who are up to date now read them from history.
-   */
+  /** Skips changes that were not queued; synced watchers then read them from history. */
   private void skipTo(long last) {
     if (last <= revision) {
       return;
@@ -325,7 +328,7 @@ public final class WatchHub implements AutoCloseable {
     stream.send(WatchReplies.refused(header(), reason));
   }
 
-  /** Called by the catch-up thread, which has let go of the watcher. */
+  /** Called by the catch-up thread after it has released the watcher. */
   private void caughtUp(Watcher watcher, CatchUp.Result result) {
     queue.add(() -> {
       watcher.catchesUp(false);
@@ -365,7 +368,7 @@ public final class WatchHub implements AutoCloseable {
     }
   }
 
-  /** Such a watcher, which is up to date, has made no progress yet. */
+  /** A synced watcher that starts at a future revision has no progress to report yet. */
   private boolean waitsForTheFuture(Watcher watcher) {
     return watcher.next() > revision + 1;
   }

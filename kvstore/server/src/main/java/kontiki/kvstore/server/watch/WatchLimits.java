@@ -3,17 +3,17 @@ package kontiki.kvstore.server.watch;
 import java.time.Duration;
 
 /**
- * Bounds of the watch hub.
+ * Limits of the watch hub.
  *
- * @param queuedChanges that the hub has not handled yet; beyond, watchers are sent to catch up from
+ * @param queuedChanges maximum changes waiting for the hub; beyond it, watchers catch up from
  *     history
- * @param streamBufferBytes responses that wait for a slow client, for each stream; beyond, its
- *     watchers catch up from history
- * @param buffersBytes the same for all streams together
- * @param catchUpBytes events read from history at a time for one watcher
- * @param fragmentBytes a watcher that wants fragments gets responses that are smaller than this,
- *     unless one event is larger
- * @param progressInterval between progress notifications of an idle watcher
+ * @param streamBufferBytes maximum buffered responses per stream; beyond it, the stream's watchers
+ *     catch up from history
+ * @param buffersBytes the same limit for all streams together
+ * @param catchUpBytes size of one batch of events read from history for a watcher
+ * @param fragmentBytes responses to a watcher that requests fragments stay below this size, unless
+ *     a single event is larger
+ * @param progressInterval time between progress notifications for an idle watcher
  */
 public record WatchLimits(
     int queuedChanges,

@@ -3,9 +3,9 @@ package kontiki.kvstore.server.watch;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.WatchResponse;
 
-/** What a watcher's client is told besides events, in the forms that etcd's clients tell apart. */
+/** Builds the watch responses that carry no events, in the forms that etcd clients distinguish. */
 final class WatchReplies {
-  /** Stands for no watcher: of a refused one, and of the whole stream's progress. */
+  /** The watch ID for a rejected watch and for stream-wide progress notifications. */
   private static final long INVALID_ID = -1;
 
   private WatchReplies() {}
@@ -22,26 +22,26 @@ final class WatchReplies {
         .build();
   }
 
-  /** As the client wished. */
+  /** Confirms a cancellation that the client requested. */
   static WatchResponse canceled(ResponseHeader header, long id) {
     return reply(header, id).setCanceled(true).build();
   }
 
   /**
-   * What the watcher would have to hear next is no longer in the history.
+   * Cancels a watcher whose next revision has been compacted.
    *
-   * @param revision the first from which a new watcher can start
+   * @param revision the oldest revision at which a new watcher can start
    */
   static WatchResponse compacted(ResponseHeader header, long id, long revision) {
     return reply(header, id).setCanceled(true).setCompactRevision(revision).build();
   }
 
-  /** The watcher has been told everything up to the header's revision. */
+  /** Reports that the watcher has been sent all events up to the header's revision. */
   static WatchResponse progress(ResponseHeader header, long id) {
     return reply(header, id).build();
   }
 
-  /** So has every watcher of the stream. */
+  /** Reports the same for every watcher of the stream. */
   static WatchResponse progress(ResponseHeader header) {
     return progress(header, INVALID_ID);
   }

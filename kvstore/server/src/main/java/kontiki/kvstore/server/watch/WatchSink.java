@@ -3,17 +3,17 @@ package kontiki.kvstore.server.watch;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 
-/** Where a stream's responses go. Called by one thread at a time; never blocks. */
+/** The destination of a stream's responses. Called by one thread at a time; must not block. */
 public interface WatchSink {
-  /** False while the client is slower than the server: more should wait. */
+  /** Returns false while the client cannot keep up and further responses should wait. */
   boolean ready();
 
   /**
-   * @param response a WatchResponse; where it has events an EncodedWatchResponse, which is the same
-   *     on the wire
+   * @param response a WatchResponse or, if it has events, an EncodedWatchResponse with the same
+   *     wire format
    */
   void send(MessageLite response);
 
-  /** Ends the stream; a status that is not OK is an error. */
+  /** Closes the stream, with an error unless the status is OK. */
   void end(Status status);
 }

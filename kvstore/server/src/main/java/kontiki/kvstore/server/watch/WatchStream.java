@@ -13,9 +13,9 @@ import kontiki.kvstore.api.pb.EncodedWatchResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
 
 /**
- * The watchers of one client stream and the responses on their way to it. The table of watchers
- * belongs to the hub's thread; sending is safe for many threads and never blocks: what the client
- * cannot take yet waits in a bounded buffer.
+ * The watchers and pending responses of one client stream. The watcher map is confined to the hub's
+ * thread. Sending is thread-safe and never blocks: responses that the client cannot receive yet
+ * wait in a bounded buffer.
  */
 public final class WatchStream {
   private final WatchSink sink;
@@ -30,8 +30,8 @@ public final class WatchStream {
   private boolean progressWanted;
 
   /**
-   * @param bufferedByAll bytes in the buffers of all streams
-   * @param sentEvents counts the events of all streams
+   * @param bufferedByAll bytes buffered by all streams
+   * @param sentEvents counts the events sent by all streams
    */
   WatchStream(WatchSink sink, WatchLimits limits, AtomicLong bufferedByAll, LongAdder sentEvents) {
     this.sentEvents = sentEvents;
@@ -44,7 +44,7 @@ public final class WatchStream {
     return watchers;
   }
 
-  /** An id that no watcher of the stream has, from 0. */
+  /** Returns an unused watch ID, starting from 0. */
   long freeId() {
     while (watchers.containsKey(nextId)) {
       nextId++;
@@ -61,8 +61,8 @@ public final class WatchStream {
   }
 
   /**
-   * True while more events may be sent: the client takes them now, or its buffer and that of all
-   * have room. Where not, {@link #drain} comes when it takes more.
+   * Returns whether more events may be sent: the client is ready, or both the stream's buffer and
+   * the total are below their limits. If not, {@link #drain} is called once the client is ready.
    */
   synchronized boolean hasRoom() {
     boolean buffers =
@@ -86,7 +86,7 @@ public final class WatchStream {
     buffered(response.getSerializedSize());
   }
 
-  /** The client takes more: send what waits. */
+  /** Sends buffered responses while the client is ready. */
   synchronized void drain() {
     while (!ended && !buffer.isEmpty() && sink.ready()) {
       MessageLite response = buffer.remove();
@@ -102,7 +102,7 @@ public final class WatchStream {
     }
   }
 
-  /** The client has gone: nothing can be sent any more. */
+  /** Marks the stream closed and drops its buffer; nothing more can be sent. */
   synchronized void gone() {
     ended = true;
     buffer.clear();
@@ -114,7 +114,10 @@ public final class WatchStream {
     bufferedByAll.addAndGet(more);
   }
 
-  /** Sends events of whole revisions, in one response or, where wanted, in fragments. */
+  /**
+   * Sends the events of whole revisions, in one response or in fragments if the watcher requested
+   * them.
+   */
   void sendEvents(
       Watcher watcher, List<ByteString> events, ResponseHeader header, int fragmentBytes) {
     sentEvents.add(events.size());

@@ -9,8 +9,8 @@ import kontiki.kvstore.api.pb.WatchCreateRequest.FilterType;
 import kontiki.kvstore.mvcc.Change;
 
 /**
- * One watch. Its fields that change belong to the hub's thread, except while it {@link #catchesUp}:
- * then {@code next} belongs to the catch-up thread.
+ * A single watch. Its mutable fields are confined to the hub's thread, except that the catch-up
+ * thread owns the next revision while {@link #catchesUp} is true.
  */
 final class Watcher {
   private final WatchStream stream;
@@ -26,7 +26,7 @@ final class Watcher {
   private volatile boolean canceled;
 
   /**
-   * @param next the first revision that it has not been told
+   * @param next the first revision that has not been sent
    */
   Watcher(WatchStream stream, long id, KeyRange range, WatchCreateRequest request, long next) {
     this.stream = stream;
@@ -63,12 +63,12 @@ final class Watcher {
     return !filtered && change.revision().main() >= next && range.contains(change.key());
   }
 
-  /** The mvccpb.Event in protobuf's bytes. */
+  /** Returns the change as a serialized mvccpb.Event. */
   ByteString event(Change change) {
     return change.event(request.getPrevKv());
   }
 
-  /** Events of the changes that the hub is handling now. */
+  /** Returns the events collected from the changes that the hub is currently delivering. */
   List<ByteString> gathered() {
     return gathered;
   }
@@ -89,7 +89,7 @@ final class Watcher {
     catchesUp = behind;
   }
 
-  /** True once after each event that was sent. */
+  /** Returns whether an event was sent since the last call. */
   boolean takeHeard() {
     boolean was = heard;
     heard = false;

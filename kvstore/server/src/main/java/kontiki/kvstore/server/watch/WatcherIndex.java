@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import kontiki.kvstore.api.KeyRange;
 
 /**
- * Finds the watchers of a key: by hash those of the one key, by comparing those of ranges; watchers
- * of the same range are compared once. Used by the hub's thread only.
+ * Finds the watchers of a key. Single-key watchers are found by hash and range watchers by a scan,
+ * with one comparison per distinct range. Confined to the hub's thread.
  */
 final class WatcherIndex {
   private final Map<ByteString, Set<Watcher>> single = new HashMap<>();

@@ -1,4 +1,7 @@
-/** Watches: who wants which changes, and how they get them without holding back anybody else. */
+/**
+ * Watches: matches changes to watchers and delivers them so that a slow client does not delay
+ * others.
+ */
 @NullMarked
 package kontiki.kvstore.server.watch;
 
