@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "alarm",
-    description = "Show and clear alarms, such as a store that is full.",
+    description = "List and disarm alarms, such as NOSPACE.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {AlarmCommand.ListAlarms.class, AlarmCommand.Disarm.class})
 final class AlarmCommand extends GroupCommand {
@@ -21,7 +21,7 @@ final class AlarmCommand extends GroupCommand {
 
   @Command(
       name = "list",
-      description = "Show every alarm.",
+      description = "List all alarms.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv alarm list")
   static final class ListAlarms extends StoreCommand {
@@ -33,7 +33,7 @@ final class AlarmCommand extends GroupCommand {
 
   @Command(
       name = "disarm",
-      description = "Clear every alarm.",
+      description = "Disarm all alarms.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv alarm disarm")
   static final class Disarm extends StoreCommand {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "auth",
-    description = "Lock the store for all but its users, or unlock it.",
+    description = "Enable or disable authentication.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {AuthCommand.Enable.class, AuthCommand.Disable.class, AuthCommand.Status.class})
 final class AuthCommand extends GroupCommand {
@@ -24,9 +24,9 @@ final class AuthCommand extends GroupCommand {
   @Command(
       name = "enable",
       description = {
-        "Lock the store: from now on requests need a user, who has a role that permits them.",
-        "The user root must be there; the role root is made and granted where it is missing.",
-        "A client without --user is the user that its certificate's common name says."
+        "Enable authentication: every request then needs a user with a role that permits it.",
+        "The root user must exist. The root role is created and granted if it is missing.",
+        "Without --user, the common name of the client certificate is used as the user name."
       },
       footerHeading = "%nExample:%n",
       footer = {
@@ -67,7 +67,7 @@ final class AuthCommand extends GroupCommand {
 
   @Command(
       name = "disable",
-      description = "Unlock the store for everybody with a certificate; users and roles stay.",
+      description = "Disable authentication. Users and roles are kept.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv auth disable --user root")
   static final class Disable extends StoreCommand {
@@ -86,7 +86,7 @@ final class AuthCommand extends GroupCommand {
 
   @Command(
       name = "status",
-      description = "Say whether the store is locked.",
+      description = "Show whether authentication is enabled.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv auth status")
   static final class Status extends StoreCommand {

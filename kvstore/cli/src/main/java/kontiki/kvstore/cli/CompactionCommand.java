@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "compaction",
-    description = "Forget the history before a revision.",
+    description = "Compact the history before a revision.",
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv compaction 1234")
 final class CompactionCommand extends StoreCommand {
@@ -16,7 +16,9 @@ final class CompactionCommand extends StoreCommand {
   @Parameters(paramLabel = "REVISION", description = "The oldest revision to keep.")
   private long revision;
 
-  @Option(names = "--physical", description = "Wait until the space is free.")
+  @Option(
+      names = "--physical",
+      description = "Wait until the old revisions are physically removed.")
   private boolean physical;
 
   @Override

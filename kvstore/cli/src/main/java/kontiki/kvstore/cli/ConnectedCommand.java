@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 
 /**
- * What a command in a package of its own has of {@code kontiki kv}: the global flags, the output
- * and errors of one line.
+ * Base class for {@code kontiki kv} commands in other packages. Provides the global flags, the
+ * output and one-line errors.
  */
 public abstract class ConnectedCommand extends StoreCommand {
 
-  /** Does the work; a store's refusal may be thrown as it is. */
+  /** Runs the command. Errors returned by the store may be thrown unwrapped. */
   protected abstract void perform() throws Exception;
 
   @Override
@@ -24,55 +24,61 @@ public abstract class ConnectedCommand extends StoreCommand {
     perform();
   }
 
-  /** Where the global flags lead, and as whom. */
+  /** Returns the endpoints and credentials selected by the global flags. */
   protected final Connection connection() {
     return options().connection();
   }
 
-  /** Other members, with other files where they are given. */
+  /**
+   * Returns the connection settings for other endpoints. Non-null TLS files override the global
+   * flags.
+   */
   protected final Connection connection(
       List<String> endpoints, @Nullable Path cacert, @Nullable Path cert, @Nullable Path key) {
     return connection().to(endpoints, cacert, cert, key);
   }
 
-  /** What {@code -w} says. */
+  /** Returns the output format selected with {@code -w}. */
   protected final String format() {
     return options().format();
   }
 
-  /** Writes and flushes. */
+  /** Prints text and flushes the output. */
   protected final void print(String text) {
     out().text(text);
     out().flush();
   }
 
-  /** Writes text with our own terminal sequences, and flushes. */
+  /** Prints text without escaping its terminal control sequences, and flushes the output. */
   protected final void printRaw(String text) {
     out().bytes(ByteString.copyFromUtf8(text));
     out().flush();
   }
 
-  /** Arguments that make no sense; exit code 128 as etcdctl's. */
+  /** Returns an error for invalid arguments (exit code 128, as in etcdctl). */
   protected static RuntimeException badArguments(String message) {
     return KvFailure.badArguments(message);
   }
 
-  /** A format that the command does not have; exit code 4 as etcdctl's. */
+  /** Returns an error for an unsupported format or option (exit code 4, as in etcdctl). */
   protected static RuntimeException unsupported(String message) {
     return new KvFailure(KvFailure.Exit.BAD_FEATURE, message);
   }
 
-  /** What is there does not allow it; exit code 3 as etcdctl's. */
+  /**
+   * Returns an error for existing data that prevents the command from running (exit code 3, as in
+   * etcdctl).
+   */
   protected static RuntimeException invalid(String message) {
     return new KvFailure(KvFailure.Exit.INVALID_INPUT, message);
   }
 
-  /** The command did not succeed; exit code 1. */
+  /** Returns a general error (exit code 1). */
   protected static RuntimeException failed(String message) {
     return new KvFailure(KvFailure.Exit.ERROR, message);
   }
 
-  /** Why something failed, in the words of whoever refused it. */
+  /** Returns the message of a failure, unwrapping execution exceptions and gRPC statuses. */
   public static String reason(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof ExecutionException && cause.getCause() != null) {
@@ -84,22 +90,22 @@ public abstract class ConnectedCommand extends StoreCommand {
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
-  /** Bytes as etcdctl shows them: 25 kB. */
+  /** Formats a byte count as etcdctl does, for example 25 kB. */
   public static String size(long bytes) {
     return GoText.bytes(bytes);
   }
 
-  /** A key in double quotes, on one line whatever is in it. */
+  /** Returns the key in double quotes, escaped so that it fits on one line. */
   protected static String quote(ByteString key) {
     return GoText.quote(key);
   }
 
-  /** What the store or the network said, for people. */
+  /** Returns a readable message for a store or network error. */
   protected static String text(Status status) {
     return KvFailure.text(status);
   }
 
-  /** Reads 5s, 200ms, 1m30s. */
+  /** Parses durations such as 5s, 200ms or 1m30s. */
   public static final class Time implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {

@@ -24,12 +24,12 @@ import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where to connect and as whom. Every connection is TLS, but where all endpoints are written as
- * {@code http://}.
+ * The endpoints, credentials and timeouts for connecting to the store. Connections use TLS unless
+ * all endpoints start with {@code http://}.
  *
- * @param endpoints {@code https://HOST:PORT} or {@code http://HOST:PORT}, at least one
- * @param certificates null: there is no TLS
- * @param login null: only the certificate counts
+ * @param endpoints at least one {@code https://HOST:PORT} or {@code http://HOST:PORT}
+ * @param certificates the TLS files, or null for plaintext
+ * @param login the user to authenticate as, or null to use only the client certificate
  */
 public record Connection(
     List<URI> endpoints,
@@ -44,11 +44,11 @@ public record Connection(
     boolean plain = endpoints.stream().allMatch(one -> one.getScheme().equals("http"));
     if (certificates == null && !plain) {
       throw KvFailure.badArguments(
-          "there is no local cluster in "
+          "no local cluster in "
               + options.dataDirectory()
-              + " whose certificates could be used: give --cacert with the authority of the"
-              + " members' certificates (and --cert and --key where they want the client's), or"
-              + " write http:// for a store without");
+              + " to take certificates from: pass the members' CA with --cacert (and --cert and"
+              + " --key if they require a client certificate), or use an http:// endpoint for a"
+              + " store without TLS");
     }
     return new Connection(
         endpoints,
@@ -58,7 +58,10 @@ public record Connection(
         options.login());
   }
 
-  /** Those that are given, or else the local cluster's; null where there is none. */
+  /**
+   * Returns the certificates from the flags, or else those of the local cluster, or null if there
+   * are none.
+   */
   private static @Nullable Certificates certificates(GlobalOptions options) {
     var given = given(options.cacert(), options.cert(), options.key(), options.isUnverified());
     if (given != null) {
@@ -73,7 +76,7 @@ public record Connection(
       throw KvFailure.badArguments(
           "the certificates of the cluster in "
               + options.dataDirectory()
-              + " are not readable by this user: try sudo, or give --cacert, --cert and --key");
+              + " are not readable by this user: try sudo, or pass --cacert, --cert and --key");
     }
     return options.isTls() ? new Certificates(null, null, null, false) : null;
   }
@@ -81,14 +84,14 @@ public record Connection(
   private static @Nullable Certificates given(
       @Nullable Path cacert, @Nullable Path cert, @Nullable Path key, boolean unverified) {
     if ((cert == null) != (key == null)) {
-      throw KvFailure.badArguments("--cert and --key belong together: give both, or neither");
+      throw KvFailure.badArguments("--cert and --key must be specified together");
     }
     return cacert == null && cert == null && !unverified
         ? null
         : new Certificates(cacert, cert, key, unverified);
   }
 
-  /** The same, after a look at the files. */
+  /** Checks that the files are readable and returns the argument. */
   private static Certificates readable(Certificates certificates) {
     Stream.of(certificates.cacert(), certificates.cert(), certificates.key())
         .filter(Objects::nonNull)
@@ -106,7 +109,9 @@ public record Connection(
   }
 
   /**
-   * @param scheme where the text has none; as etcdctl, a client without certificates speaks plainly
+   * Parses an endpoint.
+   *
+   * @param scheme the default scheme; as in etcdctl, a client without certificates uses plaintext
    */
   private static URI endpoint(String text, String scheme) {
     String uri = text.strip().contains("://") ? text.strip() : scheme + "://" + text.strip();
@@ -122,12 +127,12 @@ public record Connection(
     throw KvFailure.badArguments("endpoint '" + text + "' is not of the form HOST:PORT");
   }
 
-  /** The same identity, other members. */
+  /** Returns a copy with other endpoints and the same credentials. */
   Connection to(List<String> others) {
     return new Connection(endpoints(others, certificates), certificates, dial, command, login);
   }
 
-  /** Other members, with other files where they are given. */
+  /** Returns a copy with other endpoints. Non-null TLS files replace the current ones. */
   Connection to(
       List<String> others, @Nullable Path cacert, @Nullable Path cert, @Nullable Path key) {
     Certificates mine = certificates;
@@ -143,7 +148,7 @@ public record Connection(
         endpoints(others, theirs), theirs == null ? null : readable(theirs), dial, command, login);
   }
 
-  /** As whom; of nobody in particular where there is no certificate. */
+  /** Returns the client's TLS identity, which is anonymous if there is no client certificate. */
   public TlsIdentity identity() {
     if (certificates == null) {
       return TlsIdentity.ofPem(null, null, null);
@@ -170,12 +175,12 @@ public record Connection(
     }
   }
 
-  /** For streams: gRPC's own client; see {@link #calls}. */
+  /** Opens a grpc-java channel, which streaming calls need. See {@link #calls}. */
   public ManagedChannel channel() {
     return GrpcChannels.open(endpoints, identity());
   }
 
-  /** What calls over the channel are made with: logs in where that is wanted. */
+  /** Authenticates if a user is set, and returns a channel that adds the token to every call. */
   public Channel calls(Channel channel) {
     if (login == null) {
       return channel;
@@ -194,7 +199,10 @@ public record Connection(
         channel, MetadataUtils.newAttachHeadersInterceptor(metadata));
   }
 
-  /** For commands that ask and are answered; the lean way, see docs/decisions. */
+  /**
+   * Opens the lightweight client for unary calls, which starts faster than grpc-java (see
+   * docs/decisions).
+   */
   Store open() {
     try {
       var store =

@@ -12,14 +12,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "defrag",
     description = {
-      "Give the space of what was deleted back to the disk.",
-      "One member after another; an etcd member answers nobody meanwhile. With the --data-dir of a",
-      "member that is stopped: its files."
+      "Defragment the storage to release unused disk space.",
+      "Members are defragmented one at a time; an etcd member serves no requests meanwhile.",
+      "With --data-dir, defragments the files of a stopped member."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  kontiki kv defrag --cluster", "  kontiki kv defrag --data-dir /var/lib/m1"})
 final class DefragCommand extends EachEndpoint {
-  @Option(names = "--cluster", description = "Every member, not only those of --endpoints.")
+  @Option(names = "--cluster", description = "Use all cluster members, not only --endpoints.")
   private boolean cluster;
 
   @Override

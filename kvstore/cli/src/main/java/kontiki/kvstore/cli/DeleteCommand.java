@@ -5,17 +5,18 @@ import java.util.function.Supplier;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
 
-/** {@code del}. */
+/** The {@code del} command. */
 final class DeleteCommand extends StoreCommand {
   private final Words words =
-      words("del", "Delete a key, or a range of keys; say how many there were.");
+      words("del", "Delete a key or a range of keys, and print how many were deleted.");
   private final Supplier<List<String>> arguments =
-      words.arguments("KEY [END]", "A key, and a range's end.");
+      words.arguments("KEY [END]", "The key, and an optional range end.");
   private final Supplier<Boolean> prefix =
-      words.flag("--prefix", "Every key that begins with KEY.");
+      words.flag("--prefix", "Delete all keys with the prefix KEY.");
   private final Supplier<Boolean> fromKey =
-      words.flag("--from-key", "Every key from KEY on, in byte order.");
-  private final Supplier<Boolean> previous = words.flag("--prev-kv", "Show what was deleted.");
+      words.flag("--from-key", "Delete all keys >= KEY, in byte order.");
+  private final Supplier<Boolean> previous =
+      words.flag("--prev-kv", "Print the deleted key-value pairs.");
 
   DeleteCommand() {
     words.examples("  kontiki kv del greeting", "  kontiki kv del --prefix /old/ --prev-kv");

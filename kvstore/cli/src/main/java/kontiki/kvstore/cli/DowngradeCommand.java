@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "downgrade",
-    description = "Prepare an etcd cluster for the minor version before its own.",
+    description = "Prepare an etcd cluster for a downgrade to the previous minor version.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       DowngradeCommand.Validate.class,
@@ -41,11 +41,14 @@ final class DowngradeCommand extends GroupCommand {
 
   @Command(
       name = "validate",
-      description = "Check whether the cluster could go down to a version.",
+      description = "Check whether the cluster can be downgraded to a version.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv downgrade validate 3.5")
   static final class Validate extends StoreCommand {
-    @Parameters(arity = "0..*", paramLabel = "VERSION", description = "Such as 3.5.")
+    @Parameters(
+        arity = "0..*",
+        paramLabel = "VERSION",
+        description = "The target version, such as 3.5.")
     private List<String> arguments = List.of();
 
     @Override
@@ -56,11 +59,14 @@ final class DowngradeCommand extends GroupCommand {
 
   @Command(
       name = "enable",
-      description = "Begin: from now on members of that version may be started.",
+      description = "Start the downgrade: members may then be restarted on the target version.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv downgrade enable 3.5")
   static final class Enable extends StoreCommand {
-    @Parameters(arity = "0..*", paramLabel = "VERSION", description = "Such as 3.5.")
+    @Parameters(
+        arity = "0..*",
+        paramLabel = "VERSION",
+        description = "The target version, such as 3.5.")
     private List<String> arguments = List.of();
 
     @Override
@@ -71,7 +77,7 @@ final class DowngradeCommand extends GroupCommand {
 
   @Command(
       name = "cancel",
-      description = "Stay with the present version.",
+      description = "Cancel the downgrade and keep the current version.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv downgrade cancel")
   static final class Cancel extends StoreCommand {

@@ -3,10 +3,10 @@ package kontiki.kvstore.cli;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** A command that asks each endpoint by itself. */
+/** Base class for commands that send a separate request to each endpoint. */
 abstract class EachEndpoint extends StoreCommand {
 
-  /** Whether every member is asked, not only those of {@code --endpoints}. */
+  /** Returns whether to use all cluster members instead of only {@code --endpoints}. */
   abstract boolean cluster();
 
   final void each(BiConsumer<String, Store> question) {

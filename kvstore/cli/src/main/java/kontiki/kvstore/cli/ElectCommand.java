@@ -18,14 +18,14 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "elect",
-    description = "Stand in an election until Ctrl-C, or show who is elected.",
+    description = "Campaign in an election until Ctrl-C, or observe the leader.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki kv elect scheduler host-1",
       "  kontiki kv elect -l scheduler",
     })
 final class ElectCommand extends HoldingCommand {
-  /** etcdctl's. */
+  /** The same TTL as etcdctl. */
   private static final long TTL_SECONDS = 60;
 
   private static final long RETRY_MILLIS = 200;
@@ -33,12 +33,12 @@ final class ElectCommand extends HoldingCommand {
   @Parameters(
       arity = "0..*",
       paramLabel = "NAME [VALUE]",
-      description = "The election, and what to proclaim.")
+      description = "The election name, and the value to propose.")
   private List<String> arguments = List.of();
 
   @Option(
       names = {"-l", "--listen"},
-      description = "Only show who is elected, now and later.")
+      description = "Observe the current and future leaders without campaigning.")
   private boolean listen;
 
   @Override
@@ -80,7 +80,7 @@ final class ElectCommand extends HoldingCommand {
     }
   }
 
-  /** Goes on with another member where one goes. */
+  /** Prints each leader. Fails over to another member if the current one becomes unavailable. */
   private void observe(Channel channel, ByteString name, Signal signal, Printer printer)
       throws InterruptedException {
     var request = LeaderRequest.newBuilder().setName(name).build();
@@ -101,7 +101,7 @@ final class ElectCommand extends HoldingCommand {
           throw new KvFailure(KvFailure.Exit.ERROR, KvFailure.text(e.getStatus()), e);
         }
       } finally {
-        stream.cancel("observed enough", null);
+        stream.cancel("observation finished", null);
       }
       if (!signal.hasArrived()) {
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);

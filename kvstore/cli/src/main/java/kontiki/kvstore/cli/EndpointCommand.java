@@ -17,7 +17,7 @@ import picocli.CommandLine.ScopeType;
 
 @Command(
     name = "endpoint",
-    description = "Ask each member how it is.",
+    description = "Show the health, status or hash of each endpoint.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       EndpointCommand.HealthCheck.class,
@@ -29,10 +29,10 @@ final class EndpointCommand extends GroupCommand {
   @Option(
       names = "--cluster",
       scope = ScopeType.INHERIT,
-      description = "Ask every member, not only those of --endpoints.")
+      description = "Use all cluster members, not only --endpoints.")
   private boolean cluster;
 
-  /** One of this group: it knows {@code --cluster}. */
+  /** Base class that gives the subcommands access to {@code --cluster}. */
   abstract static class OfGroup extends EachEndpoint {
     @ParentCommand private EndpointCommand group = new EndpointCommand();
 
@@ -44,7 +44,7 @@ final class EndpointCommand extends GroupCommand {
 
   @Command(
       name = "health",
-      description = "Check that each member can read what the majority has agreed on.",
+      description = "Check that each member can serve a linearizable read.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv endpoint health --cluster")
   static final class HealthCheck extends OfGroup {
@@ -66,7 +66,7 @@ final class EndpointCommand extends GroupCommand {
         var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build();
         store.call(KVGrpc.getRangeMethod(), request);
       } catch (StatusRuntimeException e) {
-        // Who may not read the key got an answer of the majority all the same.
+        // A permission error still proves that the member reached a quorum.
         boolean answered = e.getStatus().getCode() == Status.Code.PERMISSION_DENIED;
         error = answered ? "" : KvFailure.text(e.getStatus());
       }
@@ -77,7 +77,7 @@ final class EndpointCommand extends GroupCommand {
 
   @Command(
       name = "status",
-      description = "Show each member's id, version, size, leader, term and index.",
+      description = "Show each member's ID, version, size, leader, term and index.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv endpoint status --cluster -w table")
   static final class ShowStatus extends OfGroup {
@@ -106,11 +106,11 @@ final class EndpointCommand extends GroupCommand {
 
   @Command(
       name = "hashkv",
-      description = "Show each member's hash of the history, to compare them.",
+      description = "Show the hash of each member's key-value history, for comparison.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv endpoint hashkv --cluster")
   static final class ShowHash extends OfGroup {
-    @Option(names = "--rev", paramLabel = "REVISION", description = "Up to this revision.")
+    @Option(names = "--rev", paramLabel = "REVISION", description = "The highest revision to hash.")
     private long revision;
 
     @Override

@@ -23,7 +23,7 @@ import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchResponse;
 
-/** {@code -w fields}: every field on a line of its own. */
+/** Prints {@code -w fields} output: one field per line. */
 final class FieldsPrinter implements Printer {
   private final Output out;
 
@@ -61,7 +61,7 @@ final class FieldsPrinter implements Printer {
       case AuthRoleGetResponse role -> {
         header(role.getHeader());
         for (Permission permission : role.getPermList()) {
-          // etcdctl has two spaces here.
+          // etcdctl prints two spaces here.
           field("PermType", " " + permission.getPermType());
           field("Key", GoText.quote(permission.getKey()));
           field("RangeEnd", GoText.quote(permission.getRangeEnd()));

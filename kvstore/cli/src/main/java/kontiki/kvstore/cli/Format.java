@@ -2,7 +2,7 @@ package kontiki.kvstore.cli;
 
 import java.util.Locale;
 
-/** etcdctl's output formats, and what each can show. */
+/** etcdctl's output formats, and the kinds of response that each supports. */
 enum Format {
   SIMPLE,
   FIELDS,
@@ -10,12 +10,12 @@ enum Format {
   TABLE,
   PROTOBUF;
 
-  /** What kind of answer a command prints; tables and protobuf exist for some only. */
+  /** The kind of response a command prints. Table and protobuf output support only some kinds. */
   enum Answer {
     MESSAGE,
     MEMBERS,
     ROWS,
-    /** A line, or JSON. */
+    /** A single line of text, or JSON. */
     LINE
   }
 
@@ -30,7 +30,10 @@ enum Format {
         "unsupported output format '" + name + "': choose simple, fields, json, table or protobuf");
   }
 
-  /** Refuses before anything is asked of the store, so that nothing is half done. */
+  /**
+   * Returns the printer for this format. Call it before sending any request, so that an unsupported
+   * format fails before anything has changed.
+   */
   Printer printer(Answer answer, boolean hex, boolean valuesOnly, Output out) {
     boolean supported =
         switch (this) {

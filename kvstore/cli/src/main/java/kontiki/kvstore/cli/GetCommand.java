@@ -8,35 +8,37 @@ import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 
-/** {@code get}. */
+/** The {@code get} command. */
 final class GetCommand extends StoreCommand {
-  private final Words words = words("get", "Show a key, or a range of keys.");
+  private final Words words = words("get", "Get a key or a range of keys.");
   private final Supplier<List<String>> arguments =
-      words.arguments("KEY [END]", "A key, and a range's end.");
+      words.arguments("KEY [END]", "The key, and an optional range end.");
   private final Supplier<Boolean> prefix =
-      words.flag("--prefix", "Every key that begins with KEY.");
+      words.flag("--prefix", "Get all keys with the prefix KEY.");
   private final Supplier<Boolean> fromKey =
-      words.flag("--from-key", "Every key from KEY on, in byte order.");
-  private final Supplier<Long> limit = words.number("--limit", "N", "At most so many (0: all).");
-  private final Supplier<Long> revision = words.number("--rev", "REVISION", "As of this revision.");
+      words.flag("--from-key", "Get all keys >= KEY, in byte order.");
+  private final Supplier<Long> limit =
+      words.number("--limit", "N", "Maximum number of results (0: no limit).");
+  private final Supplier<Long> revision =
+      words.number("--rev", "REVISION", "Read at this revision.");
   private final Supplier<String> order = words.text("--order", "ORDER", "", "ASCEND or DESCEND.");
   private final Supplier<String> sortBy =
       words.text("--sort-by", "TARGET", "", "CREATE, KEY, MODIFY, VALUE or VERSION.");
-  private final Supplier<Boolean> keysOnly = words.flag("--keys-only", "No values.");
+  private final Supplier<Boolean> keysOnly = words.flag("--keys-only", "Get only the keys.");
   private final Supplier<Boolean> countOnly =
-      words.flag("--count-only", "Only how many there are (with -w fields).");
+      words.flag("--count-only", "Get only the count (with -w fields).");
   private final Supplier<Boolean> valuesOnly =
-      words.flag("--print-value-only", "No keys (with -w simple).");
+      words.flag("--print-value-only", "Print only the values (with -w simple).");
   private final Supplier<String> consistency =
       words.text(
-          "--consistency", "l|s", "l", "l: linearizable (default), s: serializable, perhaps old.");
+          "--consistency", "l|s", "l", "l: linearizable (default), s: serializable, may be stale.");
 
   GetCommand() {
     words.examples(
         "  kontiki kv get greeting",
-        "  kontiki kv get a z                  every key from a up to, without, z",
+        "  kontiki kv get a z                  all keys from a up to, but excluding, z",
         "  kontiki kv get --prefix /registry/pods --keys-only --limit 10",
-        "  kontiki kv get greeting --rev 7     as it was at revision 7");
+        "  kontiki kv get greeting --rev 7     the value at revision 7");
   }
 
   @Override
@@ -80,14 +82,13 @@ final class GetCommand extends StoreCommand {
       case "s" -> true;
       default ->
           throw new KvFailure(
-              KvFailure.Exit.BAD_FEATURE,
-              "unknown consistency.get() flag \"" + consistency.get() + "\"");
+              KvFailure.Exit.BAD_FEATURE, "unknown consistency flag \"" + consistency.get() + "\"");
     };
   }
 
   /**
-   * Keys come in ascending order.get() without asking: etcd's client leaves that order.get() out
-   * too.
+   * Ascending key order is the server's default, so it is omitted from the request, as etcd's
+   * client does.
    */
   private RangeRequest.SortOrder sortOrder() {
     boolean byKey = sortTarget() == RangeRequest.SortTarget.KEY;
@@ -95,8 +96,7 @@ final class GetCommand extends StoreCommand {
       case "ASCEND" -> byKey ? RangeRequest.SortOrder.NONE : RangeRequest.SortOrder.ASCEND;
       case "DESCEND" -> RangeRequest.SortOrder.DESCEND;
       case "" -> byKey ? RangeRequest.SortOrder.NONE : RangeRequest.SortOrder.ASCEND;
-      default ->
-          throw new KvFailure(KvFailure.Exit.BAD_FEATURE, "bad sort order.get() " + order.get());
+      default -> throw new KvFailure(KvFailure.Exit.BAD_FEATURE, "bad sort order " + order.get());
     };
   }
 
@@ -111,7 +111,10 @@ final class GetCommand extends StoreCommand {
     };
   }
 
-  /** The arguments KEY and END, with the flags that widen a key to a range. */
+  /**
+   * Builds a key range from the KEY and END arguments and the {@code --prefix} and {@code
+   * --from-key} flags.
+   */
   static final class Ranges {
     private Ranges() {}
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The flags of every command, with etcdctl's names and environment variables. */
+/** The flags shared by all commands, with etcdctl's names and environment variables. */
 final class GlobalOptions {
   private final Supplier<List<String>> endpoints;
   private final Supplier<@Nullable Path> cacert;
@@ -37,29 +37,29 @@ final class GlobalOptions {
                 .splitRegex(",")
                 .paramLabel("HOST:PORT")
                 .defaultValue("${env:ETCDCTL_ENDPOINTS:-127.0.0.1:2379}"),
-            "The members to ask (ETCDCTL_ENDPOINTS; default: 127.0.0.1:2379).");
+            "The members to connect to (ETCDCTL_ENDPOINTS; default: 127.0.0.1:2379).");
     cacert =
         words.shared(
             file("--cacert", "${env:ETCDCTL_CACERT}"),
-            "The authorities of the members' certificates (ETCDCTL_CACERT).");
+            "CA bundle for verifying server certificates (ETCDCTL_CACERT).");
     cert =
-        words.shared(
-            file("--cert", "${env:ETCDCTL_CERT}"), "The client's certificate (ETCDCTL_CERT).");
-    key = words.shared(file("--key", "${env:ETCDCTL_KEY}"), "The client's key (ETCDCTL_KEY).");
+        words.shared(file("--cert", "${env:ETCDCTL_CERT}"), "Client certificate (ETCDCTL_CERT).");
+    key = words.shared(file("--key", "${env:ETCDCTL_KEY}"), "Client key (ETCDCTL_KEY).");
     plain =
         words.shared(
             yes("--insecure-transport", "${env:ETCDCTL_INSECURE_TRANSPORT:-true}"),
-            "With =false: TLS, also where no certificate is given (ETCDCTL_INSECURE_TRANSPORT).");
+            "Set to false to use TLS even if no certificate is given"
+                + " (ETCDCTL_INSECURE_TRANSPORT).");
     unverified =
         words.shared(
             yes("--insecure-skip-tls-verify", "${env:ETCDCTL_INSECURE_SKIP_TLS_VERIFY:-false}"),
-            "Believe every member, whatever certificate it shows: anybody may listen, and answer"
+            "Skip server certificate verification. Insecure: allows eavesdropping and impersonation"
                 + " (ETCDCTL_INSECURE_SKIP_TLS_VERIFY).");
     dataDirectory =
         words.shared(
             file("--data-dir", "${env:KONTIKI_DATA_DIR:-/var/lib/kontiki}").paramLabel("DIR"),
-            "The local cluster whose certificates are used where none are given (default:"
-                + " /var/lib/kontiki).");
+            "Data directory of the local cluster, whose certificates are used if none are given"
+                + " (default: /var/lib/kontiki).");
     dialTimeout =
         words.shared(
             time("--dial-timeout", "${env:ETCDCTL_DIAL_TIMEOUT:-2s}"),
@@ -67,14 +67,14 @@ final class GlobalOptions {
     commandTimeout =
         words.shared(
             time("--command-timeout", "${env:ETCDCTL_COMMAND_TIMEOUT:-5s}"),
-            "How long to wait for an answer (ETCDCTL_COMMAND_TIMEOUT; default: 5s).");
+            "How long to wait for a response (ETCDCTL_COMMAND_TIMEOUT; default: 5s).");
     format =
         words.shared(
             OptionSpec.builder("-w", "--write-out")
                 .type(String.class)
                 .paramLabel("FORMAT")
                 .defaultValue("${env:ETCDCTL_WRITE_OUT:-simple}"),
-            "simple, fields, json, table or protobuf (ETCDCTL_WRITE_OUT).");
+            "Output format: simple, fields, json, table or protobuf (ETCDCTL_WRITE_OUT).");
     hex =
         words.shared(
             OptionSpec.builder("--hex")
@@ -84,12 +84,12 @@ final class GlobalOptions {
     user =
         words.shared(
             text("--user", "NAME[:PASSWORD]", "${env:ETCDCTL_USER}"),
-            "Log in; a password that is not given is asked for, or is a line of standard input"
-                + " (ETCDCTL_USER).");
+            "User to authenticate as. A missing password is prompted for, or read as one line from"
+                + " standard input (ETCDCTL_USER).");
     password =
         words.shared(
             text("--password", "PASSWORD", "${env:ETCDCTL_PASSWORD}"),
-            "The user's password; others can see it here (ETCDCTL_PASSWORD).");
+            "The user's password. Visible in the process list (ETCDCTL_PASSWORD).");
   }
 
   private static OptionSpec.Builder file(String name, String value) {
@@ -117,12 +117,15 @@ final class GlobalOptions {
         .defaultValue(value);
   }
 
-  /** Where a password that is not given is read, unless there is a terminal. */
+  /** Sets the stream that a missing password is read from when there is no terminal. */
   void readsFrom(InputStream input) {
     in = input;
   }
 
-  /** Null where nobody wants to log in. A password is asked for once. */
+  /**
+   * Returns the user's credentials, or null if no user is set. Prompts for the password at most
+   * once.
+   */
   @Nullable Login login() {
     if (!loginRead) {
       loginRead = true;
@@ -150,7 +153,7 @@ final class GlobalOptions {
     return endpoints.get();
   }
 
-  /** Whether TLS is wanted where no file says so. */
+  /** Returns whether to use TLS even if no certificate files are given. */
   boolean isTls() {
     return !plain.get();
   }
@@ -191,7 +194,7 @@ final class GlobalOptions {
     return hex.get();
   }
 
-  /** Reads 5s, 200ms, 1m30s. */
+  /** Parses durations such as 5s, 200ms or 1m30s. */
   static final class GoDuration implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {

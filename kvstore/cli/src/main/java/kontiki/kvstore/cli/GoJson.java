@@ -9,9 +9,9 @@ import java.util.List;
 import kontiki.kvstore.api.pb.ResponseHeader;
 
 /**
- * JSON as Go's {@code encoding/json} writes the generated structs of etcd: fields in the order of
- * their declaration, zero values left out, bytes in base64, enums as numbers, a oneof as an object
- * of its own. One instance a document.
+ * Writes JSON the way Go's {@code encoding/json} writes etcd's generated structs: fields in
+ * declaration order, zero values omitted, bytes in base64, enums as numbers, and a oneof as a
+ * nested object. Use one instance per document.
  */
 public final class GoJson {
   private final StringBuilder text = new StringBuilder();
@@ -55,7 +55,7 @@ public final class GoJson {
     return string(Base64.getEncoder().encodeToString(value.toByteArray()));
   }
 
-  /** A number, true, false or null. */
+  /** Writes a number, true, false or null. */
   public GoJson literal(Object value) {
     separate();
     text.append(value);
@@ -72,7 +72,7 @@ public final class GoJson {
     return close('}');
   }
 
-  /** The header's fields, inside an object that is open: clientv3 embeds the header so. */
+  /** Writes the header's fields into the open object, because clientv3 embeds the header. */
   GoJson header(ResponseHeader header) {
     fields(header);
     return this;
@@ -120,7 +120,7 @@ public final class GoJson {
     }
   }
 
-  /** response_delete_range is ResponseDeleteRange, as Go's generator names it. */
+  /** Converts response_delete_range to ResponseDeleteRange, as Go's code generator does. */
   private static String camel(String name) {
     var camel = new StringBuilder();
     for (String word : name.split("_", -1)) {
@@ -129,7 +129,7 @@ public final class GoJson {
     return camel.toString();
   }
 
-  /** Go also escapes what HTML would read, and the two line separators of JavaScript. */
+  /** Like Go, also escapes HTML special characters and the two JavaScript line separators. */
   private void quote(String value) {
     text.append('"');
     for (int i = 0; i < value.length(); i++) {

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Texts as Go's standard library writes and reads them, for output equal to etcdctl's. */
+/** Formats and parses text as Go's standard library does, so that the output matches etcdctl's. */
 final class GoText {
   private static final Pattern DURATION_PART =
       Pattern.compile("(\\d+(?:\\.\\d*)?|\\.\\d+)(ns|us|µs|ms|s|m|h)");
@@ -15,7 +15,10 @@ final class GoText {
 
   private GoText() {}
 
-  /** {@code strconv.Quote}: printable Unicode as it is, bytes that are no UTF-8 as \xNN. */
+  /**
+   * Implements {@code strconv.Quote}: printable Unicode is kept, and invalid UTF-8 bytes become
+   * \xNN.
+   */
   static String quote(ByteString bytes) {
     var text = new StringBuilder("\"");
     int at = 0;
@@ -61,7 +64,10 @@ final class GoText {
     }
   }
 
-  /** {@code unicode.IsPrint}: letters, marks, numbers, punctuation, symbols, and the space. */
+  /**
+   * Implements {@code unicode.IsPrint}: letters, marks, numbers, punctuation, symbols and the ASCII
+   * space.
+   */
   private static boolean isPrintable(int c) {
     if (c == ' ') {
       return true;
@@ -80,7 +86,9 @@ final class GoText {
     };
   }
 
-  /** The length of the one UTF-8 character at a place, or 0 where the bytes are none. */
+  /**
+   * Returns the length of the UTF-8 character at the offset, or 0 if the bytes are not valid UTF-8.
+   */
   static int utf8Length(ByteString bytes, int at) {
     int first = bytes.byteAt(at) & 0xff;
     int length = first < 0x80 ? 1 : first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
@@ -90,7 +98,7 @@ final class GoText {
     return bytes.substring(at, at + length).isValidUtf8() ? length : 0;
   }
 
-  /** {@code Duration.String}: 1h2m3.5s, 3.321378ms, 15µs, 0s. */
+  /** Implements {@code Duration.String}: 1h2m3.5s, 3.321378ms, 15µs, 0s. */
   static String duration(Duration duration) {
     long nanos = duration.toNanos();
     if (nanos == 0) {
@@ -127,9 +135,9 @@ final class GoText {
   }
 
   /**
-   * {@code time.ParseDuration}, without negative ones.
+   * Implements {@code time.ParseDuration} for non-negative durations.
    *
-   * @throws IllegalArgumentException where the text is no duration
+   * @throws IllegalArgumentException if the text is not a duration
    */
   static Duration parseDuration(String text) {
     if (text.equals("0")) {
@@ -144,7 +152,7 @@ final class GoText {
     }
     if (end == 0 || end != text.length()) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no duration: write for example 5s, 500ms or 1m30s");
+          "'" + text + "' is not a valid duration: use for example 5s, 500ms or 1m30s");
     }
     return Duration.ofNanos(Math.round(nanos));
   }
@@ -161,7 +169,7 @@ final class GoText {
     };
   }
 
-  /** Sizes as etcdctl shows them (go-humanize's {@code Bytes}): 25 kB, 1.2 MB, 999 B. */
+  /** Formats a size as etcdctl does (go-humanize's {@code Bytes}): 25 kB, 1.2 MB, 999 B. */
   static String bytes(long size) {
     if (size < 10) {
       return size + " B";
@@ -172,7 +180,7 @@ final class GoText {
     return String.format(Locale.ROOT, value < 10 ? "%.1f %s" : "%.0f %s", value, units[power]);
   }
 
-  /** {@code \x66\x6f}: every byte of a key or value, for {@code --hex}. */
+  /** Formats every byte of a key or value as in {@code \x66\x6f}, for {@code --hex}. */
   static String hex(ByteString bytes) {
     var text = new StringBuilder();
     for (int i = 0; i < bytes.size(); i++) {

@@ -3,7 +3,9 @@ package kontiki.kvstore.cli;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A word that only groups commands: alone it shows their help. */
+/**
+ * Base class for commands that only group subcommands. Prints the usage if no subcommand is given.
+ */
 abstract class GroupCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -10,10 +10,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "hashkv",
     description = {
-      "Show the hash of a snapshot, or of a member that is stopped.",
-      "It is etcd's HashKV, the one that 'endpoint hashkv' shows of members that run: of a"
-          + " snapshot,",
-      "of a database of etcd, or of a member's data directory."
+      "Show the key-value hash of a snapshot or a stopped member.",
+      "Computes etcd's HashKV, which 'endpoint hashkv' shows for running members, from a snapshot,",
+      "an etcd database file or a member's data directory."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -21,16 +20,16 @@ import picocli.CommandLine.Parameters;
       "  kontiki kv hashkv /var/lib/m1 --rev 1200"
     })
 final class HashKvCommand extends StoreCommand {
-  /** Where a member of etcd has its database. */
+  /** The path of the database within an etcd data directory. */
   private static final String ETCD = "member/snap/db";
 
-  @Parameters(paramLabel = "FILE|DIR", description = "A snapshot, or a data directory.")
+  @Parameters(paramLabel = "FILE|DIR", description = "A snapshot file or a data directory.")
   private Path path = Path.of("");
 
   @Option(
       names = "--rev",
       paramLabel = "REVISION",
-      description = "Up to this revision (default: the newest).")
+      description = "The highest revision to hash (default: the latest).")
   private long revision;
 
   @Override
@@ -47,7 +46,7 @@ final class HashKvCommand extends StoreCommand {
       return HistoryHash.read(path, revision);
     }
     Path etcd = path.resolve(ETCD);
-    // etcd's database stays where this store took it over, and is old then.
+    // After a migration, etcd's database is left in the data directory but is stale.
     return Files.exists(etcd) && !stopped().isDataDirectory(path)
         ? HistoryHash.read(etcd, revision)
         : stopped().hash(path, revision);

@@ -15,25 +15,25 @@ import kontiki.kvstore.api.bolt.BoltReader;
 import kontiki.kvstore.api.pb.KeyValue;
 
 /**
- * etcd's HashKV of data that no member serves: equal data has an equal one.
+ * etcd's HashKV, computed offline. Equal data has an equal hash.
  *
- * @param revision up to which the history counts
- * @param compactRevision the oldest that can be read; -1 before the first compaction
+ * @param revision the highest revision included in the hash
+ * @param compactRevision the oldest readable revision, or -1 before the first compaction
  */
 public record HistoryHash(int hash, long revision, long compactRevision) {
   private static final int NAME_BYTES = 17;
 
   /**
-   * Of etcd's database: a snapshot, or a copied file. Reads it twice; memory is that of its keys'
-   * names.
+   * Hashes an etcd snapshot or a copy of its database file. Reads the file more than once and keeps
+   * only the keys in memory.
    *
-   * @param wanted revision; 0: the newest
+   * @param wanted the highest revision to hash, or 0 for the latest
    */
   static HistoryHash read(Path path, long wanted) throws IOException {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       BoltReader reader = new BoltReader(file);
       if (!reader.buckets().contains("key")) {
-        throw new IOException(path + " is a database, but not etcd's: it has no keys");
+        throw new IOException(path + " is not an etcd database: it has no key bucket");
       }
       long compacted = compactRevision(reader);
       long[] newest = {Math.max(1, compacted)};
@@ -50,9 +50,9 @@ public record HistoryHash(int hash, long revision, long compactRevision) {
   }
 
   /**
-   * Of what lies at or below the compacted revision only those versions count that a compaction at
-   * {@code last} would keep, whether the old ones are gone already or not. Without a single key
-   * left at {@code last} it is what the compaction that was done keeps.
+   * Computes the hash. At or below the compacted revision, only versions that a compaction at
+   * {@code last} would keep are included, whether or not the older ones have been removed yet. If
+   * no key exists at {@code last}, the versions kept by the actual compaction are included instead.
    */
   private static int hash(BoltReader reader, long compacted, long last) throws IOException {
     Map<ByteString, byte[]> kept = current(reader, last);
@@ -74,7 +74,7 @@ public record HistoryHash(int hash, long revision, long compactRevision) {
     return (int) crc.getValue();
   }
 
-  /** The names of the versions that were there at a revision, by key. */
+  /** Maps each key that exists at the revision to the bbolt key of its version. */
   private static Map<ByteString, byte[]> current(BoltReader reader, long revision)
       throws IOException {
     Map<ByteString, byte[]> current = new HashMap<>();

@@ -17,11 +17,14 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.pki.ca.TerminalWriter;
 
-/** A command that waits for something, holds it, and gives it back when a signal comes. */
+/**
+ * Base class for {@code lock} and {@code elect}, which acquire a key, hold it, and release it on a
+ * signal.
+ */
 abstract class HoldingCommand extends StoreCommand {
   private static final long RETRY_MILLIS = 200;
 
-  /** Does the work; what it throws after a signal is printed here. */
+  /** Runs the command. If it throws after a signal, this class prints the error. */
   abstract void hold(Channel channel, Signal signal, Printer printer) throws Exception;
 
   @Override
@@ -53,7 +56,7 @@ abstract class HoldingCommand extends StoreCommand {
     return Math.max(1, options().connection().command().toSeconds());
   }
 
-  /** Shows the key that is held. */
+  /** Prints the held key, or fails if the key no longer exists. */
   final void show(Channel channel, ByteString key, String lost, Printer printer) {
     RangeResponse held =
         KVGrpc.newBlockingStub(channel)
@@ -66,7 +69,10 @@ abstract class HoldingCommand extends StoreCommand {
     out().flush();
   }
 
-  /** Waits for a call; asks another member where one goes; takes it back when a signal comes. */
+  /**
+   * Waits for a call to complete. Retries while the member is unavailable, and cancels the call on
+   * a signal.
+   */
   static <T> T await(Supplier<ListenableFuture<T>> ask, Session session, Signal signal)
       throws InterruptedException {
     while (true) {
@@ -93,7 +99,7 @@ abstract class HoldingCommand extends StoreCommand {
     }
   }
 
-  /** Until a signal comes; throws where the lease has ended first. */
+  /** Blocks until a signal arrives. Throws if the lease expires first. */
   static void holdOn(Session session, Signal signal, String lost) {
     var unused = CompletableFuture.anyOf(signal.arrived(), session.lost()).join();
     if (!signal.hasArrived()) {

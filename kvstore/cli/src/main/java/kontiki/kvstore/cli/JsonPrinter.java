@@ -15,7 +15,7 @@ import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchResponse;
 
-/** {@code -w json}: one document a line, keys and values in base64. */
+/** Prints {@code -w json} output: one document per line, with keys and values in base64. */
 final class JsonPrinter implements Printer {
   private final Output out;
 

@@ -19,19 +19,22 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** {@code kontiki kv}: what etcdctl does, with its flags, formats and exit codes. */
+/**
+ * {@code kontiki kv}: an etcdctl-compatible client, with the same flags, output formats and exit
+ * codes.
+ */
 public final class KvCommand implements Runnable {
   private static final int BUFFER_BYTES = 64 << 10;
 
   /**
-   * One command: how the help shows it, and what makes it, a spec or an object with annotations.
+   * A subcommand's help entry and its factory, which returns a command spec or an annotated object.
    */
   private record Row(String name, String description, Supplier<Object> command) {
     CommandLine line() {
       return new CommandLine(command.get());
     }
 
-    /** Enough for the help. */
+    /** Returns a stub with only the name and description, for the help. */
     CommandLine mention() {
       var spec = CommandSpec.create().name(name);
       spec.usageMessage().description(description);
@@ -39,83 +42,75 @@ public final class KvCommand implements Runnable {
     }
   }
 
-  /** In the order of the help. */
+  /** The subcommands, in the order the help lists them. */
   private static final List<Row> ROWS =
       List.of(
-          new Row("get", "Show a key, or a range of keys.", () -> new GetCommand().spec()),
+          new Row("get", "Get a key or a range of keys.", () -> new GetCommand().spec()),
           new Row("put", "Write a key.", () -> new PutCommand().spec()),
           new Row(
               "del",
-              "Delete a key, or a range of keys; say how many there were.",
+              "Delete a key or a range of keys, and print how many were deleted.",
               () -> new DeleteCommand().spec()),
           new Row(
               "txn",
-              "Compare, then do one of two lists of requests, all in one step.",
+              "Run a transaction: compare, then apply one of two request lists atomically.",
               TxnCommand::new),
+          new Row("watch", "Watch a key or a range of keys until Ctrl-C.", WatchCommand::new),
+          new Row("compaction", "Compact the history before a revision.", CompactionCommand::new),
           new Row(
-              "watch",
-              "Show what happens to a key, or a range of keys, until Ctrl-C.",
-              WatchCommand::new),
-          new Row("compaction", "Forget the history before a revision.", CompactionCommand::new),
-          new Row(
-              "lease", "Make, keep and end leases: keys that live for a time.", LeaseCommand::new),
+              "lease",
+              "Manage leases, which delete their keys when they expire.",
+              LeaseCommand::new),
           new Row("lock", "Hold a lock until Ctrl-C, or while a command runs.", LockCommand::new),
           new Row(
               "elect",
-              "Stand in an election until Ctrl-C, or show who is elected.",
+              "Campaign in an election until Ctrl-C, or observe the leader.",
               ElectCommand::new),
-          new Row("endpoint", "Ask each member how it is.", EndpointCommand::new),
-          new Row("top", "Watch all members at work: load, delays, sizes.", TopCommand::new),
-          new Row("member", "Show and change the members of the store.", MemberCommand::new),
           new Row(
-              "alarm", "Show and clear alarms, such as a store that is full.", AlarmCommand::new),
+              "endpoint",
+              "Show the health, status or hash of each endpoint.",
+              EndpointCommand::new),
+          new Row("top", "Monitor the load, latency and size of all members.", TopCommand::new),
+          new Row("member", "List and change the cluster members.", MemberCommand::new),
+          new Row("alarm", "List and disarm alarms, such as NOSPACE.", AlarmCommand::new),
           new Row(
-              "defrag", "Give the space of what was deleted back to the disk.", DefragCommand::new),
+              "defrag", "Defragment the storage to release unused disk space.", DefragCommand::new),
           new Row(
               "hashkv",
-              "Show the hash of a snapshot, or of a member that is stopped.",
+              "Show the key-value hash of a snapshot or a stopped member.",
               HashKvCommand::new),
-          new Row("move-leader", "Let another member lead.", MoveLeaderCommand::new),
+          new Row("move-leader", "Transfer leadership to another member.", MoveLeaderCommand::new),
           new Row(
               "downgrade",
-              "Prepare an etcd cluster for the minor version before its own.",
+              "Prepare an etcd cluster for a downgrade to the previous minor version.",
               DowngradeCommand::new),
-          new Row("auth", "Lock the store for all but its users, or unlock it.", AuthCommand::new),
-          new Row("user", "Make, show and change users.", UserCommand::new),
-          new Row("role", "Make, show and change roles: what users may do.", RoleCommand::new),
-          new Row(
-              "snapshot",
-              "Save the store into a file, look at one, restore one.",
-              SnapshotCommand::new),
+          new Row("auth", "Enable or disable authentication.", AuthCommand::new),
+          new Row("user", "Manage users.", UserCommand::new),
+          new Row("role", "Manage roles and their permissions.", RoleCommand::new),
+          new Row("snapshot", "Save, inspect and restore snapshots.", SnapshotCommand::new),
           new Row(
               "backup",
-              "Record every change, so that each state can be restored.",
+              "Back up every change continuously, for point-in-time recovery.",
               BackupCommand::new),
           new Row(
-              "version",
-              "Show the version of this command and of the protocol it speaks.",
-              VersionCommand::new),
+              "version", "Show the client version and the etcd API version.", VersionCommand::new),
           new Row(
               "make-mirror",
-              "Copy keys to another cluster, and every change to them.",
+              "Mirror keys and their changes to another cluster.",
               MakeMirrorCommand::new),
           new Row(
-              "check",
-              "See whether a store is fast enough, and what memory data takes.",
-              CheckCommand::new),
+              "check", "Check the performance and memory usage of a cluster.", CheckCommand::new),
           new Row(
-              "bench",
-              "Measure any server that speaks etcd, alone or against another.",
-              BenchCommand::new));
+              "bench", "Benchmark an etcd-compatible server, or compare two.", BenchCommand::new));
 
   private final Words words =
-      new Words(this, "kv", "Work with the key-value store; the flags and output are etcdctl's.");
+      new Words(this, "kv", "Work with the key-value store, using etcdctl's flags and output.");
   private final GlobalOptions options = new GlobalOptions(words);
   private final InputStream in;
   private final Output out;
   private StoppedStore stopped = new NoFiles();
 
-  /** Of a program that has no server in it. */
+  /** The default for programs that do not include the server code. */
   private static final class NoFiles implements StoppedStore {
     @Override
     public boolean isDataDirectory(Path directory) {
@@ -124,7 +119,7 @@ public final class KvCommand implements Runnable {
 
     @Override
     public HistoryHash hash(Path dataDirectory, long revision) throws IOException {
-      throw new IOException(dataDirectory + " is a directory: name a snapshot");
+      throw new IOException(dataDirectory + " is a directory: specify a snapshot file");
     }
 
     @Override
@@ -133,7 +128,7 @@ public final class KvCommand implements Runnable {
     }
   }
 
-  /** Reads standard input and writes standard output. */
+  /** Creates a command that uses standard input and standard output. */
   public KvCommand() {
     this(
         new FileInputStream(FileDescriptor.in),
@@ -153,14 +148,15 @@ public final class KvCommand implements Runnable {
         "  kontiki kv get --prefix gr -w json",
         "  kontiki kv watch --prefix gr",
         "  kontiki kv endpoint status --cluster -w table",
-        "Without flags the cluster that 'kontiki up' started on this machine is asked.");
+        "Without flags, commands connect to the cluster that 'kontiki up' started on this host.");
   }
 
   /**
-   * What picocli is to read.
+   * Builds the picocli model.
    *
-   * @param arguments the command line, if it is known: then only the commands that it names are
-   *     made, because making all takes longer than running one, and the help mentions the others
+   * @param arguments the command line, if known. Only the subcommands it names are then created,
+   *     because creating all of them takes longer than running one; the help gets stubs for the
+   *     rest.
    */
   public CommandSpec spec(String... arguments) {
     var words = List.of(arguments);
@@ -176,7 +172,8 @@ public final class KvCommand implements Runnable {
   }
 
   /**
-   * True where the help of all commands may be shown: none is named, or help is asked for first.
+   * Returns whether the top-level help may be shown: no subcommand is named, or a help flag comes
+   * first.
    */
   private static boolean isHelp(List<String> arguments) {
     for (String argument : arguments) {
@@ -190,7 +187,10 @@ public final class KvCommand implements Runnable {
     return true;
   }
 
-  /** What works with data directories; without it only members that run are asked. */
+  /**
+   * Enables offline access to data directories. Without it, commands work only with running
+   * members.
+   */
   public KvCommand with(StoppedStore files) {
     stopped = files;
     return this;
@@ -212,7 +212,7 @@ public final class KvCommand implements Runnable {
     return out;
   }
 
-  /** Without a command: the help. */
+  /** Prints the usage if no subcommand is given. */
   @Override
   public void run() {
     words.spec().commandLine().usage(words.spec().commandLine().getOut());

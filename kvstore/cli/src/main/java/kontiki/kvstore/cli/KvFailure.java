@@ -4,11 +4,11 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import picocli.CommandLine.IExitCodeGenerator;
 
-/** An expected end of a command: what to tell the person, and etcdctl's exit code for it. */
+/** An expected command failure, with a message for the user and etcdctl's exit code. */
 final class KvFailure extends RuntimeException implements IExitCodeGenerator {
   private static final long serialVersionUID = 1;
 
-  /** etcdctl's exit codes (its {@code pkg/cobrautl}). */
+  /** etcdctl's exit codes (from its {@code pkg/cobrautl}). */
   enum Exit {
     ERROR(1),
     BAD_CONNECTION(2),
@@ -45,7 +45,7 @@ final class KvFailure extends RuntimeException implements IExitCodeGenerator {
     return new KvFailure(Exit.BAD_ARGUMENTS, message);
   }
 
-  /** What the store answered, in its own words; what the network said, in ours. */
+  /** Wraps a gRPC failure. Store errors keep their message, and network errors are reworded. */
   static KvFailure of(StatusRuntimeException failure) {
     return new KvFailure(Exit.ERROR, text(failure.getStatus()), failure);
   }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "lease",
-    description = "Make, keep and end leases: keys that live for a time.",
+    description = "Manage leases, which delete their keys when they expire.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       LeaseCommand.Grant.class,
@@ -29,23 +29,25 @@ import picocli.CommandLine.Parameters;
     })
 final class LeaseCommand extends GroupCommand {
 
-  /** A lease's id, as it is printed: hexadecimal. */
+  /** Parses a hexadecimal lease ID. */
   static long id(String text, String problem) {
     try {
       return Long.parseLong(text, 16);
     } catch (NumberFormatException e) {
       throw KvFailure.badArguments(
-          problem + " (" + GoText.quote(text) + " is no number), expecting ID in Hex");
+          problem + " (" + GoText.quote(text) + " is not a number), expecting ID in Hex");
     }
   }
 
   @Command(
       name = "grant",
-      description = "Make a lease.",
+      description = "Create a lease.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv lease grant 60")
   static final class Grant extends StoreCommand {
-    @Parameters(paramLabel = "SECONDS", description = "How long it lives unless it is kept alive.")
+    @Parameters(
+        paramLabel = "SECONDS",
+        description = "The lease's TTL, after which it expires unless kept alive.")
     private long seconds;
 
     @Override
@@ -60,11 +62,11 @@ final class LeaseCommand extends GroupCommand {
 
   @Command(
       name = "revoke",
-      description = "End a lease, and delete its keys.",
+      description = "Revoke a lease and delete its keys.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv lease revoke 32695410dcc0ca06")
   static final class Revoke extends StoreCommand {
-    @Parameters(paramLabel = "ID", description = "The lease's id, hexadecimal.")
+    @Parameters(paramLabel = "ID", description = "The lease ID, in hexadecimal.")
     private String lease = "";
 
     @Override
@@ -85,14 +87,14 @@ final class LeaseCommand extends GroupCommand {
 
   @Command(
       name = "timetolive",
-      description = "Show how long a lease will live.",
+      description = "Show the remaining TTL of a lease.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv lease timetolive 32695410dcc0ca06 --keys")
   static final class TimeToLive extends StoreCommand {
-    @Parameters(paramLabel = "ID", description = "The lease's id, hexadecimal.")
+    @Parameters(paramLabel = "ID", description = "The lease ID, in hexadecimal.")
     private String lease = "";
 
-    @Option(names = "--keys", description = "Show its keys too.")
+    @Option(names = "--keys", description = "Also show the attached keys.")
     private boolean keys;
 
     @Override
@@ -108,7 +110,7 @@ final class LeaseCommand extends GroupCommand {
 
   @Command(
       name = "list",
-      description = "Show every lease.",
+      description = "List all leases.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv lease list")
   static final class ListLeases extends StoreCommand {
@@ -124,14 +126,14 @@ final class LeaseCommand extends GroupCommand {
 
   @Command(
       name = "keep-alive",
-      description = "Keep a lease alive until it ends, or Ctrl-C.",
+      description = "Keep a lease alive until it expires or is revoked, or until Ctrl-C.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv lease keep-alive 32695410dcc0ca06")
   static final class KeepAlive extends StoreCommand {
-    @Parameters(paramLabel = "ID", description = "The lease's id, hexadecimal.")
+    @Parameters(paramLabel = "ID", description = "The lease ID, in hexadecimal.")
     private String lease = "";
 
-    @Option(names = "--once", description = "Only once.")
+    @Option(names = "--once", description = "Renew the lease once and exit.")
     private boolean once;
 
     @Override

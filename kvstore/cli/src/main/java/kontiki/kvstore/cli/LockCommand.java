@@ -27,13 +27,16 @@ final class LockCommand extends HoldingCommand {
   @Parameters(
       arity = "0..*",
       paramLabel = "NAME [COMMAND...]",
-      description = "The lock, and what to run while it is held.")
+      description = "The lock name, and a command to run while holding the lock.")
   private List<String> arguments = List.of();
 
-  @Option(names = "--ttl", paramLabel = "SECONDS", description = "Of its lease. Default: 10")
+  @Option(
+      names = "--ttl",
+      paramLabel = "SECONDS",
+      description = "TTL of the lock's lease (default: 10).")
   private long ttl = 10;
 
-  /** The command did not end well: its exit code is this one's. */
+  /** Propagates the non-zero exit code of the command that ran under the lock. */
   private static final class CommandFailure extends RuntimeException implements IExitCodeGenerator {
     private static final long serialVersionUID = 1;
 
@@ -77,7 +80,10 @@ final class LockCommand extends HoldingCommand {
     }
   }
 
-  /** A signal ends the command too: it must not go on without the lock. */
+  /**
+   * Runs the command. A signal terminates it too, because it must not keep running without the
+   * lock.
+   */
   private void run(LockResponse held, Signal signal) throws InterruptedException {
     var builder =
         new ProcessBuilder(arguments.subList(1, arguments.size()))

@@ -7,12 +7,13 @@ import kontiki.kvstore.api.pb.AuthenticateRequest;
 import kontiki.kvstore.api.pb.AuthenticateResponse;
 import org.jspecify.annotations.Nullable;
 
-/** A user and their password. */
+/** A user name and password. */
 record Login(String user, String password) {
   /**
-   * Asks for a token; null where users do not count, and for an empty password, as etcd's client.
+   * Requests an auth token. Like etcd's client, returns null if authentication is disabled or the
+   * password is empty.
    *
-   * @throws KvFailure the store refuses; exit code 2 as etcdctl's
+   * @throws KvFailure if the store rejects the request (exit code 2, as in etcdctl)
    */
   @Nullable String token(Function<AuthenticateRequest, AuthenticateResponse> store) {
     if (user.isEmpty() || password.isEmpty()) {
@@ -30,7 +31,7 @@ record Login(String user, String password) {
     }
   }
 
-  /** Without the password. */
+  /** Omits the password. */
   @Override
   public String toString() {
     return "Login[user=" + user + "]";

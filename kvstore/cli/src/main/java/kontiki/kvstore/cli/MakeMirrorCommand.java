@@ -12,10 +12,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "make-mirror",
     description = {
-      "Copy keys to another cluster, and every change to them.",
-      "It ends with Ctrl-C, and prints every 30 seconds how many keys it has written. Keys that"
-          + " only",
-      "the other cluster has stay; leases are not copied."
+      "Mirror keys and their changes to another cluster.",
+      "Runs until Ctrl-C, and prints the number of keys written every 30 seconds. Keys that exist",
+      "only in the destination are kept. Leases are not copied."
     },
     footerHeading = "%nExample:%n",
     footer = {
@@ -23,37 +22,40 @@ import picocli.CommandLine.Parameters;
       "    --dest-cacert other-ca.crt --dest-cert other.crt --dest-key other.key"
     })
 final class MakeMirrorCommand extends ConnectedCommand {
-  @Parameters(arity = "0..*", paramLabel = "HOST:PORT", description = "The other cluster.")
+  @Parameters(arity = "0..*", paramLabel = "HOST:PORT", description = "The destination cluster.")
   private List<String> arguments = List.of();
 
-  @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys that begin with it.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description = "Mirror only keys with this prefix.")
   private String prefix = "";
 
   @Option(
       names = "--dest-prefix",
       paramLabel = "PREFIX",
-      description = "What stands there instead of it.")
+      description = "Replace --prefix with this prefix in the destination.")
   private String destinationPrefix = "";
 
-  @Option(names = "--no-dest-prefix", description = "There it is left out.")
+  @Option(names = "--no-dest-prefix", description = "Strip --prefix in the destination.")
   private boolean noPrefix;
 
   @Option(
       names = "--dest-cacert",
       paramLabel = "FILE",
-      description = "The other's authorities (default: --cacert).")
+      description = "CA bundle for the destination (default: --cacert).")
   private @Nullable Path cacert;
 
   @Option(
       names = "--dest-cert",
       paramLabel = "FILE",
-      description = "The certificate for the other (default: --cert).")
+      description = "Client certificate for the destination (default: --cert).")
   private @Nullable Path cert;
 
   @Option(
       names = "--dest-key",
       paramLabel = "FILE",
-      description = "The key for the other (default: --key).")
+      description = "Client key for the destination (default: --key).")
   private @Nullable Path key;
 
   @Option(
@@ -61,16 +63,19 @@ final class MakeMirrorCommand extends ConnectedCommand {
       arity = "0..1",
       fallbackValue = "true",
       paramLabel = "false",
-      description = "Only false: every connection is TLS.")
+      description = "Only false is supported: the connection always uses TLS.")
   private boolean insecure;
 
   @Option(
       names = "--dest-user",
       paramLabel = "NAME[:PASSWORD]",
-      description = "Log in there; a password that is not given is asked for.")
+      description = "User for the destination. A missing password is prompted for.")
   private String user = "";
 
-  @Option(names = "--dest-password", paramLabel = "PASSWORD", description = "Others can see it.")
+  @Option(
+      names = "--dest-password",
+      paramLabel = "PASSWORD",
+      description = "Password for the destination. Visible in the process list.")
   private String password = "";
 
   @Override
@@ -81,7 +86,8 @@ final class MakeMirrorCommand extends ConnectedCommand {
           "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
     }
     if (insecure) {
-      throw badArguments("--dest-insecure-transport: every connection is TLS");
+      throw badArguments(
+          "--dest-insecure-transport is not supported: the connection always uses TLS");
     }
     Connection from = connection();
     Connection to = destination();

@@ -5,9 +5,9 @@ import java.util.List;
 import kontiki.kvstore.api.pb.ResponseHeader;
 
 /**
- * A change of members that was made.
+ * The result of a membership change.
  *
- * @param lines for people
- * @param response the store's
+ * @param lines the text for {@code -w simple}
+ * @param response the store's response
  */
 record MemberChange(List<String> lines, ResponseHeader header, Message response) {}

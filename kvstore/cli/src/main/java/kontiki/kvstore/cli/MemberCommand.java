@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "member",
-    description = "Show and change the members of the store.",
+    description = "List and change the cluster members.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       MemberCommand.ListMembers.class,
@@ -43,7 +43,7 @@ final class MemberCommand extends GroupCommand {
 
   @Command(
       name = "list",
-      description = "Show every member: id, status, name, peer and client addresses, learner.",
+      description = "List all members: ID, status, name, peer and client URLs, learner.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv member list -w table")
   static final class ListMembers extends StoreCommand {
@@ -64,7 +64,10 @@ final class MemberCommand extends GroupCommand {
     return new MemberChange(List.of(line), header, response);
   }
 
-  /** A store changes its members only when it has had its leader for 5 s: that is waited for. */
+  /**
+   * Retries while the cluster reports that it is unhealthy, because it accepts membership changes
+   * only after having a leader for 5 s.
+   */
   private static <Q, A> A whenSettled(Store store, MethodDescriptor<Q, A> method, Q request)
       throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_TO_SETTLE);
@@ -82,23 +85,23 @@ final class MemberCommand extends GroupCommand {
     }
   }
 
-  /** A member's id, as it is printed: hexadecimal. */
+  /** Parses a hexadecimal member ID. */
   static long id(String text) {
     try {
       return Long.parseUnsignedLong(text, 16);
     } catch (NumberFormatException e) {
       throw KvFailure.badArguments(
-          "bad member ID arg (" + GoText.quote(text) + " is no number), expecting ID in Hex");
+          "bad member ID arg (" + GoText.quote(text) + " is not a number), expecting ID in Hex");
     }
   }
 
   @Command(
       name = "add",
-      description = "Let a new member come: start it afterwards.",
+      description = "Add a member to the cluster. Start the new member afterwards.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv member add m4 --peer-urls=https://10.0.0.4:2380")
   static final class Add extends StoreCommand {
-    @Parameters(paramLabel = "NAME", description = "What it will be called.")
+    @Parameters(paramLabel = "NAME", description = "The name of the new member.")
     private String name = "";
 
     @Option(
@@ -106,10 +109,12 @@ final class MemberCommand extends GroupCommand {
         split = ",",
         required = true,
         paramLabel = "URL",
-        description = "Where the others will find it.")
+        description = "The peer URLs of the new member.")
     private List<String> peerUrls = List.of();
 
-    @Option(names = "--learner", description = "It follows and has no vote until it is promoted.")
+    @Option(
+        names = "--learner",
+        description = "Add it as a learner, which does not vote until it is promoted.")
     private boolean learner;
 
     @Override
@@ -151,11 +156,11 @@ final class MemberCommand extends GroupCommand {
 
   @Command(
       name = "remove",
-      description = "Take a member out of the store, for ever.",
+      description = "Permanently remove a member from the cluster.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv member remove 8211f1d0f64f3269")
   static final class Remove extends StoreCommand {
-    @Parameters(paramLabel = "ID", description = "The member's id, hexadecimal.")
+    @Parameters(paramLabel = "ID", description = "The member ID, in hexadecimal.")
     private String member = "";
 
     @Override
@@ -175,11 +180,11 @@ final class MemberCommand extends GroupCommand {
 
   @Command(
       name = "update",
-      description = "Give a member other addresses.",
+      description = "Update the peer URLs of a member.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv member update 8211f1d0f64f3269 --peer-urls=https://10.0.0.5:2380")
   static final class Update extends StoreCommand {
-    @Parameters(paramLabel = "ID", description = "The member's id, hexadecimal.")
+    @Parameters(paramLabel = "ID", description = "The member ID, in hexadecimal.")
     private String member = "";
 
     @Option(
@@ -187,7 +192,7 @@ final class MemberCommand extends GroupCommand {
         split = ",",
         required = true,
         paramLabel = "URL",
-        description = "Where the others will find it.")
+        description = "The new peer URLs.")
     private List<String> peerUrls = List.of();
 
     @Override
@@ -206,11 +211,11 @@ final class MemberCommand extends GroupCommand {
 
   @Command(
       name = "promote",
-      description = "Give a learner a vote.",
+      description = "Promote a learner to a voting member.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv member promote 8211f1d0f64f3269")
   static final class Promote extends StoreCommand {
-    @Parameters(paramLabel = "ID", description = "The learner's id, hexadecimal.")
+    @Parameters(paramLabel = "ID", description = "The learner's member ID, in hexadecimal.")
     private String member = "";
 
     @Override

@@ -30,19 +30,19 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 
 /**
- * Writes the keys of one cluster, and then every change to them, to another: revision by revision,
- * in order. What was written twice because an answer was lost is the same as written once.
+ * Copies the keys of one cluster to another, and then replays every change in revision order.
+ * Writes are idempotent, so retrying after a lost response is safe.
  */
 final class Mirror {
   private static final long KEYS_AT_ONCE = 1_000;
 
-  /** etcd takes 128 in one transaction, and 1.5 MiB. */
+  /** etcd allows 128 operations and 1.5 MiB per transaction. */
   private static final int MAX_OPERATIONS = 100;
 
   private static final int MAX_BYTES = 1 << 20;
   private static final long REPORT_SECONDS = 30;
 
-  /** What keys begin with here, and what they begin with there instead. */
+  /** Maps the key prefix in the source to the key prefix in the destination. */
   record Prefixes(ByteString here, ByteString there) {
     ByteString there(ByteString key) {
       return there.concat(key.substring(here.size()));
@@ -57,7 +57,7 @@ final class Mirror {
   private final AtomicLong total = new AtomicLong();
 
   /**
-   * @param report is told now and then how many keys were written
+   * @param report called periodically with the number of keys written
    */
   Mirror(
       Channel source,
@@ -72,7 +72,7 @@ final class Mirror {
     this.report = report;
   }
 
-  /** Ends only by throwing. */
+  /** Runs until it throws. */
   void run() throws InterruptedException {
     KeyRange range = prefixes.here().isEmpty() ? KeyRange.all() : KeyRange.prefix(prefixes.here());
     long revision = copy(range);
@@ -99,7 +99,7 @@ final class Mirror {
     }
   }
 
-  /** Copies the keys as they are at one revision, and says which. */
+  /** Copies all keys at a single revision and returns that revision. */
   private long copy(KeyRange range) throws InterruptedException {
     var request =
         RangeRequest.newBuilder()
@@ -139,7 +139,7 @@ final class Mirror {
             .build();
   }
 
-  /** In one transaction where they fit into one. */
+  /** Writes the operations, in a single transaction if they fit. */
   private void write(List<RequestOp> operations) throws InterruptedException {
     var txn = TxnRequest.newBuilder();
     int bytes = 0;

@@ -10,11 +10,17 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "move-leader",
-    description = {"Let another member lead.", "The one that leads now must be among --endpoints."},
+    description = {
+      "Transfer leadership to another member.",
+      "The current leader must be in --endpoints."
+    },
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv move-leader 8211f1d0f64f3269")
 final class MoveLeaderCommand extends StoreCommand {
-  @Parameters(arity = "0..*", paramLabel = "ID", description = "Who shall lead, hexadecimal.")
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "ID",
+      description = "The ID of the new leader, in hexadecimal.")
   private List<String> arguments = List.of();
 
   @Override

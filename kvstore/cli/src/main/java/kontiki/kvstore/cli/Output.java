@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import kontiki.pki.ca.TerminalWriter;
 
 /**
- * Bytes to standard output; keys and values go out as they are, text with its control characters
- * escaped. Used by one thread.
+ * Writes a command's standard output. Keys and values are written unchanged, and control characters
+ * in text are escaped. Not thread-safe.
  */
 final class Output {
   private final OutputStream out;
@@ -24,7 +24,7 @@ final class Output {
   }
 
   void text(String text) {
-    // NUL stays: etcdctl prints it as the first key of a range, and terminals ignore it.
+    // Keep NUL: etcdctl prints it as the first key of a range, and terminals ignore it.
     String escaped =
         Stream.of(text.split("\0", -1))
             .map(TerminalWriter::escape)
@@ -32,7 +32,7 @@ final class Output {
     write(escaped.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The bytes and a line end. */
+  /** Writes the bytes followed by a newline. */
   void line(ByteString bytes) {
     bytes(bytes);
     text("\n");

@@ -8,13 +8,15 @@ import java.nio.charset.StandardCharsets;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
 
-/** Passwords that must stand in no process list: typed at a terminal, or a line of the input. */
+/**
+ * Reads passwords from the terminal or standard input, which keeps them out of the process list.
+ */
 final class PasswordInput {
   private static final int MAX_BYTES = 1024;
 
   private PasswordInput() {}
 
-  /** Asks at the terminal, without showing what is typed; else reads one line and no more. */
+  /** Prompts on the terminal without echo. Without a terminal, reads exactly one line of input. */
   static String read(String prompt, InputStream in) {
     Console terminal = terminal();
     if (terminal == null) {
@@ -22,12 +24,12 @@ final class PasswordInput {
     }
     char[] typed = terminal.readPassword("%s", prompt);
     if (typed == null) {
-      throw KvFailure.badArguments("failed to ask password: the input has ended");
+      throw KvFailure.badArguments("failed to ask password: unexpected end of input");
     }
     return new String(typed);
   }
 
-  /** A new password: asked for twice at a terminal. */
+  /** Reads a new password. On a terminal, prompts twice for confirmation. */
   static String readNew(String user, InputStream in) {
     if (terminal() == null) {
       return line(in);
@@ -42,7 +44,7 @@ final class PasswordInput {
     return typed;
   }
 
-  /** The rest of the input is left to the command. */
+  /** Reads one line and leaves the rest of the input for the command. */
   static String line(InputStream in) {
     var line = new ByteArrayOutputStream();
     try {
@@ -56,7 +58,8 @@ final class PasswordInput {
       throw new KvFailure(KvFailure.Exit.IO, "cannot read the password: " + e.getMessage(), e);
     }
     if (line.toString(StandardCharsets.ISO_8859_1).indexOf(0) >= 0) {
-      throw KvFailure.badArguments("the password has NUL characters; save its file as UTF-8");
+      throw KvFailure.badArguments(
+          "the password contains NUL characters; save the password file as UTF-8");
     }
     return TextFiles.decodeLeniently(line.toByteArray()).stripTrailing();
   }

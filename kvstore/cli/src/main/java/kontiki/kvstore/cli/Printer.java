@@ -18,16 +18,16 @@ import kontiki.kvstore.api.pb.StatusResponse;
 import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchResponse;
 
-/** One of etcdctl's output formats. Used by one thread. */
+/** Prints responses in one of etcdctl's output formats. Not thread-safe. */
 interface Printer {
 
-  /** How one endpoint answered a health check; {@code error} is empty where it is well. */
+  /**
+   * The result of an endpoint's health check. {@code error} is empty if the endpoint is healthy.
+   */
   record Health(String endpoint, boolean healthy, Duration took, String error) {}
 
-  /** One endpoint's status. */
   record EndpointStatus(String endpoint, StatusResponse status) {}
 
-  /** One endpoint's hash. */
   record EndpointHash(String endpoint, HashKVResponse hash) {}
 
   void get(RangeResponse response);
@@ -67,9 +67,9 @@ interface Printer {
   void hashKv(HistoryHash hash);
 
   /**
-   * Users and roles.
+   * Prints a response whose simple form is plain text, such as that of a user or role command.
    *
-   * @param text what {@code -w simple} says of it, without the last line end
+   * @param text the output for {@code -w simple}, without the final newline
    */
   void auth(Message response, String text);
 }

@@ -15,8 +15,9 @@ import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchResponse;
 
 /**
- * {@code -w protobuf}: the answer's own bytes. Of leases etcdctl writes the header only: its client
- * embeds the header in its own types; this writes the whole answer.
+ * Prints {@code -w protobuf} output: the serialized response. For leases, etcdctl writes only the
+ * header, because its client embeds the header in its own types; this class writes the whole
+ * response.
  */
 final class ProtobufPrinter extends UnsupportedPrinter {
   private final Output out;

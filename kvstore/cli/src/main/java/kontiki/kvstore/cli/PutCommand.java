@@ -7,24 +7,25 @@ import java.util.function.Supplier;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.PutRequest;
 
-/** {@code put}. */
+/** The {@code put} command. */
 final class PutCommand extends StoreCommand {
   private final Words words = words("put", "Write a key.");
   private final Supplier<List<String>> arguments =
-      words.arguments("KEY [VALUE]", "The key, and its value (else standard input is the value).");
+      words.arguments(
+          "KEY [VALUE]", "The key and its value (default: read the value from standard input).");
   private final Supplier<String> lease =
-      words.text("--lease", "ID", "0", "Delete the key with this lease.");
+      words.text("--lease", "ID", "0", "Attach the key to this lease.");
   private final Supplier<Boolean> previous =
-      words.flag("--prev-kv", "Show what the key held before.");
+      words.flag("--prev-kv", "Print the previous key-value pair.");
   private final Supplier<Boolean> ignoreValue =
-      words.flag("--ignore-value", "Keep the key's value.");
+      words.flag("--ignore-value", "Keep the key's current value.");
   private final Supplier<Boolean> ignoreLease =
-      words.flag("--ignore-lease", "Keep the key's lease.");
+      words.flag("--ignore-lease", "Keep the key's current lease.");
 
   PutCommand() {
     words.examples(
         "  kontiki kv put greeting hello",
-        "  kontiki kv put config < config.json    the value is standard input",
+        "  kontiki kv put config < config.json    read the value from standard input",
         "  kontiki kv put -- key -value           a value that begins with '-'",
         "  kontiki kv put session x --lease 32695410dcc0ca06");
   }
@@ -32,7 +33,7 @@ final class PutCommand extends StoreCommand {
   @Override
   void ask() throws IOException {
     var printer = printer(Format.Answer.MESSAGE);
-    // A password may be the first line of the input, before the value.
+    // Read the password first, because it may precede the value on standard input.
     var unused = options().login();
     var request = request(arguments.get().size() == 1 && !ignoreValue.get());
     try (var store = options().connection().open()) {
@@ -40,11 +41,14 @@ final class PutCommand extends StoreCommand {
     }
   }
 
-  /** Inside a transaction standard input holds the transaction: no value is read from it. */
+  /**
+   * Builds the request. Within {@code txn}, standard input holds the transaction, so no value is
+   * read from it.
+   */
   PutRequest request(boolean valueFromInput) throws IOException {
     if (arguments.get().isEmpty() || arguments.get().size() > 2) {
       throw KvFailure.badArguments(
-          "put command needs 1 argument and input from stdin or 2 arguments.get()");
+          "put command needs 1 argument and input from stdin or 2 arguments");
     }
     if (ignoreValue.get() && arguments.get().size() > 1) {
       throw KvFailure.badArguments("put command needs only 1 argument when 'ignore-value' is set");
@@ -52,7 +56,7 @@ final class PutCommand extends StoreCommand {
     var request =
         PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(arguments.get().getFirst()))
-            .setLease(LeaseCommand.id(lease.get(), "bad lease.get() ID"))
+            .setLease(LeaseCommand.id(lease.get(), "bad lease ID"))
             .setPrevKv(previous.get())
             .setIgnoreValue(ignoreValue.get())
             .setIgnoreLease(ignoreLease.get());

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "role",
-    description = "Make, show and change roles: what users may do.",
+    description = "Manage roles and their permissions.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       RoleCommand.Add.class,
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
     })
 final class RoleCommand extends GroupCommand {
 
-  /** A role as {@code -w simple} shows it. */
+  /** Formats a role for {@code -w simple}. */
   static String text(String role, AuthRoleGetResponse response) {
     var text = new StringBuilder("Role " + role + "\nKV Read:");
     append(text, response, type -> type != Permission.Type.WRITE);
@@ -68,14 +68,14 @@ final class RoleCommand extends GroupCommand {
         + (range.isUnbounded() ? "<open ended>" : range.end().toStringUtf8() + ")");
   }
 
-  /** Names, a line each; nothing where there are none. */
+  /** Prints one name per line, or nothing if there are no names. */
   static void list(Printer printer, Message response, List<String> names) {
     if (!(printer instanceof SimplePrinter) || !names.isEmpty()) {
       printer.auth(response, String.join("\n", names));
     }
   }
 
-  /** KEY and END of a permission; an empty prefix is every key. */
+  /** Parses the KEY and END of a permission. An empty prefix matches all keys. */
   private static KeyRange range(List<String> arguments, boolean prefix, boolean fromKey) {
     if (prefix && fromKey) {
       throw KvFailure.badArguments("--from-key and --prefix flags are mutually exclusive");
@@ -101,11 +101,11 @@ final class RoleCommand extends GroupCommand {
 
   @Command(
       name = "add",
-      description = "Make a role that permits nothing yet.",
+      description = "Create a role with no permissions.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv role add writer")
   static final class Add extends StoreCommand {
-    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The role.")
+    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The role name.")
     private List<String> arguments = List.of();
 
     @Override
@@ -118,11 +118,11 @@ final class RoleCommand extends GroupCommand {
 
   @Command(
       name = "get",
-      description = "Show what a role permits.",
+      description = "Show a role's permissions.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv role get writer")
   static final class Get extends StoreCommand {
-    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The role.")
+    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The role name.")
     private List<String> arguments = List.of();
 
     @Override
@@ -139,7 +139,7 @@ final class RoleCommand extends GroupCommand {
 
   @Command(
       name = "list",
-      description = "Show every role.",
+      description = "List all roles.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv role list")
   static final class ListRoles extends StoreCommand {
@@ -160,11 +160,11 @@ final class RoleCommand extends GroupCommand {
 
   @Command(
       name = "delete",
-      description = "Delete a role; users lose it.",
+      description = "Delete a role and revoke it from all users.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv role delete writer")
   static final class Delete extends StoreCommand {
-    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The role.")
+    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The role name.")
     private List<String> arguments = List.of();
 
     @Override
@@ -177,24 +177,24 @@ final class RoleCommand extends GroupCommand {
 
   @Command(
       name = "grant-permission",
-      description = "Let a role read or write a key, or a range of keys.",
+      description = "Grant a role access to a key or a range of keys.",
       footerHeading = "%nExamples:%n",
       footer = {
         "  kontiki kv role grant-permission writer readwrite /app/ --prefix",
-        "  kontiki kv role grant-permission reader read a z       from a up to, without, z",
+        "  kontiki kv role grant-permission reader read a z       from a, excluding z",
         "  kontiki kv role grant-permission all readwrite '' --prefix"
       })
   static final class GrantPermission extends StoreCommand {
     @Parameters(
         arity = "0..*",
         paramLabel = "ROLE read|write|readwrite KEY [END]",
-        description = "The role, what it may do, and to which keys.")
+        description = "The role, the permission type and the keys.")
     private List<String> arguments = List.of();
 
-    @Option(names = "--prefix", description = "Every key that begins with KEY.")
+    @Option(names = "--prefix", description = "Grant access to all keys with the prefix KEY.")
     private boolean prefix;
 
-    @Option(names = "--from-key", description = "Every key from KEY on, in byte order.")
+    @Option(names = "--from-key", description = "Grant access to all keys >= KEY, in byte order.")
     private boolean fromKey;
 
     @Override
@@ -233,20 +233,20 @@ final class RoleCommand extends GroupCommand {
 
   @Command(
       name = "revoke-permission",
-      description = "Take back what was granted, for the very same range.",
+      description = "Revoke a permission. The range must match the granted range exactly.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv role revoke-permission writer /app/ --prefix")
   static final class RevokePermission extends StoreCommand {
     @Parameters(
         arity = "0..*",
         paramLabel = "ROLE KEY [END]",
-        description = "The role, and the keys.")
+        description = "The role and the keys.")
     private List<String> arguments = List.of();
 
-    @Option(names = "--prefix", description = "The range of every key that begins with KEY.")
+    @Option(names = "--prefix", description = "Revoke the permission on the prefix KEY.")
     private boolean prefix;
 
-    @Option(names = "--from-key", description = "The range of every key from KEY on.")
+    @Option(names = "--from-key", description = "Revoke the permission on all keys >= KEY.")
     private boolean fromKey;
 
     @Override
@@ -263,7 +263,7 @@ final class RoleCommand extends GroupCommand {
               .setKey(range.key())
               .setRangeEnd(range.end())
               .build();
-      // etcdctl names the key as it was given, though an empty one stands for another.
+      // etcdctl prints the key as given, even though an empty key is sent as NUL.
       var named = new KeyRange(ByteString.copyFromUtf8(arguments.get(1)), range.end());
       tell(
           AuthGrpc.getRoleRevokePermissionMethod(),

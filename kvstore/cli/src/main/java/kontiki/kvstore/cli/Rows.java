@@ -3,7 +3,7 @@ package kontiki.kvstore.cli;
 import java.util.List;
 import kontiki.kvstore.api.pb.MemberListResponse;
 
-/** The rows that the simple and the table format share. */
+/** Builds the headers and rows shared by the simple and table formats. */
 final class Rows {
   static final List<String> MEMBERS =
       List.of("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER");

@@ -14,8 +14,8 @@ import kontiki.kvstore.api.pb.LeaseKeepAliveResponse;
 import kontiki.kvstore.api.pb.LeaseRevokeRequest;
 
 /**
- * A lease that lives as long as this process: a thread of its own keeps it alive, over other
- * members where one goes. Closing ends the lease, and with it its keys. Safe for many threads.
+ * A lease that lasts as long as this process. A dedicated thread keeps it alive and fails over to
+ * other members. Closing the session revokes the lease, which deletes its keys. Thread-safe.
  */
 final class Session implements AutoCloseable {
   private static final long RETRY_MILLIS = 200;
@@ -48,7 +48,7 @@ final class Session implements AutoCloseable {
     return lease;
   }
 
-  /** Completes when the lease has ended, or may have. */
+  /** Completes when the lease has expired or may have expired. */
   CompletableFuture<Void> lost() {
     return lost;
   }
@@ -66,15 +66,15 @@ final class Session implements AutoCloseable {
           lost.complete(null);
           return;
         } catch (StatusException | TimeoutException e) {
-          // Another member may answer.
+          // Retry, because another member may be available.
           TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         } finally {
-          stream.cancel("session left", null);
+          stream.cancel("session closed", null);
         }
       }
       lost.complete(null);
     } catch (InterruptedException e) {
-      // Closed.
+      // The session was closed.
       Thread.currentThread().interrupt();
     }
   }
@@ -95,7 +95,7 @@ final class Session implements AutoCloseable {
               .withDeadlineAfter(timeoutSeconds, TimeUnit.SECONDS)
               .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     } catch (StatusRuntimeException e) {
-      // It ends by itself.
+      // The lease will expire on its own.
       return;
     }
   }

@@ -6,9 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Ctrl-C and SIGTERM as news for a command that has something to give back first: the process waits
- * for it, for a bounded time, and then ends with the command's own exit code. Safe for many
- * threads.
+ * Notifies a command of Ctrl-C or SIGTERM so that it can clean up. The process waits for the
+ * command for a bounded time and then exits with the command's exit code. Thread-safe.
  */
 public final class Signal implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 10;
@@ -18,14 +17,14 @@ public final class Signal implements AutoCloseable {
   private final Thread hook = Thread.ofPlatform().name("kv-signal").unstarted(this::tell);
   private int exitCode = 1;
 
-  /** From now on a signal waits for {@link #close}. */
+  /** Installs a shutdown hook that delays the exit until {@link #close} is called. */
   public static Signal install() {
     var signal = new Signal();
     Runtime.getRuntime().addShutdownHook(signal.hook);
     return signal;
   }
 
-  /** Completes with the first signal. */
+  /** Completes when the first signal arrives. */
   public CompletableFuture<Void> arrived() {
     return arrived;
   }
@@ -34,7 +33,7 @@ public final class Signal implements AutoCloseable {
     return arrived.isDone();
   }
 
-  /** What the process ends with after a signal; 1 until this is said. */
+  /** Sets the exit code to use after a signal. The default is 1. */
   public void exitCode(int code) {
     exitCode = code;
   }
@@ -45,11 +44,11 @@ public final class Signal implements AutoCloseable {
     try {
       code = ended.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      System.err.println("error: not given back in time; it will be when the lease ends");
+      System.err.println("error: cleanup timed out; held keys are released when the lease expires");
     } catch (InterruptedException | ExecutionException e) {
       Thread.currentThread().interrupt();
     }
-    // An exit code cannot be chosen in any other way once a signal has come.
+    // After a signal, halting is the only way to set the exit code.
     Runtime.getRuntime().halt(code);
   }
 
@@ -60,7 +59,7 @@ public final class Signal implements AutoCloseable {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException e) {
-        // The process is ending already.
+        // The JVM is already shutting down.
         return;
       }
     }

@@ -22,7 +22,7 @@ import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchResponse;
 import kontiki.pki.ca.TerminalWriter;
 
-/** {@code -w simple}: keys and values, a line each. */
+/** Prints {@code -w simple} output: each key and each value on its own line. */
 final class SimplePrinter implements Printer {
   private final Output out;
   private final boolean hex;

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "snapshot",
-    description = "Save the store into a file, look at one, restore one.",
+    description = "Save, inspect and restore snapshots.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {SnapshotCommand.Save.class, SnapshotCommand.ShowStatus.class})
 final class SnapshotCommand extends GroupCommand {
@@ -20,13 +20,14 @@ final class SnapshotCommand extends GroupCommand {
   @Command(
       name = "save",
       description = {
-        "Save one member's state into FILE, which etcd and 'kontiki kv snapshot restore' restore.",
-        "FILE appears once it is whole; its key material and data are for the owner only (0600)."
+        "Save a member's state to FILE, which etcd or 'kontiki kv snapshot restore' can restore.",
+        "FILE appears only when complete. It contains secrets, so only the owner can read it"
+            + " (0600)."
       },
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv snapshot save backup.db")
   static final class Save extends StoreCommand {
-    @Parameters(paramLabel = "FILE", description = "Where to write.")
+    @Parameters(paramLabel = "FILE", description = "The output file.")
     private Path file = Path.of("");
 
     @Override
@@ -72,7 +73,7 @@ final class SnapshotCommand extends GroupCommand {
     }
   }
 
-  /** A line that is written anew, for people only. */
+  /** A progress line that is redrawn in place. Shown only on a terminal. */
   private static final class Progress {
     private static final long EVERY_BYTES = 8 << 20;
 
@@ -95,11 +96,11 @@ final class SnapshotCommand extends GroupCommand {
 
   @Command(
       name = "status",
-      description = "Show what a snapshot holds: hash, revision, keys, size.",
+      description = "Show a snapshot's hash, revision, key count and size.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv snapshot status backup.db -w table")
   static final class ShowStatus extends StoreCommand {
-    @Parameters(paramLabel = "FILE", description = "A saved snapshot, or a copied database.")
+    @Parameters(paramLabel = "FILE", description = "A snapshot file, or a copy of a database file.")
     private Path file = Path.of("");
 
     @Override

@@ -13,21 +13,21 @@ import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.api.pb.SnapshotRequest;
 import kontiki.kvstore.api.pb.SnapshotResponse;
 
-/** One member's state as a file. */
+/** Downloads a member's snapshot to a file. */
 public final class SnapshotDownload {
   private SnapshotDownload() {}
 
-  /** Is told how many bytes are there, and how many are to come. */
+  /** Receives the number of bytes downloaded and the number remaining. */
   @FunctionalInterface
   public interface Progress {
     void show(long done, long left);
   }
 
   /**
-   * Writes it to disk, for its owner only.
+   * Writes the snapshot to a file that only the owner can access, and syncs it.
    *
-   * @param file must not exist; where this throws, a part of it may
-   * @throws io.grpc.StatusRuntimeException as the store refuses
+   * @param file must not exist; a partial file may remain if this method throws
+   * @throws io.grpc.StatusRuntimeException if the store rejects the request
    */
   public static void receive(Channel channel, Path file, Progress progress)
       throws IOException, InterruptedException {

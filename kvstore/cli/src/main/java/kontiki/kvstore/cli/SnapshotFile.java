@@ -14,17 +14,17 @@ import kontiki.kvstore.api.bolt.BoltReader;
 import kontiki.kvstore.api.pb.KeyValue;
 
 /**
- * What a snapshot holds, as etcdutl says it.
+ * The status of a snapshot file, as etcdutl reports it.
  *
- * @param hash CRC32C over the names and contents of all buckets
- * @param revision the newest
- * @param totalKeys keys that exist at it
- * @param totalSize bytes of the database, without the checksum after it
+ * @param hash CRC32C of the names and contents of all buckets
+ * @param revision the latest revision
+ * @param totalKeys the number of keys at that revision
+ * @param totalSize the database size in bytes, excluding the trailing checksum
  */
 record SnapshotFile(int hash, long revision, long totalKeys, long totalSize) {
   private static final int NAME_BYTES = 17;
 
-  /** Reads the whole file; memory is that of its keys' names. */
+  /** Reads the whole file, keeping only the keys in memory. */
   static SnapshotFile read(Path path) throws IOException {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       BoltReader reader = new BoltReader(file);

@@ -3,16 +3,18 @@ package kontiki.kvstore.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The data directories of this store's members, while these do not run. */
+/** Offline operations on the data directory of a stopped member. */
 public interface StoppedStore {
-  /** Whether this is such a directory. */
+  /** Returns whether the directory is the data directory of a Kontiki member. */
   boolean isDataDirectory(Path directory);
 
   /**
-   * @param revision up to which the history counts; 0: the newest
+   * Computes the hash of the key-value history.
+   *
+   * @param revision the highest revision to hash, or 0 for the latest
    */
   HistoryHash hash(Path dataDirectory, long revision) throws IOException;
 
-  /** Gives back the space of what was overwritten, deleted or compacted. */
+  /** Releases the disk space used by overwritten, deleted or compacted data. */
   void defragment(Path dataDirectory) throws IOException;
 }

@@ -2,12 +2,14 @@ package kontiki.kvstore.cli;
 
 import io.grpc.MethodDescriptor;
 
-/** One-answer calls to a store: what most commands need. Used by one thread. */
+/** A client for unary calls to the store, which is all that most commands need. Not thread-safe. */
 interface Store extends AutoCloseable {
 
   /**
-   * @throws io.grpc.StatusRuntimeException with etcd's code and text where the store refuses, or
-   *     UNAVAILABLE and DEADLINE_EXCEEDED where it cannot be reached in time
+   * Sends a request and returns the response.
+   *
+   * @throws io.grpc.StatusRuntimeException with etcd's code and message if the store rejects the
+   *     request, or UNAVAILABLE or DEADLINE_EXCEEDED if the store cannot be reached in time
    */
   <Q, R> R call(MethodDescriptor<Q, R> method, Q request);
 

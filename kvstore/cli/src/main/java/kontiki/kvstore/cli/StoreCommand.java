@@ -9,14 +9,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * A command that talks to the store: finds the global flags, turns what the store refuses into an
- * error line, and flushes the output.
+ * Base class for commands that talk to the store. Looks up the global flags, turns store errors
+ * into one-line messages, and flushes the output.
  */
 abstract class StoreCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   /**
-   * Begins to declare this command's words in code; a command with annotations has no need of it.
+   * Starts declaring this command's flags and arguments in code. Annotated commands do not need
+   * this.
    */
   final Words words(String name, String description) {
     var words = new Words(this, name, description);
@@ -24,19 +25,19 @@ abstract class StoreCommand implements Runnable {
     return words;
   }
 
-  /** What picocli is to read. */
+  /** Returns the picocli model of this command. */
   final CommandSpec spec() {
     return spec;
   }
 
-  /** Throws what etcdctl says where the number of arguments is another. */
+  /** Throws etcdctl's error if the number of arguments is not {@code count}. */
   static void require(List<String> arguments, int count, String problem) {
     if (arguments.size() != count) {
       throw KvFailure.badArguments(problem);
     }
   }
 
-  /** Does the work. */
+  /** Runs the command. */
   abstract void ask() throws Exception;
 
   @Override
@@ -60,7 +61,7 @@ abstract class StoreCommand implements Runnable {
         return kv;
       }
     }
-    throw new IllegalStateException(spec.name() + " is a subcommand of kv");
+    throw new IllegalStateException(spec.name() + " must be a subcommand of kv");
   }
 
   final GlobalOptions options() {
@@ -79,7 +80,7 @@ abstract class StoreCommand implements Runnable {
     return kv().in();
   }
 
-  /** Sends one request, and says what was done. */
+  /** Sends one request and prints the success message. */
   final <Q, R extends Message> void tell(MethodDescriptor<Q, R> method, Q request, String done) {
     var printer = printer(Format.Answer.MESSAGE);
     try (var store = options().connection().open()) {

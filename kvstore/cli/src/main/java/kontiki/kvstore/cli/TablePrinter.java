@@ -8,9 +8,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kontiki.kvstore.api.pb.MemberListResponse;
 
-/** {@code -w table}: of members and endpoints only. */
+/**
+ * Prints {@code -w table} output. Supports only tabular responses, such as members and endpoints.
+ */
 final class TablePrinter extends UnsupportedPrinter {
-  /** Cells with spaces are wrapped at this width, as etcdctl's tables are. */
+  /** Cells that contain spaces wrap at this width, as in etcdctl. */
   private static final int WRAP = 30;
 
   private final Output out;

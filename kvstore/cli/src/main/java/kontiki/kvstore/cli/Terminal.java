@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Whether somebody looks on. */
+/** Detects whether output goes to a terminal. */
 public final class Terminal {
   private Terminal() {}
 
-  /** Whether standard error is one: Java's console only knows of the two other streams. */
+  /**
+   * Returns whether standard error is a terminal. Java's console covers only standard input and
+   * output.
+   */
   public static boolean hasErrors() {
     try {
       String device = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();

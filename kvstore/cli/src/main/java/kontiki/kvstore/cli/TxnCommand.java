@@ -10,11 +10,11 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "txn",
-    description = "Compare, then do one of two lists of requests, all in one step.",
+    description = "Run a transaction: compare, then apply one of two request lists atomically.",
     footerHeading = "%nStandard input:%n",
     footer = {
-      "  comparisons, a line each; an empty line; requests where all hold, a line each;",
-      "  an empty line; requests where one does not; an empty line:",
+      "  Three sections with one entry per line, each ended by an empty line:",
+      "  comparisons, requests to run if all succeed, and requests to run otherwise.",
       "",
       "  value(\"lock\") = \"free\"",
       "",
@@ -28,13 +28,13 @@ final class TxnCommand extends StoreCommand {
 
   @Option(
       names = {"-i", "--interactive"},
-      description = "Prompt for each part.")
+      description = "Prompt for each section.")
   private boolean interactive;
 
   @Override
   void ask() throws IOException {
     var printer = printer(Format.Answer.MESSAGE);
-    // A password may be the first line of the input.
+    // Read the password first, because it may be the first line of standard input.
     var unused = options().login();
     var input = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8));
     var request = new TxnReader(input, interactive ? this::prompt : _ -> {}).read();

@@ -13,7 +13,7 @@ import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 import picocli.CommandLine;
 
-/** Reads a transaction in etcdctl's syntax: three parts, each ended by an empty line. */
+/** Reads a transaction in etcdctl's syntax: three sections, each terminated by an empty line. */
 final class TxnReader {
   private static final Pattern COMPARISON =
       Pattern.compile(
@@ -52,7 +52,7 @@ final class TxnReader {
     while (true) {
       String line = input.readLine();
       if (line == null) {
-        throw invalid("EOF: a transaction has three parts, each ended by an empty line");
+        throw invalid("EOF: a transaction needs three sections, each ended by an empty line");
       }
       if (line.isBlank()) {
         return lines;
@@ -99,7 +99,7 @@ final class TxnReader {
     try {
       return Long.parseLong(value, radix);
     } catch (NumberFormatException e) {
-      throw invalid("malformed comparison: " + line + " (" + value + " is no number)");
+      throw invalid("malformed comparison: " + line + " (" + value + " is not a number)");
     }
   }
 
@@ -130,7 +130,7 @@ final class TxnReader {
     }
   }
 
-  /** As a shell would part them, with quotes of both kinds. */
+  /** Splits a line into words as a shell does, honoring single and double quotes. */
   static List<String> words(String line) {
     var words = new ArrayList<String>();
     Matcher word = WORD.matcher(line);
@@ -144,7 +144,7 @@ final class TxnReader {
     return words;
   }
 
-  /** A Go string literal: the escapes of Java and of Go mean the same where both have them. */
+  /** Unquotes a Go string literal. Escapes that exist in both Go and Java have the same meaning. */
   private static String unquote(String quoted) {
     try {
       return quoted.substring(1, quoted.length() - 1).translateEscapes();

@@ -15,7 +15,10 @@ import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchResponse;
 
-/** A format that cannot show everything: what a subclass does not override is refused. */
+/**
+ * Base class for formats that support only some responses. Every method throws unless a subclass
+ * overrides it.
+ */
 abstract class UnsupportedPrinter implements Printer {
   private final String format;
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "user",
-    description = "Make, show and change users.",
+    description = "Manage users.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       UserCommand.Add.class,
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     })
 final class UserCommand extends GroupCommand {
 
-  /** How a new password comes in. */
+  /** Reads a new password, from the terminal if interactive and otherwise from standard input. */
   private static String newPassword(StoreCommand command, String user, boolean interactive) {
     return interactive
         ? PasswordInput.readNew(user, command.in())
@@ -40,17 +40,18 @@ final class UserCommand extends GroupCommand {
   @Command(
       name = "add",
       description = {
-        "Make a user. The password is asked for at a terminal, and else is the first line of",
-        "standard input: on the command line everybody on the machine can see it."
+        "Create a user. The password is prompted for on a terminal, or else read from the first"
+            + " line",
+        "of standard input. A password on the command line is visible to all users of the host."
       },
       footerHeading = "%nExamples:%n",
       footer = {
         "  kontiki kv user add ann",
         "  kontiki kv user add ann --interactive=false < password-file",
-        "  kontiki kv user add kube-apiserver --no-password     logs in with a certificate only"
+        "  kontiki kv user add kube-apiserver --no-password     certificate authentication only"
       })
   static final class Add extends StoreCommand {
-    @Parameters(arity = "0..*", paramLabel = "NAME[:PASSWORD]", description = "The user.")
+    @Parameters(arity = "0..*", paramLabel = "NAME[:PASSWORD]", description = "The user name.")
     private List<String> arguments = List.of();
 
     @Option(
@@ -58,16 +59,18 @@ final class UserCommand extends GroupCommand {
         arity = "0..1",
         fallbackValue = "true",
         paramLabel = "true|false",
-        description = "Ask at a terminal (default), or read a line of standard input.")
+        description = "Prompt on a terminal (default), or read a line from standard input.")
     private boolean interactive = true;
 
     @Option(
         names = "--new-user-password",
         paramLabel = "PASSWORD",
-        description = "The password; others can see it here.")
+        description = "The password. Visible in the process list.")
     private String password = "";
 
-    @Option(names = "--no-password", description = "No password: only a certificate will do.")
+    @Option(
+        names = "--no-password",
+        description = "Create the user without a password, for certificate authentication only.")
     private boolean noPassword;
 
     @Override
@@ -106,10 +109,10 @@ final class UserCommand extends GroupCommand {
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv user get ann --detail")
   static final class Get extends StoreCommand {
-    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The user.")
+    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The user name.")
     private List<String> arguments = List.of();
 
-    @Option(names = "--detail", description = "Show what the roles permit.")
+    @Option(names = "--detail", description = "Also show the permissions of each role.")
     private boolean detail;
 
     @Override
@@ -140,7 +143,7 @@ final class UserCommand extends GroupCommand {
 
   @Command(
       name = "list",
-      description = "Show every user.",
+      description = "List all users.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv user list")
   static final class ListUsers extends StoreCommand {
@@ -165,7 +168,7 @@ final class UserCommand extends GroupCommand {
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv user delete ann")
   static final class Delete extends StoreCommand {
-    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The user.")
+    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The user name.")
     private List<String> arguments = List.of();
 
     @Override
@@ -178,14 +181,14 @@ final class UserCommand extends GroupCommand {
 
   @Command(
       name = "passwd",
-      description = "Change a user's password; their tokens end.",
+      description = "Change a user's password and invalidate their tokens.",
       footerHeading = "%nExamples:%n",
       footer = {
         "  kontiki kv user passwd ann",
         "  kontiki kv user passwd ann --interactive=false < password-file"
       })
   static final class Passwd extends StoreCommand {
-    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The user.")
+    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The user name.")
     private List<String> arguments = List.of();
 
     @Option(
@@ -193,7 +196,7 @@ final class UserCommand extends GroupCommand {
         arity = "0..1",
         fallbackValue = "true",
         paramLabel = "true|false",
-        description = "Ask at a terminal (default), or read a line of standard input.")
+        description = "Prompt on a terminal (default), or read a line from standard input.")
     private boolean interactive = true;
 
     @Override
@@ -212,7 +215,7 @@ final class UserCommand extends GroupCommand {
 
   @Command(
       name = "grant-role",
-      description = "Give a user a role.",
+      description = "Grant a role to a user.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv user grant-role ann writer")
   static final class GrantRole extends StoreCommand {
@@ -234,7 +237,7 @@ final class UserCommand extends GroupCommand {
 
   @Command(
       name = "revoke-role",
-      description = "Take a role from a user.",
+      description = "Revoke a role from a user.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv user revoke-role ann writer")
   static final class RevokeRole extends StoreCommand {

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.util.Properties;
 import picocli.CommandLine.Command;
 
-@Command(
-    name = "version",
-    description = "Show the version of this command and of the protocol it speaks.")
+@Command(name = "version", description = "Show the client version and the etcd API version.")
 final class VersionCommand extends StoreCommand {
   /** The etcd release whose flags and output these commands follow. */
   private static final String API_VERSION = "3.4";

@@ -4,20 +4,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What stands before and behind the double dash of a watch. The key may come from etcdctl's
- * environment variables instead.
+ * The arguments of {@code watch} before and after the double dash. The key may also come from
+ * etcdctl's environment variables.
  *
- * @param range the key, and a range's end
- * @param command what to run
+ * @param range the key, and an optional range end
+ * @param command the command to run for each event
  */
 record WatchArguments(List<String> range, List<String> command) {
   private static final String SEPARATOR = "--";
 
   /**
-   * @param positional all arguments, without flags and without the double dash
-   * @param words as they were typed
-   * @param key of the environment, or empty
-   * @param end of the environment, or empty
+   * Splits the arguments at the double dash.
+   *
+   * @param positional all arguments except flags and the double dash
+   * @param words the command line as typed
+   * @param key the key from the environment, or empty
+   * @param end the range end from the environment, or empty
    */
   static WatchArguments of(List<String> positional, List<String> words, String key, String end) {
     int separator = words.indexOf(SEPARATOR);

@@ -17,14 +17,14 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "watch",
-    description = "Show what happens to a key, or a range of keys, until Ctrl-C.",
+    description = "Watch a key or a range of keys until Ctrl-C.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki kv watch greeting",
       "  kontiki kv watch --prefix /registry/pods --rev 100",
       "  kontiki kv watch --prefix /config -- sh -c 'echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY'",
-      "For each event the command has ETCD_WATCH_REVISION, _EVENT_TYPE, _KEY and _VALUE, the last",
-      "three in double quotes. With -i each line of the input is a watch ('watch KEY ...'), or",
+      "The command runs for each event, with ETCD_WATCH_REVISION, _EVENT_TYPE, _KEY and _VALUE set",
+      "(the last three in double quotes). With -i, each input line is either 'watch KEY ...' or",
       "'progress'."
     })
 final class WatchCommand extends StoreCommand {
@@ -34,24 +34,30 @@ final class WatchCommand extends StoreCommand {
   @Parameters(
       arity = "0..*",
       paramLabel = "KEY [END] [-- COMMAND...]",
-      description = "A key, and a range's end (ETCDCTL_WATCH_KEY, ETCDCTL_WATCH_RANGE_END).")
+      description =
+          "The key, and an optional range end (ETCDCTL_WATCH_KEY, ETCDCTL_WATCH_RANGE_END).")
   private List<String> arguments = List.of();
 
-  @Option(names = "--prefix", description = "Every key that begins with KEY.")
+  @Option(names = "--prefix", description = "Watch all keys with the prefix KEY.")
   private boolean prefix;
 
-  @Option(names = "--prev-kv", description = "Show what the key held before.")
+  @Option(names = "--prev-kv", description = "Also print the previous key-value pair.")
   private boolean previous;
 
-  @Option(names = "--rev", paramLabel = "REVISION", description = "From this revision on.")
+  @Option(
+      names = "--rev",
+      paramLabel = "REVISION",
+      description = "Start watching at this revision.")
   private long revision;
 
-  @Option(names = "--progress-notify", description = "Show how far a quiet watch has come.")
+  @Option(
+      names = "--progress-notify",
+      description = "Print progress notifications while the watch is idle.")
   private boolean progress;
 
   @Option(
       names = {"-i", "--interactive"},
-      description = "Read what to watch from the input.")
+      description = "Read watch requests from standard input.")
   private boolean interactive;
 
   @Override
@@ -74,7 +80,7 @@ final class WatchCommand extends StoreCommand {
     }
   }
 
-  /** The words of this command line from {@code watch} on. */
+  /** Returns the arguments as typed, starting at {@code watch}. */
   private List<String> typed() {
     return spec().commandLine().getParseResult().originalArgs();
   }
@@ -97,9 +103,9 @@ final class WatchCommand extends StoreCommand {
         given.command());
   }
 
-  /** Ends with the input, or with the first command that fails. */
+  /** Runs until the input ends or a command fails. */
   private void converse(Channel channel, Printer printer) throws InterruptedException {
-    // A password may be the first line of the input.
+    // Read the password first, because it may be the first line of standard input.
     var unused = options().login();
     var ended = new CompletableFuture<Void>();
     Thread.ofVirtual()
@@ -120,7 +126,7 @@ final class WatchCommand extends StoreCommand {
     }
   }
 
-  /** Each line begins a watch of its own. */
+  /** Reads requests from standard input. Each {@code watch} line starts a separate watch. */
   private void read(Channel channel, Printer printer, CompletableFuture<Void> ended)
       throws IOException, InterruptedException {
     var input = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8));
@@ -149,7 +155,7 @@ final class WatchCommand extends StoreCommand {
     try {
       watching.run(channel);
     } catch (KvFailure e) {
-      // A watch that the store ends has said so; the others go on.
+      // A watch canceled by the server has already printed the reason, and the others continue.
       if (e.getExitCode() != KvFailure.Exit.INTERRUPTED.code()) {
         ended.completeExceptionally(e);
       }

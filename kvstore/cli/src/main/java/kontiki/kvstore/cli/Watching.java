@@ -21,9 +21,9 @@ import kontiki.pki.ca.TerminalWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch that is shown, and may run a command for each event. It goes on over lost connections.
- * Several may share an output: each answer is printed whole. {@link #askProgress} may be called by
- * any thread.
+ * Runs one watch, prints its events and optionally runs a command for each. Resumes after a lost
+ * connection. Several watches can share an output, because each response is printed atomically.
+ * {@link #askProgress} may be called from any thread.
  */
 final class Watching {
   private static final Metadata.Key<String> HAS_LEADER =
@@ -31,10 +31,10 @@ final class Watching {
   private static final long MILLIS_BETWEEN_CONNECTIONS = 200;
 
   /**
-   * What is asked for.
+   * The watch to run.
    *
-   * @param request its revision is the first that is wanted, 0: from now on
-   * @param command what to run for each event; empty: nothing
+   * @param request its start revision is the first one to deliver, or 0 to start now
+   * @param command the command to run for each event, or empty for none
    */
   record Wish(WatchCreateRequest request, List<String> command) {}
 
@@ -43,7 +43,7 @@ final class Watching {
   private final Output out;
   private long next;
 
-  /** Null where nothing may be written. Guarded by this. */
+  /** The open stream, or null while it cannot be written to. Guarded by this. */
   private @Nullable BlockingClientCall<WatchRequest, WatchResponse> current;
 
   Watching(Wish wish, Printer printer, Output out) {
@@ -53,7 +53,7 @@ final class Watching {
     this.next = wish.request().getStartRevision();
   }
 
-  /** Ends only by throwing. */
+  /** Runs until it throws. */
   void run(Channel channel) throws InterruptedException {
     var metadata = new Metadata();
     metadata.put(HAS_LEADER, "true");
@@ -66,7 +66,7 @@ final class Watching {
     }
   }
 
-  /** Returns where the connection was lost and another may go on. */
+  /** Reads the stream, and returns if the connection was lost and the watch can be resumed. */
   private void follow(BlockingClientCall<WatchRequest, WatchResponse> stream)
       throws InterruptedException {
     try {
@@ -82,7 +82,7 @@ final class Watching {
       }
     } finally {
       goOn(null);
-      stream.cancel("watch left", null);
+      stream.cancel("watch closed", null);
     }
   }
 
@@ -91,7 +91,8 @@ final class Watching {
   }
 
   /**
-   * The answer is shown as a progress notification; nothing happens while there is no connection.
+   * Requests a progress notification, which is printed when it arrives. Does nothing while
+   * disconnected.
    */
   synchronized void askProgress() throws InterruptedException {
     var stream = current;
@@ -104,7 +105,7 @@ final class Watching {
               .setProgressRequest(WatchProgressRequest.getDefaultInstance())
               .build());
     } catch (StatusException e) {
-      // The reading thread sees it too, and connects anew.
+      // The reader thread sees the same error and reconnects.
       return;
     }
   }
@@ -138,7 +139,7 @@ final class Watching {
     next = Math.max(next, reached + 1);
   }
 
-  /** The event is in etcdctl's environment variables, quoted as Go does. */
+  /** Runs the command with the event in etcdctl's environment variables, quoted as in Go. */
   private void execute(Event event, long revision) throws InterruptedException {
     var builder =
         new ProcessBuilder(wish.command())

@@ -8,16 +8,16 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ScopeType;
 
 /**
- * The flags and arguments of one command, declared in code. Where picocli reads annotations, a
- * process that has just started spends longer on reflection than on the command's work
- * (docs/decisions/0004), so the commands that are asked most declare theirs here. The suppliers
- * answer after the command line has been read. Used by one thread.
+ * Declares a command's flags and arguments in code. In a newly started process, picocli's
+ * annotation scanning takes longer than the command itself (docs/decisions/0004), so the most
+ * common commands use this class instead. The suppliers return their values once the command line
+ * has been parsed. Not thread-safe.
  */
 final class Words {
   private final CommandSpec spec;
 
   /**
-   * @param command what picocli runs
+   * @param command the command that picocli runs
    */
   Words(Runnable command, String name, String description) {
     spec = CommandSpec.wrapWithoutInspection(command).name(name);
@@ -28,7 +28,7 @@ final class Words {
     return spec;
   }
 
-  /** Lines below the help, shown as they are. */
+  /** Sets the examples, which are printed verbatim below the help. */
   void examples(String... lines) {
     spec.usageMessage().footerHeading("%nExamples:%n").footer(lines);
   }
@@ -47,7 +47,7 @@ final class Words {
     return add(option.paramLabel(label), description);
   }
 
-  /** An option that may also stand before or after a subcommand's name. */
+  /** Adds an option that may appear before or after a subcommand's name. */
   <T> Supplier<T> shared(OptionSpec.Builder option, String description) {
     return add(option.scopeType(ScopeType.INHERIT), description);
   }
@@ -58,7 +58,7 @@ final class Words {
     return added::getValue;
   }
 
-  /** Any number of arguments. */
+  /** Adds a positional parameter that takes any number of arguments. */
   Supplier<List<String>> arguments(String label, String description) {
     var added =
         PositionalParamSpec.builder()

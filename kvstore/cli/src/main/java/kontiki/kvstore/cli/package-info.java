@@ -1,3 +1,5 @@
-/** The commands of the key-value store: etcdctl's surface, formats and exit codes. */
+/**
+ * The {@code kontiki kv} client, compatible with etcdctl's commands, output formats and exit codes.
+ */
 @org.jspecify.annotations.NullMarked
 package kontiki.kvstore.cli;

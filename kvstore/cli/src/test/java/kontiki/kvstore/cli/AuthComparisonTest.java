@@ -10,7 +10,9 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code auth}, {@code user}, {@code role} and {@code --user}, in both tools on one real etcd. */
+/**
+ * Compares {@code auth}, {@code user}, {@code role} and {@code --user} with etcdctl on a real etcd.
+ */
 class AuthComparisonTest {
   private static final List<String> SCRIPT =
       List.of(
@@ -126,7 +128,7 @@ class AuthComparisonTest {
       var wrong = EtcdctlComparisonTest.kv(etcd, "wrong\n", self);
       assertThat(wrong.code()).isEqualTo(2);
       assertThat(wrong.err()).contains("authentication failed").doesNotContain("wrong");
-      // Streams log in too.
+      // Streaming commands authenticate too.
       var keep = List.of("snapshot", "save", directory.resolve("s.db").toString());
       var words = new ArrayList<>(keep);
       words.addAll(List.of("--user", "root:toor"));

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Both tools against one real etcd: standard output byte for byte, and the exit code. Commands that
- * change the store run in both, so what counts up is masked there.
+ * Compares standard output, byte for byte, and exit codes with etcdctl on a real etcd. Both tools
+ * run the mutating commands, so counters are masked in their output.
  */
 class EtcdctlComparisonTest {
   private static final String ANY_VALUE = "a\tü\"\\\u0001\u00ff \u2028x\u00a0é<>&";
@@ -99,7 +99,7 @@ class EtcdctlComparisonTest {
         .isEqualTo(theirs.code());
   }
 
-  /** Numbers that differ between two runs of one command. */
+  /** Masks numbers that differ between two runs of a command. */
   private static String mask(String text) {
     return text.replaceAll("(evision\"? ?:)\\s?\\d+", "$1 N")
         .replaceAll("(ersion\"? ?:)\\s?\\d+", "$1 N")
@@ -135,7 +135,7 @@ class EtcdctlComparisonTest {
             "lease list",
             "lease timetolive 1234")) {
       if (format.equals("protobuf") && arguments.startsWith("lease")) {
-        continue; // ProtobufPrinter says why
+        continue; // See ProtobufPrinter for the reason.
       }
       var words = new ArrayList<>(Arrays.asList(arguments.split(" ")));
       words.addAll(List.of("-w", format));
@@ -151,7 +151,8 @@ class EtcdctlComparisonTest {
     assertSame("", List.of("endpoint", "status", "--cluster", "-w", format), true);
     assertSame("endpoint", "hashkv", "-w", format);
     assertSame("member", "list", "-w", format);
-    // etcdctl 3.4 writes simple health to standard error, later ones to standard output, as we do.
+    // etcdctl 3.4 prints simple health output to standard error; later versions and kv use standard
+    // output.
     if (format.equals("fields") || format.equals("json")) {
       assertSame("", List.of("endpoint", "health", "-w", format), true);
     }
@@ -231,7 +232,7 @@ class EtcdctlComparisonTest {
     assertSame("member", "update", member, "--peer-urls=" + peerUrl());
   }
 
-  /** Its own: an update that changes nothing. */
+  /** Returns the member's current peer URL, so that an update changes nothing. */
   private static String peerUrl() throws Exception {
     return etcdctl("member", "list").out().split(", ")[3];
   }
@@ -243,7 +244,7 @@ class EtcdctlComparisonTest {
         .isEqualTo("Snapshot saved at " + file + "\n");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(file))))
         .isEqualTo("rw-------");
-    // 3.4 counts the records of all buckets as keys; later versions count keys, as we do.
+    // etcdctl 3.4 counts the records of all buckets as keys; later versions and kv count only keys.
     for (String format : List.of("simple", "json", "fields")) {
       assertThat(withoutKeyCount(kv("", List.of("snapshot", "status", file, "-w", format)).out()))
           .isEqualTo(withoutKeyCount(etcdctl("snapshot", "status", file, "-w", format).out()));

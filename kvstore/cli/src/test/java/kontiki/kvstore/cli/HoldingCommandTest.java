@@ -13,9 +13,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Both tools as processes on one real etcd, in one line, ended by signals. */
+/**
+ * Runs kv and etcdctl as processes that compete for locks and elections on a real etcd, and stops
+ * them with signals.
+ */
 class HoldingCommandTest {
-  /** A busy machine may keep whoever holds a lock from saying in ten seconds that it lives. */
+  /** On a busy host, a lock holder may fail to renew its lease within the default ten seconds. */
   private static final String PATIENT = "--ttl=60";
 
   private static final CountDownLatch NEVER = new CountDownLatch(1);

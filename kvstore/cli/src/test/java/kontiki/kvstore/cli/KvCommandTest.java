@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Which commands are made for a command line, and that the help knows all of them. */
+/** Tests which subcommands are created for a command line, and that the help lists all of them. */
 class KvCommandTest {
   private static CommandSpec spec(String... arguments) {
     return new KvCommand(InputStream.nullInputStream(), OutputStream.nullOutputStream())

@@ -2,7 +2,7 @@ package kontiki.kvstore.cli;
 
 import picocli.CommandLine;
 
-/** {@code kontiki kv} as a process of its own, for tests that send signals. */
+/** Runs {@code kontiki kv} as a separate process, for tests that send signals. */
 public final class KvMain {
   private KvMain() {}
 

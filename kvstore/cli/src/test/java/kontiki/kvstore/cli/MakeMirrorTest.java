@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One real etcd's keys in another. */
+/** Tests mirroring from one real etcd to another. */
 class MakeMirrorTest {
   private static final CountDownLatch NEVER = new CountDownLatch(1);
 

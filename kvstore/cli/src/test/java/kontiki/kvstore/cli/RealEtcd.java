@@ -21,13 +21,11 @@ import kontiki.kvstore.server.FreePorts;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 
-/** The distribution's etcd with one member, on loopback, over TLS. */
+/** Runs the distribution's etcd as a single member on loopback, with TLS. */
 public final class RealEtcd implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  /**
-   * The common pool has one thread where there are two cores: one reader would wait for the other.
-   */
+  /** On two cores the common pool has only one thread, so one reader would block the other. */
   private static final Executor READERS = Executors.newVirtualThreadPerTaskExecutor();
 
   private final Path directory;
@@ -49,13 +47,13 @@ public final class RealEtcd implements AutoCloseable {
         .anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
   }
 
-  /** With mutual TLS. */
+  /** Starts etcd with mutual TLS. */
   public static RealEtcd start(Path directory) throws IOException {
     Path client = directory.resolve("pki/store-client");
     return start(directory, "--client-cert-auth", "--trusted-ca-file=" + client.resolve("ca.crt"));
   }
 
-  /** With further flags; without any it asks clients for no certificate. */
+  /** Starts etcd with extra flags. By default it does not require client certificates. */
   static RealEtcd start(Path directory, String... flags) throws IOException {
     var plan =
         ClusterPlan.of(List.of(new ClusterPlan.Member("m1", List.of())), List.of(), List.of());
@@ -112,7 +110,7 @@ public final class RealEtcd implements AutoCloseable {
     return "127.0.0.1:" + port;
   }
 
-  /** The flags that connect either tool to this server. */
+  /** Returns the flags that connect kv or etcdctl to this server. */
   public List<String> flags() {
     Path client = directory.resolve("pki/store-client");
     return List.of(
@@ -126,7 +124,7 @@ public final class RealEtcd implements AutoCloseable {
     return directory;
   }
 
-  /** What a tool printed, byte for byte (ISO 8859-1), and its exit code. */
+  /** A tool's exact output (decoded as ISO 8859-1) and its exit code. */
   public record Result(String out, String err, int code) {}
 
   public Result etcdctl(String input, List<String> arguments) throws IOException {

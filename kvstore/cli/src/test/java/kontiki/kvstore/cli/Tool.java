@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One of the two tools under way: what it prints, both streams. */
+/** A running kv or etcdctl process, with standard output and standard error merged. */
 record Tool(Process process, BufferedReader out) implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 60;
 
@@ -34,7 +34,7 @@ record Tool(Process process, BufferedReader out) implements AutoCloseable {
   private static Tool start(RealEtcd etcd, List<String> program, String... arguments)
       throws IOException {
     var command = new ArrayList<String>(program);
-    // Flags first: what stands behind a double dash is not ours.
+    // Flags go first, because arguments after a double dash belong to the child command.
     command.add(arguments[0]);
     command.addAll(etcd.flags());
     command.add("--command-timeout=" + PATIENCE_SECONDS + "s");
@@ -48,7 +48,7 @@ record Tool(Process process, BufferedReader out) implements AutoCloseable {
             new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8)));
   }
 
-  /** The next lines, waiting for them. */
+  /** Reads the next lines, blocking until they arrive. */
   List<String> lines(int count) throws IOException {
     var lines = new ArrayList<String>();
     while (lines.size() < count) {
@@ -59,14 +59,14 @@ record Tool(Process process, BufferedReader out) implements AutoCloseable {
     return lines;
   }
 
-  /** To its standard input. */
+  /** Writes to the process's standard input. */
   void type(String text) throws IOException {
     process.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
     process.getOutputStream().flush();
   }
 
   int signalled() throws InterruptedException {
-    // Not Process.destroy, which closes the streams.
+    // Avoid Process.destroy, which closes the streams.
     boolean unused = process.toHandle().destroy();
     return ended();
   }

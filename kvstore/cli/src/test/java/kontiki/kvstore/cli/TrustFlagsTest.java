@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which flags let both tools talk to an etcd that has a certificate and asks for none. */
+/**
+ * Tests which flags let kv and etcdctl connect to an etcd that serves TLS but does not require
+ * client certificates.
+ */
 class TrustFlagsTest {
   @TempDir static Path directory;
   private static RealEtcd etcd;
@@ -53,7 +56,7 @@ class TrustFlagsTest {
     }
   }
 
-  /** One that takes the other way to the store: a stream. */
+  /** Uses a streaming command, which connects through grpc-java instead of the direct client. */
   private static List<String> saving() {
     return List.of("snapshot", "save", directory.resolve("snapshot").toString());
   }

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Both tools watch one real etcd, run commands for what they see, and are talked to. */
+/**
+ * Compares {@code watch} with etcdctl on a real etcd, including per-event commands and interactive
+ * mode.
+ */
 class WatchCommandTest {
   @TempDir static Path directory;
   private static RealEtcd etcd;
@@ -19,7 +22,7 @@ class WatchCommandTest {
   static void start() throws Exception {
     assumeTrue(RealEtcd.isInstalled(), "etcd and etcdctl are not installed");
     etcd = RealEtcd.start(directory);
-    // Revisions 2 to 5.
+    // Creates revisions 2 to 5.
     etcdctl("put", "w/1", "one \"quoted\"");
     etcdctl("put", "w/2", "two");
     etcdctl("put", "w/2", "three");
@@ -48,7 +51,7 @@ class WatchCommandTest {
   @Test
   void aCommandRunsForEachEvent() throws Exception {
     String shown = "env | grep ^ETCD_WATCH | sort; [ $ETCD_WATCH_EVENT_TYPE != '\"DELETE\"' ]";
-    // Three puts of 3 lines, a deletion of 3, and 4 variables of each event.
+    // Three puts and one delete print 3 lines each, plus 4 variables per event.
     assertSame(28, 1, "watch", "w/", "--prefix", "--rev", "2", "--", "sh", "-c", shown);
     assertSame(3, 1, "watch", "w/1", "--rev", "2", "--", "/nonexistent");
   }

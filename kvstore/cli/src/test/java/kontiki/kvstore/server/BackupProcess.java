@@ -14,7 +14,7 @@ import kontiki.kvstore.cli.KvMain;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
-/** {@code kontiki kv backup} as a process of its own, and what it wrote. */
+/** Runs {@code kontiki kv backup} as a separate process and captures its output. */
 final class BackupProcess implements AutoCloseable {
   private final Process process;
   private final Path log;
@@ -24,7 +24,7 @@ final class BackupProcess implements AutoCloseable {
     this.log = log;
   }
 
-  /** Writes to {@code directory}/backup. */
+  /** Starts a backup into {@code directory}/backup. */
   static BackupProcess start(Path directory, PkiDirectory pki, String endpoint, String... more)
       throws IOException {
     List<String> command =
@@ -56,7 +56,7 @@ final class BackupProcess implements AutoCloseable {
         log);
   }
 
-  /** Waits until a revision is on disk. */
+  /** Waits until the revision is on disk. */
   void awaitRevision(Backup backup, long revision) throws InterruptedException {
     TestCluster.await(
         "revision " + revision + " in the backup",
@@ -68,7 +68,7 @@ final class BackupProcess implements AutoCloseable {
         });
   }
 
-  /** 0 where there is none yet. */
+  /** Returns the latest recorded revision, or 0 if there is none yet. */
   private static long newest(Backup backup) {
     try {
       return backup.newest().revision();
@@ -79,12 +79,12 @@ final class BackupProcess implements AutoCloseable {
     }
   }
 
-  /** As a loss of power would. */
+  /** Kills the process, to simulate a crash. */
   void kill() {
     process.destroyForcibly().onExit().join();
   }
 
-  /** Asks it to end. */
+  /** Stops the process with SIGTERM and returns its exit code. */
   int stop() throws InterruptedException {
     process.destroy();
     return ended();
@@ -97,7 +97,7 @@ final class BackupProcess implements AutoCloseable {
     return process.exitValue();
   }
 
-  /** Of all processes that wrote to this directory. */
+  /** Returns the output of all backup processes that used this directory. */
   String said() {
     try {
       return Files.readString(log);

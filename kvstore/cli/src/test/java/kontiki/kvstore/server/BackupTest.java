@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What the backup of a store under way holds is what the store was, at every revision. */
+/** Tests that the backup of a running store reproduces the store's state at every revision. */
 class BackupTest {
   private static final String[] SMALL = {
     "--segment-bytes=6000", "--base-bytes=40000", "--keep=1000"
@@ -126,7 +126,7 @@ class BackupTest {
     }
   }
 
-  /** Puts, transactions, deletions of ranges, leased keys; gives the last revision. */
+  /** Writes puts, transactions, range deletes and leased keys, and returns the last revision. */
   private static long write(Channel store, Random random, int count) {
     var kv = KVGrpc.newBlockingStub(store);
     var leases = LeaseGrpc.newBlockingStub(store);
@@ -182,7 +182,7 @@ class BackupTest {
     return ByteString.copyFromUtf8(text);
   }
 
-  /** A time between two changes, a lease that the snapshot does not know, and a compaction. */
+  /** Covers a time between two changes, a lease granted after the snapshot, and a compaction. */
   @Test
   void timesLeasesAndCompactions() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
@@ -235,7 +235,7 @@ class BackupTest {
     }
   }
 
-  /** No watch tells of them, and they make no revision. */
+  /** User changes produce no watch events and no revisions. */
   @Test
   void usersAreThoseOfTheTime() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
@@ -262,7 +262,7 @@ class BackupTest {
     }
   }
 
-  /** What is not known of them is said. */
+  /** The restore warns if the user changes at the target time are unknown. */
   @Test
   void missingChangesOfUsersAreNamed() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
@@ -310,7 +310,7 @@ class BackupTest {
         AuthUserAddRequest.newBuilder().setName(name).setPassword(name + "'s").build());
   }
 
-  /** As the changes say them last. */
+  /** Returns the users in the last recorded auth change. */
   private static List<String> users(Backup backup) {
     List<String> names = new ArrayList<>();
     try {
@@ -332,7 +332,7 @@ class BackupTest {
     return names;
   }
 
-  /** Of a store that is restored. */
+  /** Restores the backup and returns the users of the restored store. */
   private List<String> restoredUsers(String name, String... flags) throws Exception {
     try (TestCluster restored = new TestCluster(directory.resolve(name), 1)) {
       assertThat(RestoreTest.restore(restored, 1, directory.resolve("backup"), flags))
@@ -345,7 +345,7 @@ class BackupTest {
     }
   }
 
-  /** What a command says of the backup, and its exit code. */
+  /** Runs a backup subcommand and returns its output followed by its exit code. */
   private String said(String command, String... more) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     List<String> words = new ArrayList<>(List.of("backup", command));

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
 /**
- * The command lines with which people start etcd start this store, and the real etcdctl reaches it
- * with the flags that it would need for etcd.
+ * Tests that common etcd command lines start this store, and that the real etcdctl connects with
+ * the same flags it would use for etcd.
  */
 class CommandLinesTest {
   private static final int PORTS = 9;
@@ -41,9 +41,9 @@ class CommandLinesTest {
   private final List<EtcdServer> servers = new ArrayList<>();
   private List<Integer> ports = List.of();
 
-  /** $1 to $9 are free ports, $DIR a folder, $PKI one of certificates. */
+  /** $1 to $9 are free ports, $DIR is a directory, and $PKI is the certificate directory. */
   private enum Line {
-    /** The first page of etcd's manual, at other ports. */
+    /** The quick start from etcd's documentation, on other ports. */
     ALONE(
         "--endpoints http://localhost:$1",
         "--data-dir $DIR/default.etcd --listen-client-urls http://localhost:$1"
@@ -51,7 +51,9 @@ class CommandLinesTest {
             + " --initial-advertise-peer-urls http://localhost:$2"
             + " --initial-cluster default=http://localhost:$2"),
 
-    /** The Procfile of etcd's repository, with which its manual starts a cluster on one machine. */
+    /**
+     * The Procfile from etcd's repository, which its documentation uses to start a local cluster.
+     */
     PROCFILE(
         "--endpoints http://127.0.0.1:$1,http://127.0.0.1:$2,http://127.0.0.1:$3",
         procfile(1),
@@ -76,7 +78,7 @@ class CommandLinesTest {
             + " --peer-trusted-ca-file=$PKI/store-peer/ca.crt --snapshot-count=10000"
             + " --trusted-ca-file=$PKI/store-client/ca.crt"),
 
-    /** Encrypted, without any certificate made by hand. */
+    /** TLS with automatically generated certificates. */
     AUTO_TLS(
         "--endpoints https://127.0.0.1:$1 --insecure-transport=false --insecure-skip-tls-verify",
         "--name a --data-dir $DIR/a --auto-tls --peer-auto-tls --strict-reconfig-check=false"
@@ -92,7 +94,7 @@ class CommandLinesTest {
             + " --initial-advertise-peer-urls https://127.0.0.1:$4"
             + " --initial-cluster a=https://127.0.0.1:$2,b=https://127.0.0.1:$4"),
 
-    /** A certificate for the server alone: clients are not asked for one. */
+    /** A server certificate only, without client certificate authentication. */
     SERVER_CERTIFICATE(
         "--endpoints https://127.0.0.1:$1 --cacert $PKI/store-client/ca.crt",
         "--name m1 --data-dir $DIR/m1 --cert-file $PKI/store-client/m1.crt"
@@ -106,7 +108,7 @@ class CommandLinesTest {
             + " --advertise-client-urls unix://$DIR/etcd.sock"
             + " --listen-peer-urls http://127.0.0.1:$2"),
 
-    /** One port for this machine, one for the others. */
+    /** One port for local clients and one for remote clients. */
     SEVERAL_PEER_PORTS(
         "--endpoints http://127.0.0.1:$1",
         "--name a --data-dir $DIR/a --listen-client-urls http://127.0.0.1:$1"
@@ -118,7 +120,7 @@ class CommandLinesTest {
             + " --initial-advertise-peer-urls http://127.0.0.1:$5"
             + " --initial-cluster a=http://127.0.0.1:$4,b=http://127.0.0.1:$5"),
 
-    /** Scripts append flags to a line that has them already: the last one counts. */
+    /** Scripts may append flags that are already present; the last value wins. */
     TWICE(
         "--endpoints http://127.0.0.1:$2",
         "--name x --data-dir $DIR/x --listen-client-urls http://127.0.0.1:$1"

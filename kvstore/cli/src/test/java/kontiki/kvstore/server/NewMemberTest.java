@@ -21,7 +21,7 @@ import picocli.CommandLine;
 class NewMemberTest {
   @TempDir Path directory;
 
-  /** Three members that have just started take no other yet. */
+  /** A three-member cluster that has just started rejects membership changes at first. */
   @Test
   void isAddedAsSoonAsTheStoreTakesOne() throws Exception {
     RaftSettings usual = RaftSettings.DEFAULT;

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A snapshot of this store is one that etcd's own tools check and restore, and etcd runs on. */
+/**
+ * Tests that etcd's tools can verify and restore a snapshot of this store, and that etcd runs on
+ * the result.
+ */
 class SnapshotTest {
   private static final long LEASE = 77;
   private static final int KEYS = 700;
@@ -51,7 +54,7 @@ class SnapshotTest {
       Etcdctl etcdctl = new Etcdctl(cluster.endpoints(), cluster.pki());
       String saved = directory.resolve("etcdctl.db").toString();
       assertThat(etcdctl.run("snapshot", "save", saved)).contains("Snapshot saved at " + saved);
-      // What 'kontiki kv snapshot save' does.
+      // The same steps as 'kontiki kv snapshot save'.
       Path own = directory.resolve("snapshot.db");
       SnapshotDownload.receive(client.channel(), own, (_, _) -> {});
       String file = own.toString();
@@ -90,7 +93,8 @@ class SnapshotTest {
         KvClient client = cluster.client(1)) {
       client.put(ByteString.copyFromUtf8("large"), ByteString.copyFrom(new byte[1_000_000]));
       Path files = directory.resolve("m1/member/snapshots");
-      // More than may be taken at once, one after the other: each must free its place.
+      // Requests more snapshots in sequence than the concurrency limit allows, so each must release
+      // its slot.
       for (int i = 0; i < 5; i++) {
         Context.CancellableContext call = Context.current().withCancellation();
         Context before = call.attach();
@@ -125,7 +129,7 @@ class SnapshotTest {
     }
   }
 
-  /** Several pages of leaves, values larger than a page, deletions, a lease, a compaction. */
+  /** Writes several leaf pages, values larger than a page, deletes, a lease and a compaction. */
   private static void history(KvClient client) {
     for (int i = 0; i < KEYS; i++) {
       client.put(

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What can be said of files and done with them while nobody serves them. */
+/** Tests offline hashing and defragmentation of snapshots and data directories. */
 class StoppedMemberTest {
   private static final int KEYS = 40;
 
@@ -93,7 +93,9 @@ class StoppedMemberTest {
         .hasMessageContaining("is not the data directory of a member");
   }
 
-  /** At the newest revision and before it; compacted and not; with no key left. */
+  /**
+   * Covers the latest and earlier revisions, with and without compaction, and with no keys left.
+   */
   private void sameAsServed(Channel channel, String name) throws Exception {
     var kv = KVGrpc.newBlockingStub(channel);
     for (int i = 0; i < KEYS; i++) {
@@ -135,7 +137,7 @@ class StoppedMemberTest {
                     newest.getCompactRevision()));
   }
 
-  /** 3.4 does not say of which revision a hash is. */
+  /** etcd 3.4 does not report the revision of a hash. */
   private static List<HashKVResponse> hashes(Channel channel) {
     var maintenance = MaintenanceGrpc.newBlockingStub(channel);
     long newest = maintenance.hashKV(HashKVRequest.getDefaultInstance()).getHeader().getRevision();

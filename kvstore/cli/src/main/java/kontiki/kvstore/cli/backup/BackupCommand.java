@@ -23,38 +23,43 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kontiki kv backup}: records until it is stopped; every crash leaves a sound backup. */
+/**
+ * {@code kontiki kv backup}: records changes until it is stopped. The backup stays consistent after
+ * any crash.
+ */
 @Command(
     name = "backup",
     description = {
-      "Record every change, so that each state can be restored.",
-      "It takes a snapshot and follows the store from there until it is stopped, goes on where it",
-      "was stopped, works with any etcd, and says only what goes wrong unless it runs at a"
-          + " terminal."
+      "Back up every change continuously, for point-in-time recovery.",
+      "Takes a snapshot, then records changes until stopped, and resumes where it left off.",
+      "Works with any etcd. Prints only errors unless it runs on a terminal."
     },
     synopsisSubcommandLabel = "[COMMAND]",
     subcommands = {ListCommand.class, ChangesCommand.class, VerifyCommand.class},
     footerHeading = "%nExamples:%n",
     footer = {
-      "  kontiki kv backup --dir /backup              until Ctrl-C or SIGTERM",
-      "  kontiki kv backup --dir /backup --once       what has happened since the last time",
-      "  kontiki kv backup list /backup               which revisions and times there are",
+      "  kontiki kv backup --dir /backup              run until Ctrl-C or SIGTERM",
+      "  kontiki kv backup --dir /backup --once       record the changes since the last run",
+      "  kontiki kv backup list /backup               show the restorable revisions and times",
       "  kontiki kv snapshot restore /backup --to-time 2026-05-04T03:12:00Z --name m1 ..."
     })
 public final class BackupCommand extends ConnectedCommand {
   private static final int LONGEST_PAUSE_SECONDS = 30;
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "Where the backup is, or will be.")
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "The backup directory, new or existing.")
   private @Nullable Path directory;
 
-  @Option(names = "--once", description = "End when everything up to now is recorded.")
+  @Option(names = "--once", description = "Exit when all changes up to now are recorded.")
   private boolean once;
 
   @Option(
       names = "--keep",
       paramLabel = "N",
       defaultValue = "7",
-      description = "Snapshots to keep, with their changes (default: ${DEFAULT-VALUE}).")
+      description = "Number of snapshots to keep, with their changes (default: ${DEFAULT-VALUE}).")
   private int keep;
 
   @Option(
@@ -62,28 +67,30 @@ public final class BackupCommand extends ConnectedCommand {
       paramLabel = "TIME",
       defaultValue = "24h",
       converter = Time.class,
-      description = "Take a new snapshot when the last is older (default: ${DEFAULT-VALUE}).")
+      description =
+          "Take a new snapshot when the last one is this old (default: ${DEFAULT-VALUE}).")
   private Duration baseEvery = Duration.ofDays(1);
 
   @Option(
       names = "--base-bytes",
       paramLabel = "N",
       defaultValue = "1073741824",
-      description = "Or when the changes since then are larger (default: ${DEFAULT-VALUE}).")
+      description =
+          "Take a new snapshot after this many bytes of changes (default: ${DEFAULT-VALUE}).")
   private long baseBytes;
 
   @Option(
       names = "--segment-bytes",
       paramLabel = "N",
       defaultValue = "67108864",
-      description = "Begin a new file of changes at this size (default: ${DEFAULT-VALUE}).")
+      description = "Start a new change file at this size (default: ${DEFAULT-VALUE}).")
   private long segmentBytes;
 
   @Override
   protected void perform() throws Exception {
     Path target = directory;
     if (target == null) {
-      throw badArguments("backup needs --dir DIR, where it writes to");
+      throw badArguments("backup requires --dir DIR, the directory to write to");
     }
     if (keep < 1 || baseBytes < 1 || segmentBytes < 1 || baseEvery.toMillis() < 1) {
       throw badArguments("--keep, --base-every, --base-bytes and --segment-bytes must be positive");
@@ -103,19 +110,19 @@ public final class BackupCommand extends ConnectedCommand {
       Position.Tip tip = writer.tip();
       console.news(
           tip == null
-              ? "nothing is recorded yet"
+              ? "nothing has been recorded yet"
               : "recorded up to revision " + tip.revision() + " in " + target);
       signal.exitCode(0);
     } catch (FileSystemException e) {
-      throw failed(e.getMessage() + ": the backup cannot be written");
+      throw failed(e.getMessage() + ": cannot write the backup");
     } catch (BackupException e) {
       throw e;
     } catch (IOException e) {
-      throw failed("the backup in " + target + " cannot be written: " + e.getMessage());
+      throw failed("cannot write the backup in " + target + ": " + e.getMessage());
     }
   }
 
-  /** Connects anew for as long as it takes. */
+  /** Records changes, and reconnects with backoff after retryable errors. */
   private void record(Following following, Connection connection, Console console, Signal signal)
       throws IOException, InterruptedException, ExecutionException {
     int failures = 0;
@@ -135,7 +142,7 @@ public final class BackupCommand extends ConnectedCommand {
           throw status.asRuntimeException();
         }
         int pause = Math.min(LONGEST_PAUSE_SECONDS, 1 << Math.min(failures++, 5));
-        console.problem(text(status) + "; trying again in " + pause + " s");
+        console.problem(text(status) + "; retrying in " + pause + " s");
         pause(signal, pause);
       } finally {
         channel.shutdownNow();
@@ -148,15 +155,15 @@ public final class BackupCommand extends ConnectedCommand {
     try {
       signal.arrived().get(seconds, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      // It is over.
+      // The backoff has elapsed.
       return;
     }
   }
 
   /**
-   * Whether it may be better with the next connection.
+   * Returns whether reconnecting may fix the error.
    *
-   * @param worked a token that was good may have run out
+   * @param worked whether an earlier request succeeded, in which case the token may have expired
    */
   private static boolean passes(Status status, boolean worked) {
     return switch (status.getCode()) {

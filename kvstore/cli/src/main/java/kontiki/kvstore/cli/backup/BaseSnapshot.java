@@ -10,9 +10,9 @@ import kontiki.kvstore.api.backup.Base;
 import kontiki.kvstore.cli.SnapshotDownload;
 
 /**
- * A snapshot that is being taken by a thread of its own, while changes go on to be recorded.
+ * A snapshot download that runs on its own thread while changes continue to be recorded.
  *
- * @param askedMillis when
+ * @param askedMillis the time when the snapshot was requested
  */
 record BaseSnapshot(long askedMillis, CompletableFuture<Base> whole, Thread thread) {
 
@@ -33,7 +33,7 @@ record BaseSnapshot(long askedMillis, CompletableFuture<Base> whole, Thread thre
     return new BaseSnapshot(asked, whole, thread);
   }
 
-  /** What became of it, once that is known; throws what went wrong. */
+  /** Waits for the snapshot and returns it, or throws the download's failure. */
   Base result() throws IOException {
     try {
       return whole.join();
@@ -46,7 +46,7 @@ record BaseSnapshot(long askedMillis, CompletableFuture<Base> whole, Thread thre
     }
   }
 
-  /** Returns when its file is not written to any more. */
+  /** Cancels the download and waits until the file is no longer being written. */
   void abandon() throws InterruptedException {
     thread.interrupt();
     thread.join();

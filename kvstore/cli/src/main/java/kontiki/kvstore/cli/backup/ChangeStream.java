@@ -19,42 +19,42 @@ import kontiki.kvstore.api.pb.WatchRequest;
 import kontiki.kvstore.api.pb.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
-/** An ordinary watch of all keys, on one connection. Used by one thread. */
+/** A watch on all keys over a single connection. Not thread-safe. */
 final class ChangeStream implements AutoCloseable {
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** What is there within this time goes to disk together. */
+  /** Responses that arrive within this time are written to disk as one batch. */
   private static final long GATHER_MILLIS = 2;
 
   private static final int MAX_GATHERED_BYTES = 4 << 20;
 
-  /** What the store says. */
+  /** An update received from the store. */
   sealed interface News {
     /**
-     * Changes in their order.
+     * A batch of events, in order.
      *
-     * @param unfinished the last revision goes on in the next ones
+     * @param unfinished whether the last revision continues in the next batch
      */
     record Changes(List<Event> events, boolean unfinished) implements News {}
 
-    /** Nothing within the time. */
+    /** Nothing arrived before the timeout. */
     record Quiet() implements News {}
 
-    /** Everything there was had come when the store was at this revision. */
+    /** A progress notification: all events up to this revision have been delivered. */
     record Reached(long revision) implements News {}
 
-    /** What is asked for is gone: everything before this revision. */
+    /** The requested revision has been compacted. The history before this revision is gone. */
     record Compacted(long revision) implements News {}
   }
 
   private final BlockingClientCall<WatchRequest, WatchResponse> stream;
 
-  /** Was read while changes were gathered, and comes after them. */
+  /** A response that was read while batching events, and is returned after that batch. */
   private @Nullable WatchResponse kept;
 
   /**
-   * @param revision from which on changes are wanted, at least 1
+   * @param revision the first revision to watch, at least 1
    */
   ChangeStream(Channel channel, long revision) throws StatusException, InterruptedException {
     var metadata = new Metadata();
@@ -74,7 +74,7 @@ final class ChangeStream implements AutoCloseable {
             .build());
   }
 
-  /** Asks how far the store is; {@link News.Reached} is the answer. */
+  /** Requests a progress notification, which arrives as {@link News.Reached}. */
   void ask() throws StatusException, InterruptedException {
     stream.write(
         WatchRequest.newBuilder()
@@ -83,7 +83,9 @@ final class ChangeStream implements AutoCloseable {
   }
 
   /**
-   * @throws StatusException the connection is lost, or the store ends the watch
+   * Returns the next update.
+   *
+   * @throws StatusException if the connection is lost or the store cancels the watch
    */
   News next(long patienceMillis) throws StatusException, InterruptedException {
     WatchResponse first = read(patienceMillis);
@@ -118,7 +120,7 @@ final class ChangeStream implements AutoCloseable {
         return new News.Compacted(response.getCompactRevision());
       }
       throw Status.CANCELLED
-          .withDescription("the store ended the watch: " + response.getCancelReason())
+          .withDescription("the store canceled the watch: " + response.getCancelReason())
           .asException();
     }
     return response.getCreated()
@@ -146,6 +148,6 @@ final class ChangeStream implements AutoCloseable {
 
   @Override
   public void close() {
-    stream.cancel("watch left", null);
+    stream.cancel("watch closed", null);
   }
 }

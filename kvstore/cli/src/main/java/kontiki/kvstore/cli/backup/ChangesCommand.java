@@ -13,22 +13,22 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "changes",
     description = {
-      "Show what was written and deleted, and when: to find the revision before a mistake.",
-      "A line for each change: revision, time, PUT or DELETE, key."
+      "List the recorded puts and deletes, for example to find the revision before a mistake.",
+      "Prints one line per change: revision, time, PUT or DELETE, key."
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv backup changes /backup /config/ | grep DELETE")
 final class ChangesCommand extends ConnectedCommand {
   private static final int BUFFER_CHARACTERS = 1 << 16;
 
-  @Parameters(index = "0", paramLabel = "DIR", description = "The backup.")
+  @Parameters(index = "0", paramLabel = "DIR", description = "The backup directory.")
   private Path directory = Path.of("");
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "PREFIX",
-      description = "Only keys that begin with it.")
+      description = "Show only keys with this prefix.")
   private String prefix = "";
 
   private final StringBuilder text = new StringBuilder();
@@ -45,7 +45,7 @@ final class ChangesCommand extends ConnectedCommand {
           history = of;
           shown = 0;
         }
-        // What a new snapshot has taken over is in two chains.
+        // Changes recorded while a new snapshot was being taken appear in both chains.
         long before = shown;
         var unused = chain.read((record, _) -> show(record, before, wanted));
       }

@@ -4,8 +4,8 @@ import java.io.PrintStream;
 import kontiki.pki.ca.TerminalWriter;
 
 /**
- * What a person hears: problems always, how it goes only at a terminal, on one line that is written
- * anew. Used by one thread.
+ * Prints the backup's messages. Warnings are always printed; progress is shown only on a terminal,
+ * on one line that is redrawn. Not thread-safe.
  */
 final class Console {
   private static final long EVERY_NANOS = 500_000_000;
@@ -25,7 +25,7 @@ final class Console {
     out.println("backup: " + TerminalWriter.escape(text));
   }
 
-  /** Good news. */
+  /** Prints an informational message, only on a terminal. */
   void news(String text) {
     if (terminal) {
       clear();

@@ -24,17 +24,19 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Records a store's changes for as long as one connection lasts. Used by one thread. */
+/**
+ * Records the store's changes into the backup for the lifetime of a connection. Not thread-safe.
+ */
 final class Following {
   private static final long PATIENCE_MILLIS = 200;
 
-  /** So often the store is asked how far it is. */
+  /** How often a progress notification is requested. */
   private static final long ASK_MILLIS = 1_000;
 
-  /** So often time is recorded while nothing happens. */
+  /** How often a timestamp is recorded while the store is idle. */
   private static final long MARK_MILLIS = 10_000;
 
-  /** After a snapshot that failed. */
+  /** The delay before retrying a failed snapshot. */
   private static final long SNAPSHOT_RETRY_MILLIS = 300_000;
 
   private final BackupWriter writer;
@@ -62,12 +64,12 @@ final class Following {
     this.users = new UserChanges(writer.scratch(), time);
   }
 
-  /** Whether a store has ever answered. */
+  /** Returns whether any request to the store has succeeded. */
   boolean wasConnected() {
     return connected;
   }
 
-  /** Returns when it is stopped, or when {@code --once} is done. */
+  /** Records until stopped or, with {@code --once}, until the backup has caught up. */
   void run(Channel channel, long timeoutSeconds)
       throws IOException, StatusException, InterruptedException {
     try {
@@ -80,11 +82,11 @@ final class Following {
         } else if (writer.first().getClusterId() != store.getClusterId()
             || store.getRevision() < tip.revision()) {
           console.problem(
-              "this is another store, or one that was restored: it is at revision "
+              "the store was replaced or restored: it is at revision "
                   + store.getRevision()
-                  + ", and revision "
+                  + ", and the backup is at revision "
                   + tip.revision()
-                  + " is recorded; taking a new snapshot");
+                  + "; taking a new snapshot");
           begin(channel, store, false);
         }
         users.recordedIn(writer.base(), writer.timeMillis());
@@ -98,7 +100,10 @@ final class Following {
     }
   }
 
-  /** What the majority says: a member that is behind would look like a store that was restored. */
+  /**
+   * Reads the header with a linearizable request, because a lagging member would look like a
+   * restored store.
+   */
   private static ResponseHeader header(Channel channel, long timeoutSeconds) {
     return KVGrpc.newBlockingStub(channel)
         .withDeadlineAfter(timeoutSeconds, TimeUnit.SECONDS)
@@ -114,7 +119,9 @@ final class Following {
     coming = snapshot;
     while (!snapshot.thread().join(Duration.ofMillis(PATIENCE_MILLIS))) {
       if (stopped.getAsBoolean()) {
-        throw Status.CANCELLED.withDescription("stopped within a snapshot").asRuntimeException();
+        throw Status.CANCELLED
+            .withDescription("stopped while taking a snapshot")
+            .asRuntimeException();
       }
     }
     coming = null;
@@ -127,10 +134,10 @@ final class Following {
     writer.begin(base, store.getClusterId(), snapshot.askedMillis(), sameHistory);
     writer.keep(settings.keep());
     renewed = true;
-    console.news("new snapshot, of revision " + base.tip().revision());
+    console.news("new snapshot at revision " + base.tip().revision());
   }
 
-  /** Whether the work is done; if not, a new snapshot is there to go on with. */
+  /** Returns true when recording is finished, or false if it must continue from a new snapshot. */
   private boolean follow(Channel channel, ResponseHeader store, Leases leases, long timeoutSeconds)
       throws IOException, StatusException, InterruptedException {
     Position.Tip tip = tip();
@@ -152,7 +159,8 @@ final class Following {
               console.problem(
                   "the store's revision "
                       + tip.revision()
-                      + " is not what was recorded: it was restored; taking a new snapshot");
+                      + " differs from the backup, so the store was restored; taking a new"
+                      + " snapshot");
               begin(channel, store, false);
               return false;
             }
@@ -198,7 +206,7 @@ final class Following {
     return tip;
   }
 
-  /** Whether the changes follow what is there. */
+  /** Appends the events. Returns false if there is a gap between the backup and the events. */
   private boolean record(List<Event> events, boolean unfinished, StoreClock clock, Leases leases)
       throws IOException {
     long since = clock.since(tip().revision());
@@ -231,7 +239,7 @@ final class Following {
     }
   }
 
-  /** Records that nothing happened, if that was for long enough. */
+  /** Records a timestamp if the store has been idle for long enough. */
   private void mark(StoreClock clock, long enoughMillis) throws IOException {
     long since = clock.since(tip().revision());
     if (writer.isWhole() && since - writer.timeMillis() >= enoughMillis) {
@@ -239,7 +247,7 @@ final class Following {
     }
   }
 
-  /** Takes a new snapshot when the last has become old, and goes on with it when it is there. */
+  /** Starts a new snapshot when one is due, and switches to it once it is complete. */
   private void renewSnapshot(Channel channel, ResponseHeader store) throws IOException {
     long now = time.millis();
     BaseSnapshot snapshot = coming;
@@ -257,7 +265,7 @@ final class Following {
       return;
     }
     try {
-      // The changes must reach it, or there would be a gap before it.
+      // Wait until the recorded changes reach the snapshot's revision, or there would be a gap.
       if (snapshot.result().tip().revision() <= tip().revision() && writer.isWhole()) {
         coming = null;
         adopt(snapshot, store, true);
@@ -269,11 +277,11 @@ final class Following {
       }
       nextSnapshotMillis = now + SNAPSHOT_RETRY_MILLIS;
       console.problem(
-          "no new snapshot, changes are recorded on; next try in 5 minutes: " + e.getMessage());
+          "snapshot failed; still recording changes, retrying in 5 minutes: " + e.getMessage());
     }
   }
 
-  /** Its file must not be written to any more when another is begun. */
+  /** Cancels the pending snapshot, which must stop writing its file before another one starts. */
   private void abandonSnapshot() throws InterruptedException {
     BaseSnapshot snapshot = coming;
     if (snapshot != null) {
@@ -284,7 +292,7 @@ final class Following {
 
   private void showProgress() {
     console.progress(
-        "revision %d, %,d bytes of changes since the snapshot of %s"
+        "revision %d, %,d bytes of changes since the snapshot at %s"
             .formatted(
                 tip().revision(),
                 writer.bytes(),

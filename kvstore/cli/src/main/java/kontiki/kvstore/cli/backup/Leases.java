@@ -17,11 +17,11 @@ import kontiki.kvstore.api.pb.LeaseTimeToLiveRequest;
 import kontiki.kvstore.api.pb.LeaseTimeToLiveResponse;
 
 /**
- * Finds out how long the leases live that keys are attached to: a watch says only their ids. Used
- * by one thread.
+ * Looks up the TTLs of the leases that keys are attached to, because watch events carry only lease
+ * IDs. Not thread-safe.
  */
 final class Leases {
-  /** Ids that are remembered; beyond them some are asked for again. */
+  /** The maximum number of lease IDs to remember. Beyond it, some leases are looked up again. */
   private static final int MOST_KNOWN = 100_000;
 
   private static final int MOST_AT_ONCE = 100;
@@ -35,7 +35,7 @@ final class Leases {
     this.timeoutSeconds = timeoutSeconds;
   }
 
-  /** Those that were not named before; one that has ended already is left out. */
+  /** Returns the leases in the events that have not been returned before, omitting expired ones. */
   List<BackupLease> of(List<Event> events) {
     if (known.size() > MOST_KNOWN) {
       known.clear();

@@ -16,15 +16,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "list",
     description = {
-      "Show which revisions and times can be restored: a line for each snapshot, with the changes",
-      "after it."
+      "Show the revisions and times that can be restored. Prints one line for each snapshot and",
+      "the changes that follow it."
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv backup list /backup")
 final class ListCommand extends ConnectedCommand {
   private static final String ROW = "%-24s %12s %12s  %-20s  %-20s %14s%n";
 
-  @Parameters(paramLabel = "DIR", description = "The backup.")
+  @Parameters(paramLabel = "DIR", description = "The backup directory.")
   private Path directory = Path.of("");
 
   @Override
@@ -52,17 +52,17 @@ final class ListCommand extends ConnectedCommand {
     }
     print(text.toString());
     if (damaged > 0) {
-      throw failed(damaged + " of " + chains.size() + " are damaged");
+      throw failed(damaged + " of " + chains.size() + " backup chains are damaged");
     }
   }
 
   static List<Chain> chains(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
-      throw badArguments(directory + " is no directory");
+      throw badArguments(directory + " is not a directory");
     }
     List<Chain> chains = new Backup(directory).chains();
     if (chains.isEmpty()) {
-      throw failed(directory + " holds no backup");
+      throw failed(directory + " contains no backup");
     }
     return chains;
   }

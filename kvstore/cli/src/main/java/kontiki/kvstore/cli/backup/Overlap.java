@@ -6,8 +6,9 @@ import kontiki.kvstore.api.pb.Event;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a watch begin with the newest revision that is recorded already: what the store says of it
- * now must be what it said then, or its history is another one. Used by one thread.
+ * Verifies that a resumed watch continues the recorded history. The watch starts at the last
+ * recorded revision; if its events differ from the recorded ones, the store's history has diverged.
+ * Not thread-safe.
  */
 final class Overlap {
   private final Position.Tip recorded;
@@ -19,16 +20,16 @@ final class Overlap {
     this.seen = new Position(new Position.Tip(recorded.revision() - 1, 0));
   }
 
-  /** Whether the two histories were found to agree. */
+  /** Returns whether the overlapping revision has been compared. */
   boolean isOver() {
     return over;
   }
 
   /**
-   * Leaves out what is recorded.
+   * Drops the events that are already recorded.
    *
-   * @param unfinished the last revision goes on in the next call
-   * @return null where the store says something else than what is recorded
+   * @param unfinished whether the last revision continues in the next call
+   * @return the new events, or null if the store's events differ from the recorded ones
    */
   @Nullable List<Event> withoutRecorded(List<Event> events, boolean unfinished) {
     if (over) {

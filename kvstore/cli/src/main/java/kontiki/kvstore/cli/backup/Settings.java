@@ -3,11 +3,11 @@ package kontiki.kvstore.cli.backup;
 import java.time.Duration;
 
 /**
- * How a backup is taken.
+ * The settings of a backup run.
  *
- * @param once end as soon as what was there at the beginning is recorded
- * @param baseEvery a new snapshot is taken when the last is older
- * @param baseBytes or when the changes since then are larger
- * @param keep so many snapshots with their changes stay
+ * @param once whether to exit once the changes made before the start are recorded
+ * @param baseEvery the snapshot age at which a new snapshot is taken
+ * @param baseBytes the size of the changes at which a new snapshot is taken
+ * @param keep the number of snapshots to keep, with their changes
  */
 record Settings(boolean once, Duration baseEvery, long baseBytes, int keep) {}

@@ -3,11 +3,11 @@ package kontiki.kvstore.cli.backup;
 import java.util.ArrayDeque;
 
 /**
- * Knows since when changes can have happened: the store is asked again and again how far it is, and
- * what is newer than the answer happened after the question. Used by one thread.
+ * Tracks a lower bound on the time of upcoming changes. The store's revision is polled, and any
+ * later revision must have been created after the poll was sent. Not thread-safe.
  */
 final class StoreClock {
-  /** Answers that are remembered while changes are late; the oldest are forgotten. */
+  /** The maximum number of samples kept while events lag behind. The oldest are dropped. */
   private static final int MOST = 1_000;
 
   private record Answer(long revision, long askedMillis) {}
@@ -17,7 +17,7 @@ final class StoreClock {
   private long sinceMillis;
 
   /**
-   * @param sinceMillis when what is recorded was all there was
+   * @param sinceMillis the last time at which the backup was known to be up to date
    */
   StoreClock(long sinceMillis) {
     this.sinceMillis = sinceMillis;
@@ -35,9 +35,9 @@ final class StoreClock {
   }
 
   /**
-   * When nothing after a revision had happened yet; never goes back.
+   * Returns the latest time at which no later revision existed yet. The result never decreases.
    *
-   * @param revision up to which everything is here
+   * @param revision the revision up to which all events have been received
    */
   long since(long revision) {
     while (!answers.isEmpty() && answers.getFirst().revision() <= revision) {

@@ -15,9 +15,9 @@ import kontiki.kvstore.api.pb.BackupAuth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out that users or roles have changed, which no watch tells, and fetches them out of a
- * snapshot: nothing else has the hashes of their passwords. etcd before 3.5 does not say whether
- * they have changed. Used by one thread.
+ * Detects changes to users and roles, which watches do not report, and reads them from a snapshot,
+ * the only source of the password hashes. etcd before 3.5 does not expose such changes. Not
+ * thread-safe.
  */
 final class UserChanges {
   private static final long UNKNOWN = -1;
@@ -31,7 +31,7 @@ final class UserChanges {
   private @Nullable BaseSnapshot coming;
 
   /**
-   * @param file where a snapshot may be written to
+   * @param file the path for temporary snapshots
    */
   UserChanges(Path file, InstantSource time) {
     this.file = file;
@@ -39,20 +39,20 @@ final class UserChanges {
   }
 
   /**
-   * This snapshot is what the backup goes on with.
+   * Sets the snapshot that the backup continues from.
    *
-   * @param knownMillis what is known of the store until then is recorded
+   * @param knownMillis the time up to which the store's state is recorded
    */
   void recordedIn(Path base, long knownMillis) throws IOException {
     long revision = BackupUsers.read(base).getRevision();
-    // What was recorded after it need not be fetched again with each connection.
+    // Changes recorded after the snapshot need not be fetched again on every reconnect.
     if (revision > recorded) {
       recorded = revision;
       sinceMillis = knownMillis;
     }
   }
 
-  /** Asks the store whether they have changed; fetches them if so. */
+  /** Checks the store's auth revision, and starts a snapshot download if it has changed. */
   void ask(Channel channel, long timeoutSeconds) throws IOException {
     if (!told || coming != null) {
       return;
@@ -79,7 +79,7 @@ final class UserChanges {
     }
   }
 
-  /** What is to be recorded, given once; null where there is nothing, or not yet. */
+  /** Returns the next change to record, once, or null if none is ready. */
   @Nullable BackupAuth next() throws IOException {
     BaseSnapshot snapshot = coming;
     if (snapshot == null || !snapshot.whole().isDone()) {
@@ -99,12 +99,12 @@ final class UserChanges {
     }
   }
 
-  /** Whether all that the store has told is recorded. */
+  /** Returns whether all auth changes that the store has reported are recorded. */
   boolean areRecorded() {
     return !told || (coming == null && newest == recorded && newest != UNKNOWN);
   }
 
-  /** Returns when the file is not written to any more. */
+  /** Cancels any download, waits until it stops writing, and deletes its file. */
   void abandon() throws InterruptedException, IOException {
     BaseSnapshot snapshot = coming;
     if (snapshot != null) {

@@ -13,13 +13,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description = {
-      "Read everything and compare it with its checksums: finds damage and missing files.",
-      "The exit code is 1 where something is wrong."
+      "Verify all checksums to detect damaged and missing files.",
+      "Exits with code 1 if there is a problem."
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv backup verify /backup")
 final class VerifyCommand extends ConnectedCommand {
-  @Parameters(paramLabel = "DIR", description = "The backup.")
+  @Parameters(paramLabel = "DIR", description = "The backup directory.")
   private Path directory = Path.of("");
 
   @Override
@@ -37,7 +37,7 @@ final class VerifyCommand extends ConnectedCommand {
       print(chain.directory().getFileName() + ": " + found + "\n");
     }
     if (damaged > 0) {
-      throw failed(damaged + " of " + chains.size() + " are damaged");
+      throw failed(damaged + " of " + chains.size() + " backup chains are damaged");
     }
   }
 
@@ -46,13 +46,15 @@ final class VerifyCommand extends ConnectedCommand {
     Chain.Extent extent = chain.read((_, _) -> {});
     if (base.tip().revision() != extent.first().getRevision()) {
       throw new BackupException(
-          "the snapshot is of revision %d, the changes begin after %d"
+          "the snapshot is at revision %d, but the changes start after revision %d"
               .formatted(base.tip().revision(), extent.first().getRevision()));
     }
-    return "sound from revision %d to %d%s"
+    return "valid from revision %d to %d%s"
         .formatted(
             Math.max(1, base.compactRevision()),
             extent.revision(),
-            extent.cutOff() ? "; the last write was cut off, the next run mends it" : "");
+            extent.cutOff()
+                ? "; the last write is incomplete and will be repaired by the next run"
+                : "");
   }
 }

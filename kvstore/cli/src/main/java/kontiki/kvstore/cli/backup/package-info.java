@@ -1,3 +1,3 @@
-/** {@code kontiki kv backup}: a snapshot, and every change since, for as long as it runs. */
+/** {@code kontiki kv backup}: continuous backup, made of snapshots and every change after them. */
 @org.jspecify.annotations.NullMarked
 package kontiki.kvstore.cli.backup;

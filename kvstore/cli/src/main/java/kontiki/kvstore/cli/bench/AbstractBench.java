@@ -14,7 +14,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A benchmark as a command: from flags to a plan, from the report to the output and exit code. */
+/**
+ * Base class for benchmark commands. Builds a plan from the flags, runs it, and turns the report
+ * into output and an exit code.
+ */
 abstract class AbstractBench extends ConnectedCommand {
   static final double MOST_RATE = 10_000_000;
   private static final Duration LONGEST_BY_DEFAULT = Duration.ofMinutes(10);
@@ -23,10 +26,10 @@ abstract class AbstractBench extends ConnectedCommand {
   @Mixin private BenchOptions bench = new BenchOptions();
   @Spec private CommandSpec command = CommandSpec.create();
 
-  /** What the flags ask for. */
+  /** Builds the workload from the flags. */
   abstract Workload workload();
 
-  /** The flags that shaped the workload, with their values, for the report. */
+  /** Adds the workload's flags and their values, for the report. */
   abstract void settings(SequencedMap<String, String> settings);
 
   boolean keepsKeys() {
@@ -37,10 +40,10 @@ abstract class AbstractBench extends ConnectedCommand {
     return true;
   }
 
-  /** A flag's bounds. */
+  /** Rejects a flag value that is outside the inclusive range. */
   static void check(String flag, double value, double least, double most) {
     if (!(value >= least && value <= most)) {
-      throw refused("%s must be %s to %s".formatted(flag, number(least), number(most)));
+      throw refused("%s must be between %s and %s".formatted(flag, number(least), number(most)));
     }
   }
 
@@ -48,7 +51,7 @@ abstract class AbstractBench extends ConnectedCommand {
     return new BigDecimal(bound).round(new MathContext(12)).stripTrailingZeros().toPlainString();
   }
 
-  /** Flags that make no sense, for the groups of flags. */
+  /** Returns an invalid-argument error, for use by the option mixins. */
   static RuntimeException refused(String message) {
     return badArguments(message);
   }
@@ -57,7 +60,7 @@ abstract class AbstractBench extends ConnectedCommand {
   protected final void perform() throws InterruptedException {
     if (!List.of("simple", "json").contains(format())) {
       throw unsupported(
-          "unsupported output format '" + format() + "': a benchmark has simple and json");
+          "unsupported output format '" + format() + "': benchmarks support simple and json");
     }
     try (var interrupt = Interrupt.install()) {
       var progress = new Progress(System.err, Terminal.hasErrors(), interrupt);
@@ -102,7 +105,7 @@ abstract class AbstractBench extends ConnectedCommand {
     return new Benchmark(workload, plan, settings, progress).run(sides);
   }
 
-  /** With a total alone, the time is only there so that the round ends. */
+  /** Returns the duration of a round. With only {@code --total}, it is just an upper bound. */
   private Duration time() {
     if (bench.time != null) {
       return bench.time;
@@ -127,7 +130,7 @@ abstract class AbstractBench extends ConnectedCommand {
               bench.names.getLast(),
               connection(bench.against, bench.cacert, bench.cert, bench.key)));
     } else if (bench.cacert != null || bench.cert != null || bench.key != null) {
-      throw badArguments("--against-cacert, --against-cert and --against-key need --against");
+      throw badArguments("--against-cacert, --against-cert and --against-key require --against");
     }
     return sides;
   }

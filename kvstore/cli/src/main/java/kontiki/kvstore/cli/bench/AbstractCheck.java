@@ -13,7 +13,10 @@ import kontiki.kvstore.cli.ConnectedCommand;
 import kontiki.kvstore.cli.Terminal;
 import picocli.CommandLine.Option;
 
-/** Writes under a prefix that must be empty, deletes what it wrote, and says what came of it. */
+/**
+ * Base class for the {@code check} commands. Writes under a prefix that must be empty, deletes the
+ * keys afterwards, and prints the result.
+ */
 abstract class AbstractCheck extends ConnectedCommand {
   private static final int CLIENTS_PER_CONNECTION = 50;
 
@@ -21,25 +24,25 @@ abstract class AbstractCheck extends ConnectedCommand {
       names = "--load",
       paramLabel = "s|m|l|xl",
       defaultValue = "s",
-      description = "The size of cluster to stand for (default: ${DEFAULT-VALUE}).")
+      description = "The workload size (default: ${DEFAULT-VALUE}).")
   private String load = "s";
 
-  @Option(names = "--auto-compact", description = "Forget the history afterwards.")
+  @Option(names = "--auto-compact", description = "Compact the history after the check.")
   private boolean compact;
 
-  @Option(names = "--auto-defrag", description = "Give the space back to the disk afterwards.")
+  @Option(names = "--auto-defrag", description = "Defragment the storage after the check.")
   private boolean defragment;
 
   abstract String prefix();
 
-  /** The work. */
+  /** Runs the check. */
   abstract Verdict check(Target target, LoadModel model, Progress progress)
       throws IOException, InterruptedException;
 
   /**
-   * What came of it.
+   * The result of a check.
    *
-   * @param lines for people
+   * @param lines the text to print
    */
   record Verdict(boolean passed, List<String> lines) {}
 
@@ -75,7 +78,7 @@ abstract class AbstractCheck extends ConnectedCommand {
     }
   }
 
-  /** One round of puts, of which the keys are deleted afterwards. */
+  /** Runs one round of puts and then deletes the keys. */
   final Round put(
       Target target, LoadModel model, KeySpace keys, int valueBytes, Rate rate, Progress progress)
       throws InterruptedException {
@@ -99,9 +102,9 @@ abstract class AbstractCheck extends ConnectedCommand {
   }
 
   /**
-   * How many are written.
+   * The duration, number and rate of the writes.
    *
-   * @param perSecond 0: as many as go
+   * @param perSecond the rate limit, or 0 for none
    */
   record Rate(Duration time, long total, double perSecond) {}
 

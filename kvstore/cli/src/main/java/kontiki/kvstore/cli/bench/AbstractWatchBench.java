@@ -4,7 +4,10 @@ import java.util.SequencedMap;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Watchers and a writer; the two commands differ in how much they do by default. */
+/**
+ * Base class for the two watch benchmarks, which run one writer and many watchers and differ only
+ * in their defaults.
+ */
 abstract class AbstractWatchBench extends AbstractBench {
   private static final int MOST_WATCHERS = 100_000;
   private static final int MOST_STREAMS = 10_000;
@@ -17,7 +20,7 @@ abstract class AbstractWatchBench extends AbstractBench {
       paramLabel = "N",
       defaultValue = "1",
       description =
-          "Keys that are written by turns; watcher i watches key i modulo their number (default:"
+          "Number of keys, written round-robin; watcher i watches key i modulo N (default:"
               + " ${DEFAULT-VALUE}).")
   private int watched;
 

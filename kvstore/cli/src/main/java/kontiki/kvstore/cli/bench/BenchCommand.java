@@ -4,10 +4,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki kv bench}: a word that groups the benchmarks. */
+/** {@code kontiki kv bench}: groups the benchmark subcommands. */
 @Command(
     name = "bench",
-    description = "Measure any server that speaks etcd, alone or against another.",
+    description = "Benchmark an etcd-compatible server, or compare two.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       PutBench.class,
@@ -19,18 +19,18 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "One server, the one that 'kontiki up' started on this machine:",
+      "Benchmark the server that 'kontiki up' started on this host:",
       "  kontiki kv bench put --clients 64",
-      "Against another, by turns (A B B A A B ...), with medians and ratios:",
+      "Compare two servers in interleaved rounds (A B B A A B ...), with medians and ratios:",
       "  kontiki kv bench put --clients 64 --names kontiki,etcd \\",
       "    --endpoints 127.0.0.1:2379 --against 127.0.0.1:12379 \\",
       "    --cacert ca.crt --cert client.crt --key client.key",
-      "The keys begin with 'kontiki-bench/' and are deleted in the end.",
+      "The keys start with 'kontiki-bench/' and are deleted afterwards.",
     })
 public final class BenchCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Without a command: the help. */
+  /** Prints the usage if no subcommand is given. */
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());

@@ -1,6 +1,6 @@
 package kontiki.kvstore.cli.bench;
 
-/** The benchmark cannot be done, and the message says why; nothing is wrong with the program. */
+/** An expected failure that prevents a benchmark from running. The message gives the reason. */
 final class BenchFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -7,37 +7,37 @@ import kontiki.kvstore.cli.ConnectedCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags of every benchmark. */
+/** The flags shared by all benchmarks. */
 final class BenchOptions {
   static final int MOST_CONNECTIONS = 1_000;
   static final int MOST_ROUNDS = 1_000;
 
-  /** What a round may do where no other total is given: a store's history stays small enough. */
+  /** The default request limit per round, which keeps the store's history small enough. */
   static final long DEFAULT_TOTAL = 1_000_000;
 
   @Option(
       names = "--against",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Another server, measured by turns with the first: its members.")
+      description = "Endpoints of a second server, measured in rounds interleaved with the first.")
   List<String> against = List.of();
 
   @Option(
       names = "--against-cacert",
       paramLabel = "FILE",
-      description = "The other's authorities (default: --cacert).")
+      description = "CA bundle for the second server (default: --cacert).")
   @Nullable Path cacert;
 
   @Option(
       names = "--against-cert",
       paramLabel = "FILE",
-      description = "The certificate for the other (default: --cert).")
+      description = "Client certificate for the second server (default: --cert).")
   @Nullable Path cert;
 
   @Option(
       names = "--against-key",
       paramLabel = "FILE",
-      description = "The key for the other (default: --key).")
+      description = "Client key for the second server (default: --key).")
   @Nullable Path key;
 
   @Option(
@@ -45,7 +45,7 @@ final class BenchOptions {
       split = ",",
       paramLabel = "NAME",
       defaultValue = "A,B",
-      description = "What the report calls the two (default: ${DEFAULT-VALUE}).")
+      description = "Names of the two servers in the report (default: ${DEFAULT-VALUE}).")
   List<String> names = List.of();
 
   @Option(
@@ -53,29 +53,29 @@ final class BenchOptions {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "Connections to each server; the i-th goes to its endpoint i modulo their number"
-              + " (default: as many as the server with more endpoints has).")
+          "Connections to each server, spread round-robin over its endpoints (default: the larger"
+              + " of the servers' endpoint counts).")
   int connections;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "5",
-      description = "Rounds of each server (default: ${DEFAULT-VALUE}).")
+      description = "Rounds per server (default: ${DEFAULT-VALUE}).")
   int rounds;
 
   @Option(
       names = "--time",
       paramLabel = "TIME",
       converter = ConnectedCommand.Time.class,
-      description = "How long a round lasts (default: 10s; with --total: up to 10m).")
+      description = "Duration of a round (default: 10s; with --total: up to 10m).")
   @Nullable Duration time;
 
   @Option(
       names = "--total",
       paramLabel = "N",
       defaultValue = "1000000",
-      description = "A round ends after so many requests, too (default: ${DEFAULT-VALUE}).")
+      description = "Maximum number of requests per round (default: ${DEFAULT-VALUE}).")
   long total;
 
   @Option(
@@ -83,6 +83,7 @@ final class BenchOptions {
       paramLabel = "TIME",
       defaultValue = "5s",
       converter = ConnectedCommand.Time.class,
-      description = "Load before the first round, not measured (default: ${DEFAULT-VALUE}).")
+      description =
+          "Duration of the unmeasured load before the first round (default: ${DEFAULT-VALUE}).")
   Duration warmUp = Duration.ofSeconds(5);
 }

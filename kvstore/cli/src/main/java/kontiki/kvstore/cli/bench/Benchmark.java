@@ -8,19 +8,20 @@ import java.util.SequencedMap;
 import kontiki.kvstore.cli.Connection;
 
 /**
- * Measures the targets by turns: connects, refuses a prefix that is in use, prepares and warms up
- * each, runs the rounds and deletes the keys, also after an interruption or a failure.
+ * Runs a benchmark against its targets in interleaved rounds. Connects, rejects a prefix that is in
+ * use, prepares and warms up each target, runs the rounds, and deletes the keys, even after an
+ * interrupt or a failure.
  */
 final class Benchmark {
 
-  /** A target as the command line gives it. */
+  /** A target as specified on the command line. */
   record Side(String name, Connection connection) {}
 
   /**
-   * What is done beside the workload.
+   * The settings that are independent of the workload.
    *
-   * @param keep the keys stay
-   * @param overwrite keys that are under the prefix already do not matter, and are deleted too
+   * @param keep whether to keep the keys afterwards
+   * @param overwrite whether existing keys under the prefix may be overwritten and deleted
    */
   record Plan(
       int rounds,
@@ -46,8 +47,10 @@ final class Benchmark {
   }
 
   /**
-   * @throws StatusRuntimeException where a target cannot be reached or refuses
-   * @throws BenchFailure where it can not be done, and why
+   * Runs the benchmark.
+   *
+   * @throws StatusRuntimeException if a target is unreachable or rejects a request
+   * @throws BenchFailure if the benchmark cannot be run
    */
   Report run(List<Side> sides) throws InterruptedException {
     try {
@@ -85,7 +88,7 @@ final class Benchmark {
         target.delete(keys);
       } catch (StatusRuntimeException e) {
         progress.warn(
-            "keys under '%s' are left: %s"
+            "failed to delete the keys under '%s': %s"
                 .formatted(keys.prefix().toStringUtf8(), e.getStatus().getDescription()));
       }
     }
@@ -98,7 +101,7 @@ final class Benchmark {
           long found = target.count(keys.prefix());
           if (found > 0) {
             throw new BenchFailure(
-                "%s: %d keys begin with '%s' already, and the benchmark would overwrite and"
+                "%s: %d keys already have the prefix '%s', and the benchmark would overwrite and"
                         .formatted(target.name(), found, keys.prefix().toStringUtf8())
                     + " delete them: give another --prefix, or --yes");
           }

@@ -4,16 +4,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki kv check}: etcdctl's checks of a cluster under load. */
+/** {@code kontiki kv check}: groups etcdctl's load checks. */
 @Command(
     name = "check",
-    description = "See whether a store is fast enough, and what memory data takes.",
+    description = "Check the performance and memory usage of a cluster.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {CheckPerf.class, CheckDatascale.class})
 public final class CheckCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Without a command: the help. */
+  /** Prints the usage if no subcommand is given. */
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());

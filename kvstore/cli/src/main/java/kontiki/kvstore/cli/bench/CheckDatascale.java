@@ -17,9 +17,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "datascale",
     description = {
-      "Write as many pairs of 1 KiB as a cluster of this size holds, and say how much more memory"
+      "Write the number of 1 KiB key-value pairs for the given workload size, and print how much"
           + " the",
-      "first endpoint has taken: its own word, process_resident_memory_bytes of /metrics."
+      "first endpoint's memory grew, according to process_resident_memory_bytes in /metrics."
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv check datascale --load s")
@@ -33,7 +33,7 @@ final class CheckDatascale extends AbstractCheck {
       names = "--prefix",
       paramLabel = "PREFIX",
       defaultValue = "/etcdctl-check-datascale/",
-      description = "Of its keys (default: ${DEFAULT-VALUE}).")
+      description = "Prefix of the keys to write (default: ${DEFAULT-VALUE}).")
   private String prefix = "";
 
   @Override

@@ -9,9 +9,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "perf",
     description = {
-      "Write for a minute at the pace that a cluster of this size must bear. It fails where less"
-          + " than",
-      "90% were written, a write took longer than 500 ms, or their deviation is above 100 ms."
+      "Write for a minute at the rate for the given workload size. Fails if throughput is below"
+          + " 90%",
+      "of that rate, a write takes over 500 ms, or the standard deviation exceeds 100 ms."
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv check perf --load m")
@@ -27,7 +27,7 @@ final class CheckPerf extends AbstractCheck {
       names = "--prefix",
       paramLabel = "PREFIX",
       defaultValue = "/etcdctl-check-perf/",
-      description = "Of its keys (default: ${DEFAULT-VALUE}).")
+      description = "Prefix of the keys to write (default: ${DEFAULT-VALUE}).")
   private String prefix = "";
 
   @Option(
@@ -35,7 +35,7 @@ final class CheckPerf extends AbstractCheck {
       paramLabel = "TIME",
       defaultValue = "1m",
       converter = Time.class,
-      description = "How long it writes (default: ${DEFAULT-VALUE}).")
+      description = "Duration of the check (default: ${DEFAULT-VALUE}).")
   private Duration time = Duration.ofMinutes(1);
 
   @Override
@@ -50,7 +50,7 @@ final class CheckPerf extends AbstractCheck {
     return verdict(put(target, model, keys, VALUE_BYTES, rate, progress), model.rate());
   }
 
-  /** etcdctl's bounds, and its words. */
+  /** Evaluates a round with etcdctl's thresholds and messages. */
   static Verdict verdict(Round round, int wanted) {
     List<String> lines = new ArrayList<>();
     boolean passed = true;

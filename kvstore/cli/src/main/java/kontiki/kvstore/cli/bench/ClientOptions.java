@@ -2,7 +2,7 @@ package kontiki.kvstore.cli.bench;
 
 import picocli.CommandLine.Option;
 
-/** The flags of benchmarks whose clients send requests. */
+/** The client count and request rate flags of the request benchmarks. */
 final class ClientOptions {
   static final int MOST_CLIENTS = 10_000;
 
@@ -11,8 +11,8 @@ final class ClientOptions {
       paramLabel = "N",
       defaultValue = "16",
       description =
-          "Clients, spread over the connections; each sends when its last request was answered"
-              + " (default: ${DEFAULT-VALUE}).")
+          "Number of clients, spread over the connections. Each has one request in flight (default:"
+              + " ${DEFAULT-VALUE}).")
   int clients;
 
   @Option(
@@ -20,8 +20,8 @@ final class ClientOptions {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "Requests a second of all clients together; what a stalled server keeps them from sending"
-              + " counts as slow (default: 0, as fast as the answers come).")
+          "Total requests per second. Requests that a stalled server prevents from being sent count"
+              + " as slow (default: 0, unlimited).")
   double rate;
 
   RequestWorkload.Load load() {

@@ -10,21 +10,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients that each send the next request when the last one was answered, or at their pace. They
- * are objects, not threads: the answer, on the connection's event loop, sends the next. For one
- * round.
+ * Drives one round of closed-loop load: each client sends its next request when the previous one
+ * completes, or at its next paced slot. Clients are objects, not threads; the response callback
+ * sends the next request from the connection's event loop.
  */
 final class ClosedLoop {
-  /** How often the waiting thread looks. */
+  /** How often the waiting thread checks for progress. */
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** A client whose request failed waits this long: a server that refuses is not hammered. */
+  /** The delay after a failed request, so that a server that rejects requests is not flooded. */
   private static final Duration ERROR_PAUSE = Duration.ofMillis(10);
 
-  /** How long calls that were given up may take to say so. */
+  /** How long to wait for canceled calls to complete. */
   private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(1);
 
-  /** A call that did not even end when it was given up. */
+  /** The error code for a call that did not complete even after it was canceled. */
   private static final String NO_ANSWER = "NO_ANSWER";
 
   private final List<Client> clients = new ArrayList<>();
@@ -45,8 +45,9 @@ final class ClosedLoop {
   private long end;
 
   /**
-   * @param requests one a client; they are closed with the round
-   * @param connections the clients are spread over these by turns, as {@link Target#channel} does
+   * @param requests one per client; they are closed when the round ends
+   * @param connections the number of connections; clients are assigned round-robin, as in {@link
+   *     Target#channel}
    */
   ClosedLoop(
       List<? extends Request> requests,
@@ -66,7 +67,7 @@ final class ClosedLoop {
     }
   }
 
-  /** Runs the round; an interruption of the benchmark ends it early. */
+  /** Runs the round. Interrupting the benchmark ends it early. */
   Round run() throws InterruptedException {
     start = System.nanoTime();
     end = start + limits.time().toNanos();
@@ -139,7 +140,7 @@ final class ClosedLoop {
       }
     }
 
-    /** Sends at that time, unless the round is over by then. */
+    /** Schedules the next request at the given time, unless that is after the end of the round. */
     private void at(long time) {
       slot = time;
       if (time >= end) {
@@ -179,7 +180,7 @@ final class ClosedLoop {
       }
     }
 
-    /** Never sends at once: a call that fails within its own start would recurse. */
+    /** Never resends synchronously, because a call that fails while starting would recurse. */
     @Override
     public void failed(String code) {
       if (closed) {

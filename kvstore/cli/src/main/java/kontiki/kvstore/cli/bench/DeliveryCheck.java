@@ -5,26 +5,30 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
- * Whether one watcher saw each write of its key exactly once and in order. The writes of a key are
- * numbered {@code first, first + step, first + 2 * step ...}; a write whose outcome is not known
- * may be seen or not. Events are reported by one thread at a time; {@link #isComplete} may be asked
- * by any.
+ * Verifies that one watcher received each write of its key exactly once and in order. A key's
+ * writes are numbered {@code first, first + step, first + 2 * step ...}; a write with an unknown
+ * outcome may or may not be delivered. Events must be reported by one thread at a time; {@link
+ * #isComplete} may be called from any thread.
  */
 final class DeliveryCheck {
 
-  /** What can be wrong with a delivery; each is an error, however few there are. */
+  /** The kinds of delivery fault. A single occurrence fails the benchmark. */
   enum Fault {
     EVENT_LOST,
     EVENT_DUPLICATE,
     EVENT_OUT_OF_ORDER
   }
 
-  /** Where faults are told: how many of a kind more (or, of lost ones that came late, fewer). */
+  /**
+   * Receives fault counts. The count is negative when an event that was reported lost arrives late.
+   */
   interface Faults {
     void add(Fault fault, long count);
   }
 
-  /** Skipped writes that are remembered, to tell a late event from a repeated one. */
+  /**
+   * The maximum number of skipped writes to remember, for telling a late event from a duplicate.
+   */
   static final int MOST_SKIPPED = 10_000;
 
   private final long step;
@@ -34,7 +38,8 @@ final class DeliveryCheck {
   private volatile long next;
 
   /**
-   * @param uncertain whether the outcome of a write is not known; asked once a later one was seen
+   * @param uncertain tests whether a write's outcome is unknown; called once a later write has been
+   *     seen
    */
   DeliveryCheck(long first, long step, LongPredicate uncertain, Faults faults) {
     this.next = first;
@@ -43,7 +48,7 @@ final class DeliveryCheck {
     this.faults = faults;
   }
 
-  /** Whether all of the numbers below {@code end} were seen that must be. */
+  /** Returns whether all required writes below {@code end} have been seen. */
   boolean isComplete(long end) {
     for (long number = next; number < end; number += step) {
       if (!uncertain.test(number)) {
@@ -53,7 +58,7 @@ final class DeliveryCheck {
     return true;
   }
 
-  /** An event came. */
+  /** Records a received event. */
   void event(long number) {
     long expected = next;
     if (number < expected) {
@@ -71,7 +76,9 @@ final class DeliveryCheck {
     next = number + step;
   }
 
-  /** No event comes any more: the numbers below {@code end} should have been seen. */
+  /**
+   * Marks the end of delivery. Required writes below {@code end} that were not seen count as lost.
+   */
   void end(long end) {
     skip(next, end);
     next = Math.max(next, end);

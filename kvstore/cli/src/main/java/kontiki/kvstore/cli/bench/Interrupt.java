@@ -5,8 +5,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ctrl-C asks the benchmark to end; the process waits, for a bounded time, until it has cleaned up
- * and printed, and then ends as interrupted: with the exit code 130. Thread-safe.
+ * Stops the benchmark on Ctrl-C. The process waits for a bounded time while the benchmark cleans up
+ * and prints its report, and then exits with code 130. Thread-safe.
  */
 final class Interrupt implements AutoCloseable {
   private static final Duration MOST = Duration.ofSeconds(30);
@@ -15,14 +15,14 @@ final class Interrupt implements AutoCloseable {
   private final Thread hook = Thread.ofPlatform().name("bench-interrupt").unstarted(this::ask);
   private volatile boolean requested;
 
-  /** From now on Ctrl-C waits for {@link #close}. */
+  /** Installs a shutdown hook that delays the exit until {@link #close} is called. */
   static Interrupt install() {
     var interrupt = new Interrupt();
     Runtime.getRuntime().addShutdownHook(interrupt.hook);
     return interrupt;
   }
 
-  /** Also what the signal does. */
+  /** Requests a stop, as the signal does. */
   void request() {
     requested = true;
   }
@@ -36,7 +36,8 @@ final class Interrupt implements AutoCloseable {
     try {
       boolean inTime = closed.await(MOST.toSeconds(), TimeUnit.SECONDS);
       if (!inTime) {
-        System.err.println("error: the benchmark did not end; keys under its prefix may be left");
+        System.err.println(
+            "error: the benchmark did not stop in time; keys may remain under its prefix");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -50,7 +51,7 @@ final class Interrupt implements AutoCloseable {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException e) {
-        // The process is ending already.
+        // The JVM is already shutting down.
         return;
       }
     }

@@ -5,7 +5,10 @@ import java.math.RoundingMode;
 import java.util.Map;
 import kontiki.kvstore.cli.GoJson;
 
-/** The report for programs: one object on one line, with each round; no figure is null or NaN. */
+/**
+ * Formats a benchmark report as one line of JSON that includes every round. No value is null or
+ * NaN.
+ */
 final class JsonReport {
   private static final int DIGITS = 3;
 

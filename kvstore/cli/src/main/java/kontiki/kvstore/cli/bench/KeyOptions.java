@@ -12,33 +12,35 @@ final class KeyOptions {
       paramLabel = "PREFIX",
       defaultValue = "kontiki-bench/",
       description =
-          "How every key begins; such keys are deleted in the end (default: ${DEFAULT-VALUE}).")
+          "Prefix of all keys. Keys with this prefix are deleted afterwards (default:"
+              + " ${DEFAULT-VALUE}).")
   String prefix = "";
 
-  @Option(names = "--keep", description = "Leave the keys.")
+  @Option(names = "--keep", description = "Do not delete the keys afterwards.")
   boolean keep;
 
-  @Option(names = "--yes", description = "Overwrite and delete keys that have the prefix already.")
+  @Option(names = "--yes", description = "Overwrite and delete existing keys with the prefix.")
   boolean overwrite;
 
   @Option(
       names = "--key-size",
       paramLabel = "BYTES",
       defaultValue = "32",
-      description = "Bytes of a key, with the prefix (default: ${DEFAULT-VALUE}).")
+      description = "Key size in bytes, including the prefix (default: ${DEFAULT-VALUE}).")
   int keyBytes;
 
   @Option(
       names = "--val-size",
       paramLabel = "BYTES",
       defaultValue = "256",
-      description = "Bytes of a value, random from a fixed seed (default: ${DEFAULT-VALUE}).")
+      description =
+          "Value size in bytes. Values are random, from a fixed seed (default: ${DEFAULT-VALUE}).")
   int valueBytes;
 
   KeySpace space(long keys, boolean sequential) {
     if (prefix.isEmpty()) {
       throw AbstractBench.refused(
-          "--prefix may not be empty: all keys of the server would be deleted");
+          "--prefix must not be empty: all keys on the server would be deleted");
     }
     AbstractBench.check("--key-size", keyBytes, 1, MOST_KEY_BYTES);
     try {

@@ -8,9 +8,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The keys of a run: a prefix and a number, filled with zeros in front to the size of a key. Which
- * comes next is random from a fixed seed, or the next in order, over all clients; after the last
- * comes the first. Immutable but for the place in the order.
+ * The keys of a benchmark run: a prefix followed by a number, zero-padded to the key size. The next
+ * key is either random from a fixed seed, or sequential across all clients, wrapping around at the
+ * end. Immutable except for the sequence counter.
  */
 final class KeySpace {
   private static final long SEED = 0x4b4f4e54494b49L;
@@ -22,9 +22,9 @@ final class KeySpace {
   private final AtomicLong order = new AtomicLong();
 
   /**
-   * @param keyBytes of each key, the prefix with it
-   * @param size how many keys there are
-   * @throws IllegalArgumentException where the numbers do not fit into the keys
+   * @param keyBytes the size of each key, including the prefix
+   * @param size the number of keys
+   * @throws IllegalArgumentException if the numbers do not fit in the key size
    */
   KeySpace(String prefix, int keyBytes, long size, boolean sequential) {
     this.prefix = prefix.getBytes(StandardCharsets.UTF_8);
@@ -34,13 +34,13 @@ final class KeySpace {
     int least = this.prefix.length + Long.toString(size - 1).length();
     if (keyBytes < least) {
       throw new IllegalArgumentException(
-          "a key of %d bytes cannot hold the prefix '%s' and numbers up to %d: give --key-size %d"
+          "a key of %d bytes cannot hold the prefix '%s' and numbers up to %d: use --key-size %d"
                   .formatted(keyBytes, prefix, size - 1, least)
               + " or more, or a shorter --prefix");
     }
   }
 
-  /** The same keys, from the first to the last. */
+  /** Returns the same key space with sequential order, starting at the first key. */
   KeySpace inOrder() {
     return new KeySpace(this);
   }
@@ -56,7 +56,10 @@ final class KeySpace {
     return ByteString.copyFrom(prefix);
   }
 
-  /** The first key after all that begin with the prefix; "\0", all that follow, where none is. */
+  /**
+   * Returns the first key after all keys with the prefix, or "\0" (no upper bound) if there is
+   * none.
+   */
   static ByteString after(ByteString prefix) {
     byte[] end = prefix.toByteArray();
     for (int i = end.length - 1; i >= 0; i--) {
@@ -76,7 +79,7 @@ final class KeySpace {
     return keyBytes;
   }
 
-  /** A key of its own; one past the last is where the keys end. */
+  /** Returns a newly allocated key. The number after the last key gives the end of the range. */
   ByteString key(long number) {
     byte[] key = blank();
     write(key, number);
@@ -97,14 +100,14 @@ final class KeySpace {
     }
   }
 
-  /** A client's source of keys. */
+  /** Returns a key generator for one client. */
   Keys keys(int client, int perRequest) {
     return new Keys(this, client, perRequest);
   }
 
   /**
-   * Keys in arrays that are written again for each request: a client has one request on its way, so
-   * nobody reads the old key any more. Not thread-safe.
+   * Generates keys into buffers that are reused for each request. This is safe because a client has
+   * only one request in flight. Not thread-safe.
    */
   static final class Keys {
     private final KeySpace space;
@@ -123,9 +126,7 @@ final class KeySpace {
       }
     }
 
-    /**
-     * Chooses the keys of the next request: as many as it has, one after the other, all distinct.
-     */
+    /** Selects the keys for the next request. They are consecutive and distinct. */
     void choose() {
       long first =
           space.sequential
@@ -136,7 +137,7 @@ final class KeySpace {
       }
     }
 
-    /** One of the chosen keys; its bytes change with the next choice. */
+    /** Returns one of the selected keys. Its bytes change with the next selection. */
     ByteString key(int i) {
       return keys[i];
     }

@@ -5,7 +5,7 @@ import java.util.SequencedMap;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A benchmark whose clients choose keys. */
+/** Base class for benchmarks whose clients pick keys from a key space. */
 abstract class KeyedBench extends AbstractBench {
   private static final long MOST_KEYS = 10_000_000;
 
@@ -16,10 +16,10 @@ abstract class KeyedBench extends AbstractBench {
       names = "--key-space-size",
       paramLabel = "N",
       defaultValue = "10000",
-      description = "How many keys there are (default: ${DEFAULT-VALUE}).")
+      description = "Number of distinct keys (default: ${DEFAULT-VALUE}).")
   private long size;
 
-  @Option(names = "--sequential-keys", description = "One key after the other, not at random.")
+  @Option(names = "--sequential-keys", description = "Use sequential keys instead of random ones.")
   private boolean sequential;
 
   final KeySpace space() {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "lease",
-    description = "Grant a lease, keep it alive once and revoke it: all three are one operation.",
+    description = "Benchmark leases. One operation is a grant, a keep-alive and a revoke.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki kv bench lease --clients 64",

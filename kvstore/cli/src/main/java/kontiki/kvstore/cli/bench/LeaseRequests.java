@@ -14,12 +14,12 @@ import kontiki.kvstore.api.pb.LeaseRevokeResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of a lease as one operation: it is granted, kept alive once and revoked. The stream of
- * the keep-alives stays open; after a failure another is opened. What is left behind by a failure
- * ends by itself.
+ * A benchmark operation that grants a lease, keeps it alive once and revokes it. The keep-alive
+ * stream stays open and is reopened after a failure. Leases left behind by a failure expire on
+ * their own.
  */
 final class LeaseRequests implements Request {
-  /** A lease was not alive when it was to be kept alive. */
+  /** The error code for a lease that no longer existed at its keep-alive. */
   static final String LEASE_GONE = "LEASE_GONE";
 
   private static final long SECONDS_TO_LIVE = 60;
@@ -67,7 +67,7 @@ final class LeaseRequests implements Request {
     }
   }
 
-  /** The next step where this one is done. */
+  /** Runs the next step when this one succeeds. */
   private record Then(Answer answer, Runnable next) implements Answer {
     @Override
     public void done(long bytes) {
@@ -116,7 +116,7 @@ final class LeaseRequests implements Request {
     }
   }
 
-  /** One stream; one keep-alive on its way at a time. */
+  /** A keep-alive stream with at most one request in flight. */
   private final class KeepAlives extends ClientCall.Listener<LeaseKeepAliveResponse> {
     private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call =
         channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(), UnaryRequest.OPTIONS);

@@ -3,11 +3,11 @@ package kontiki.kvstore.cli.bench;
 import java.time.Duration;
 
 /**
- * When a round ends: at the first of the two.
+ * The limits of a round, which ends when it reaches either the time or the operation count.
  *
- * @param patience how long nothing may be answered before what is on its way is given up
+ * @param patience how long to wait without any response before canceling the requests in flight
  */
 record Limits(Duration time, long operations, Duration patience) {
-  /** No round lasts longer. */
+  /** The maximum duration of a round. */
   static final Duration MOST_TIME = Duration.ofHours(1);
 }

@@ -2,7 +2,7 @@ package kontiki.kvstore.cli.bench;
 
 import org.jspecify.annotations.Nullable;
 
-/** The sizes of cluster that etcdctl's checks know. */
+/** The workload sizes of etcdctl's checks. */
 enum LoadModel {
   SMALL("s", 150, 50, 10_000),
   MEDIUM("m", 1_000, 200, 100_000),
@@ -21,7 +21,10 @@ enum LoadModel {
     this.pairs = pairs;
   }
 
-  /** By its letters or its name, {@code xl} or {@code xLarge}; null where there is none. */
+  /**
+   * Returns the model with this abbreviation or name, such as {@code xl} or {@code xLarge}, or null
+   * if there is none.
+   */
   static @Nullable LoadModel named(String name) {
     for (LoadModel model : values()) {
       if (name.equals(model.letters) || name.equalsIgnoreCase(model.name())) {
@@ -31,17 +34,17 @@ enum LoadModel {
     return null;
   }
 
-  /** Writes a second that such a cluster must bear. */
+  /** Returns the writes per second that the cluster must sustain. */
   int rate() {
     return rate;
   }
 
-  /** So many write at the same time. */
+  /** Returns the number of concurrent clients. */
   int clients() {
     return clients;
   }
 
-  /** Keys that it holds. */
+  /** Returns the number of keys to write. */
   long pairs() {
     return pairs;
   }

@@ -3,18 +3,18 @@ package kontiki.kvstore.cli.bench;
 import java.time.Duration;
 
 /**
- * How often one of several clients sends. A client that is late skips the slots that it missed;
- * their latencies are filled in by the histogram's expected interval, which is what corrects for
- * coordinated omission, and sending them late as well would count them twice.
+ * Computes when each client sends its requests. A late client skips the slots it missed. The
+ * histogram's expected interval fills in their latencies to correct for coordinated omission, so
+ * sending them late as well would count them twice.
  *
- * @param intervalNanos between two requests of one client; 0: as fast as the answers come
+ * @param intervalNanos the interval between two requests of one client, or 0 for no rate limit
  */
 record Pace(long intervalNanos) {
   private static final long NANOS_PER_SECOND = Duration.ofSeconds(1).toNanos();
   static final Pace FLAT_OUT = new Pace(0);
 
   /**
-   * @param perSecond of all clients together; 0: flat out
+   * @param perSecond the total rate of all clients, or 0 for no limit
    */
   static Pace of(double perSecond, int clients) {
     return perSecond == 0
@@ -26,12 +26,12 @@ record Pace(long intervalNanos) {
     return intervalNanos == 0;
   }
 
-  /** When a client has its first slot: the clients are spread evenly over one interval. */
+  /** Returns a client's first slot. The clients are spread evenly over one interval. */
   long first(long start, int client, int clients) {
     return start + intervalNanos * client / clients;
   }
 
-  /** The first slot after the last one used that is not over yet. */
+  /** Returns the first slot after {@code last} that has not passed yet. */
   long next(long last, long now) {
     long missed = Math.max(0, (now - last - 1) / intervalNanos);
     return last + (missed + 1) * intervalNanos;

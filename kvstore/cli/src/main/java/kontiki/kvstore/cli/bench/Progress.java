@@ -4,8 +4,8 @@ import java.io.PrintStream;
 import java.util.Locale;
 
 /**
- * One line about the round that runs, written again and again where standard error is a terminal;
- * and whether Ctrl-C was pressed. Used by the command's thread.
+ * Shows the current round's progress on one redrawn line if standard error is a terminal, and
+ * reports whether Ctrl-C was pressed. Used only by the command's thread.
  */
 final class Progress {
   private static final String ERASE = "\r\u001b[K";
@@ -25,7 +25,7 @@ final class Progress {
     return interrupt.isRequested();
   }
 
-  /** What runs from now on. */
+  /** Starts a new phase. */
   void begin(String phase) {
     what = phase;
     write(phase);
@@ -49,13 +49,13 @@ final class Progress {
     }
   }
 
-  /** Something to know that does not end the benchmark. */
+  /** Prints a warning that does not stop the benchmark. */
   void warn(String warning) {
     end();
     err.println("warning: " + warning);
   }
 
-  /** Leaves the line empty. */
+  /** Clears the progress line. */
   void end() {
     write("");
   }

@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "put",
-    description = "Write keys.",
+    description = "Benchmark puts.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki kv bench put --clients 64",

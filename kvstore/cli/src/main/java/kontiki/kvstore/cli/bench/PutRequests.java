@@ -4,7 +4,7 @@ import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.PutResponse;
 
-/** Writes a key. */
+/** A benchmark operation that puts one key. */
 final class PutRequests extends UnaryRequest<PutRequest, PutResponse> {
   private final KeySpace.Keys keys;
   private final Values.Source values;

@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "range",
     description = {
-      "Read keys: those of the key space, which it loads first, one a request;",
-      "or always KEY, or KEY up to END, of what the server holds: nothing is written then.",
+      "Benchmark reads. Loads the key space first, then reads one key per request.",
+      "With KEY [END], reads that key or range from the existing data and writes nothing.",
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -25,14 +25,14 @@ final class RangeBench extends KeyedBench {
   @Parameters(
       arity = "0..2",
       paramLabel = "KEY [END]",
-      description = "What to read, instead of the key space.")
+      description = "The key or range to read instead of the key space.")
   private List<String> range = List.of();
 
   @Option(
       names = "--consistency",
       paramLabel = "l|s",
       defaultValue = "l",
-      description = "Linearizable, or serializable: as one member knows it (default: l).")
+      description = "l: linearizable, s: serializable, served locally by one member (default: l).")
   private String consistency = "l";
 
   @Option(
@@ -40,17 +40,17 @@ final class RangeBench extends KeyedBench {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "The most keys of a request; with the key space, each reads so many from a key on"
-              + " (default: no limit, or one).")
+          "Maximum keys per request. With the key space, each request reads N consecutive keys"
+              + " (default: no limit, or 1 with the key space).")
   private long limit;
 
-  @Option(names = "--keys-only", description = "Without the values.")
+  @Option(names = "--keys-only", description = "Get only the keys.")
   private boolean keysOnly;
 
   @Override
   Workload workload() {
     if (!consistency.equals("l") && !consistency.equals("s")) {
-      throw badArguments("--consistency is l or s");
+      throw badArguments("--consistency must be l or s");
     }
     check("--limit", limit, 0, Integer.MAX_VALUE);
     var template =

@@ -9,14 +9,14 @@ import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Reads: one key of the key space after the other, or always the same key or range. */
+/** A benchmark operation that reads either keys from the key space or a fixed key or range. */
 final class RangeRequests extends UnaryRequest<RangeRequest, EncodedRangeResponse> {
-  /** The answer to a read of a key that was written holds no key. */
+  /** The error code for a read that did not return a key that was written. */
   static final String KEY_MISSING = "KEY_MISSING";
 
   /**
-   * Key-values are counted and not read: what a client makes of them is not the server's time, and
-   * both share a machine.
+   * Key-values are counted but not decoded. Decoding is not part of the server's time, and the
+   * client may share the server's CPUs.
    */
   private static final MethodDescriptor<RangeRequest, EncodedRangeResponse> UNREAD =
       KVGrpc.getRangeMethod().toBuilder(
@@ -29,7 +29,7 @@ final class RangeRequests extends UnaryRequest<RangeRequest, EncodedRangeRespons
   private final ByteString end;
 
   /**
-   * @param template all but the keys, where {@code keys} are given
+   * @param template the request to send; its key is replaced if {@code keys} is present
    */
   RangeRequests(Target target, int client, RangeRequest template, Optional<KeySpace> keys) {
     super(target.channel(client), UNREAD);

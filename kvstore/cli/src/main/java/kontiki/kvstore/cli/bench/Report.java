@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What a benchmark measured.
+ * The results of a benchmark.
  *
- * @param unit what was counted, "ops" or "events"
- * @param settings the flags that shaped it, in order
- * @param rounds how many each target should have had
- * @param targets one, or the one and the other that it is compared with
+ * @param unit the unit counted, "ops" or "events"
+ * @param settings the flags that define the workload, in order
+ * @param rounds the planned number of rounds per target
+ * @param targets the results of one target, or of the two being compared
  */
 record Report(
     String name,
@@ -24,7 +24,7 @@ record Report(
   private static final double MOST_ERRORS = 0.01;
   private static final double NANOS_PER_MILLI = 1e6;
 
-  /** A target's complete rounds. */
+  /** The completed rounds of one target. */
   record Measured(String name, List<String> endpoints, List<Round> rounds) {
 
     Spread spread(Figure figure) {
@@ -46,7 +46,7 @@ record Report(
     }
   }
 
-  /** The figures of a round of which a report gives the median; latencies in milliseconds. */
+  /** The per-round metrics whose medians are reported. Latencies are in milliseconds. */
   enum Figure {
     PER_SECOND("perSecond", Round::perSecond),
     P50("p50Millis", round -> round.latency().p50() / NANOS_PER_MILLI),
@@ -56,7 +56,7 @@ record Report(
     MAX("maxMillis", round -> round.latency().max() / NANOS_PER_MILLI),
     MEGABYTES_PER_SECOND("megabytesPerSecond", round -> round.bytesPerSecond() / 1e6);
 
-    /** Those of which two targets' ratio is given. */
+    /** The metrics for which the ratio between two targets is reported. */
     static final List<Figure> COMPARED = List.of(PER_SECOND, P50, P99);
 
     final String json;
@@ -72,12 +72,12 @@ record Report(
     return targets.size() == 2 && targets.stream().noneMatch(one -> one.rounds().isEmpty());
   }
 
-  /** The first target's figure over the second's, of the pairs of rounds. */
+  /** Returns the ratio of the first target's metric to the second's, over paired rounds. */
   Spread ratio(Figure figure) {
     return Spread.ofRatios(targets.getFirst().rounds(), targets.getLast().rounds(), figure.of);
   }
 
-  /** What makes the benchmark a failure, in words; empty: nothing does. */
+  /** Returns the reason the benchmark failed, or an empty string if it succeeded. */
   String problem() {
     for (var target : targets) {
       long failed = target.failed();
@@ -92,7 +92,7 @@ record Report(
       for (var fault : DeliveryCheck.Fault.values()) {
         if (target.errors().containsKey(fault.name())) {
           return target.name()
-              + ": not every event came exactly once and in order"
+              + ": events were not delivered exactly once and in order"
               + because(target.errors());
         }
       }

@@ -1,28 +1,28 @@
 package kontiki.kvstore.cli.bench;
 
-/** What one client does again and again. At most one is on its way at a time. */
+/** The operation that one benchmark client repeats. At most one is in flight at a time. */
 interface Request extends AutoCloseable {
 
-  /** Where it is told, once for each request, on any thread, how it went. */
+  /** Receives the outcome, exactly once per request and on any thread. */
   interface Answer {
     /**
-     * @param bytes keys and values, of the request or of what it asked for
+     * @param bytes the size of the keys and values written or read
      */
     void done(long bytes);
 
     /**
-     * @param code a name of gRPC's status codes, or a word for an answer that is wrong
+     * @param code the name of a gRPC status code, or an error code for an incorrect response
      */
     void failed(String code);
   }
 
-  /** Sends it and returns at once. */
+  /** Sends the request without blocking. */
   void send(Answer answer);
 
-  /** Gives up what is on its way, if anything is; it fails then. */
+  /** Cancels the request in flight, if any, which then fails. */
   void cancel();
 
-  /** Nothing is sent any more. */
+  /** Releases resources after the last request. */
   @Override
   default void close() {}
 }

@@ -4,25 +4,25 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Clients that send one kind of request.
+ * A workload in which all clients repeat the same kind of request.
  *
- * @param loaded the values with which every key is written before; none: nothing is
+ * @param loaded the values to preload every key with, or empty to skip preloading
  */
 record RequestWorkload(
     String name, Load load, Kind kind, Optional<KeySpace> keys, Optional<Values> loaded)
     implements Workload {
 
-  /** Clients that load the keys: enough that servers gather their writes. */
+  /** The number of clients that preload the keys, enough for servers to batch their writes. */
   private static final int LOADERS = 64;
 
   /**
-   * How much is asked.
+   * The load to generate.
    *
-   * @param rate requests a second of all clients together; 0: as fast as the answers come
+   * @param rate the total requests per second of all clients, or 0 for no limit
    */
   record Load(int clients, double rate) {}
 
-  /** Makes a client's request. */
+  /** Creates the operation for one client. */
   interface Kind {
     Request request(Target target, int client);
   }
@@ -39,7 +39,7 @@ record RequestWorkload(
     var round = run(target, limits, progress, new Load(LOADERS, 0), put);
     if (round.failed() > 0 && !progress.isInterrupted()) {
       throw new BenchFailure(
-          target.name() + ": the keys cannot be loaded: " + SimpleReport.codes(round.errors()));
+          target.name() + ": failed to load the keys: " + SimpleReport.codes(round.errors()));
     }
   }
 

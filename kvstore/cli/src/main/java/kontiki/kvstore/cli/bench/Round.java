@@ -4,12 +4,12 @@ import java.util.SortedMap;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one round measured.
+ * The measurements of one round.
  *
- * @param operations answered, or delivered
- * @param perSecond of those that were answered before the round's time was over
- * @param bytesPerSecond of keys and values, of the same
- * @param errors how many by code
+ * @param operations the number of completed requests or delivered events
+ * @param perSecond the rate of the operations that completed within the round's time
+ * @param bytesPerSecond the key and value throughput of those operations
+ * @param errors the error counts by code
  */
 record Round(
     long operations,
@@ -19,7 +19,7 @@ record Round(
     SortedMap<String, Long> errors) {
 
   /**
-   * Nanoseconds; of all operations, also of those answered after the round's time.
+   * Latencies in nanoseconds, including operations that completed after the round's time.
    *
    * @param deviation the standard deviation
    */

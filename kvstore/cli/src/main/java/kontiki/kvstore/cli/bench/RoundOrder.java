@@ -3,13 +3,13 @@ package kontiki.kvstore.cli.bench;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which target is measured when. */
+/** Determines the order in which the targets are measured. */
 final class RoundOrder {
   private RoundOrder() {}
 
   /**
-   * The targets' indexes in the order of their turns: forth, back, forth (A B B A A B), so that
-   * what drifts during a run, such as heat or a growing store, meets each as often first as last.
+   * Returns the target indexes in alternating order (A B B A A B). Each target runs first as often
+   * as last, so drift such as heat or a growing store affects all targets equally.
    */
   static List<Integer> of(int rounds, int targets) {
     var turns = new ArrayList<Integer>();

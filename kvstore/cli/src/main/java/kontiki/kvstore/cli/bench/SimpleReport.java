@@ -6,7 +6,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The report for people: a column a target, medians with the least and greatest round. */
+/**
+ * Formats a benchmark report as text: one column per target, with the median, minimum and maximum
+ * over the rounds.
+ */
 final class SimpleReport {
   private static final int COLUMN = 30;
 
@@ -36,7 +39,7 @@ final class SimpleReport {
     return text.toString();
   }
 
-  /** {@code UNAVAILABLE 3, UNKNOWN 1}. */
+  /** Formats error counts as in {@code UNAVAILABLE 3, UNKNOWN 1}. */
   static String codes(Map<String, Long> errors) {
     return errors.entrySet().stream()
         .map(entry -> entry.getKey() + " " + entry.getValue())

@@ -4,15 +4,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** The median of some figures, and the least and the greatest of them. */
+/** The median, minimum and maximum of a set of values. */
 record Spread(double median, double least, double greatest) {
 
   /**
-   * @param figures at least one
+   * @param figures at least one value
    */
   static Spread of(double... figures) {
     if (figures.length == 0) {
-      throw new IllegalArgumentException("a median of nothing");
+      throw new IllegalArgumentException("a median requires at least one value");
     }
     double[] sorted = figures.clone();
     Arrays.sort(sorted);
@@ -26,8 +26,8 @@ record Spread(double median, double least, double greatest) {
   }
 
   /**
-   * The first's figures over the second's, pair by pair. A pair whose second figure is zero has no
-   * ratio; without any pair the spread is of NaN.
+   * Summarizes the pairwise ratios of the first list to the second. Pairs with a zero denominator
+   * are skipped. If no pair remains, all values are NaN.
    */
   static <T> Spread ofRatios(List<T> first, List<T> second, ToDoubleFunction<T> figure) {
     int pairs = Math.min(first.size(), second.size());

@@ -10,11 +10,12 @@ import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.PutResponse;
 
 /**
- * Writes the keys by turns. A value begins with the write's number, from 0 in each round, and the
- * time when it was sent, so that a watcher knows both. One client sends; any thread may ask.
+ * A benchmark operation that writes the keys round-robin. Each value starts with a sequence number,
+ * from 0 in each round, and the send time, so that watchers can read both. Only one client sends;
+ * the query methods may be called from any thread.
  */
 final class StampedPuts extends UnaryRequest<PutRequest, PutResponse> {
-  /** A number and a time. */
+  /** The size of the sequence number and the timestamp. */
   static final int STAMP_BYTES = 2 * Long.BYTES;
 
   private final KeySpace.Keys keys;
@@ -30,22 +31,22 @@ final class StampedPuts extends UnaryRequest<PutRequest, PutResponse> {
     this.sent = UnsafeByteOperations.unsafeWrap(value);
   }
 
-  /** What a value says: the write's number. */
+  /** Returns the sequence number stored in a value. */
   static long number(ByteString value) {
     return value.asReadOnlyByteBuffer().getLong(0);
   }
 
-  /** What a value says: when it was sent, as this process counts nanoseconds. */
+  /** Returns the send time stored in a value, from this process's {@link System#nanoTime}. */
   static long sentAt(ByteString value) {
     return value.asReadOnlyByteBuffer().getLong(Long.BYTES);
   }
 
-  /** Writes that were sent. */
+  /** Returns the number of writes sent. */
   long end() {
     return next;
   }
 
-  /** Whether a write failed, so that nobody knows if it was done. */
+  /** Returns whether a write failed, in which case it may or may not have been applied. */
   boolean isUncertain(long number) {
     return uncertain.contains(number);
   }

@@ -9,13 +9,14 @@ import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * What the operations of one connection came to. Thread-safe, and cheap because the answers of a
- * connection come on one event loop: the histogram's counters are atomic (a failure may be told by
- * another thread) but nobody contends for them. A Recorder would add a phase to each record, for
- * readers while it records: here it is read once, after the round.
+ * Accumulates the latencies and errors of one connection. Thread-safe and cheap: the histogram's
+ * counters are atomic, because another thread may report a failure, but uncontended, because a
+ * connection's responses arrive on one event loop. A Recorder would add synchronization to each
+ * sample to allow concurrent reads, which is unnecessary because the histogram is read once, after
+ * the round.
  */
 final class Tally {
-  /** Latencies are told apart to a microsecond, and to three digits. */
+  /** Latencies are recorded with a resolution of one microsecond and three significant digits. */
   private static final long LEAST_NANOS = 1_000;
 
   private static final long MOST_NANOS = Duration.ofMinutes(10).toNanos();
@@ -29,7 +30,8 @@ final class Tally {
   private final ConcurrentHashMap<String, LongAdder> errors = new ConcurrentHashMap<>();
 
   /**
-   * @param intervalNanos between two requests of a client that keeps its pace; 0: it has none
+   * @param intervalNanos the interval between two requests of a paced client, or 0 for no rate
+   *     limit
    */
   Tally(long intervalNanos) {
     this.intervalNanos = intervalNanos;
@@ -49,7 +51,7 @@ final class Tally {
     failed(code, 1);
   }
 
-  /** Or fewer, where a count is taken back. */
+  /** Adds to an error count. A negative count retracts earlier errors. */
   void failed(String code, long count) {
     errors.computeIfAbsent(code, _ -> new LongAdder()).add(count);
   }
@@ -62,7 +64,7 @@ final class Tally {
     return errors.values().stream().mapToLong(LongAdder::sum).sum();
   }
 
-  /** The sum of the connections' tallies over a round of this length. */
+  /** Merges the stats of all connections for a round of the given length. */
   static Round round(List<Tally> tallies, double seconds) {
     var all = new Histogram(LEAST_NANOS, MOST_NANOS, DIGITS);
     var errors = new TreeMap<String, Long>();

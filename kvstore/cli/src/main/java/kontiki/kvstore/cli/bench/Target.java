@@ -21,12 +21,12 @@ import kontiki.kvstore.cli.Connection;
 import kontiki.pki.transport.GrpcChannels;
 
 /**
- * A server, or the members of one cluster, under measurement. Connection {@code i} leads to
- * endpoint {@code i} modulo their number, as with etcd's own benchmark. Set-up and clean-up wait
- * for their answers; the rounds use the channels.
+ * The server or cluster being benchmarked. Connection {@code i} goes to endpoint {@code i} modulo
+ * the number of endpoints, as in etcd's benchmark tool. Setup and cleanup use blocking calls; the
+ * rounds use the channels directly.
  */
 final class Target implements AutoCloseable {
-  /** Keys that one request deletes: a server is not stopped for long. */
+  /** The number of keys deleted per request, so that no request blocks the server for long. */
   private static final long DELETED_AT_ONCE = 10_000;
 
   private final String name;
@@ -42,9 +42,9 @@ final class Target implements AutoCloseable {
   }
 
   /**
-   * Connects all, and waits for it.
+   * Opens all connections and waits until they work.
    *
-   * @throws StatusRuntimeException where an endpoint cannot be reached, naming it
+   * @throws StatusRuntimeException if an endpoint is unreachable; the message names it
    */
   static Target open(String name, Connection connection, int connections) {
     var target = new Target(name, connection);
@@ -74,7 +74,7 @@ final class Target implements AutoCloseable {
             anything.setCountOnly(true).setSerializable(true).build(),
             dial);
     if (!answer.hasHeader()) {
-      throw new BenchFailure(name + ": " + endpoint(i) + " does not answer as etcd does");
+      throw new BenchFailure(name + ": " + endpoint(i) + " did not return a valid etcd response");
     }
   }
 
@@ -102,13 +102,13 @@ final class Target implements AutoCloseable {
     return callers.get(client % callers.size());
   }
 
-  /** The store's revision, not older than what was answered before. */
+  /** Returns the store's current revision, using a linearizable read. */
   long revision() {
     var range = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("0")).setCountOnly(true);
     return call(0, KVGrpc.getRangeMethod(), range.build(), timeout).getHeader().getRevision();
   }
 
-  /** How many keys begin with the prefix. */
+  /** Returns the number of keys with the prefix. */
   long count(ByteString prefix) {
     var range =
         RangeRequest.newBuilder()
@@ -118,7 +118,7 @@ final class Target implements AutoCloseable {
     return call(0, KVGrpc.getRangeMethod(), range.build(), timeout).getCount();
   }
 
-  /** Deletes every key that begins with the prefix: piece by piece those of the key space. */
+  /** Deletes all keys with the prefix. The keys of the key space are deleted in batches. */
   void delete(KeySpace keys) {
     for (long from = 0; from + DELETED_AT_ONCE < keys.size(); from += DELETED_AT_ONCE) {
       delete(keys.key(from), keys.key(from + DELETED_AT_ONCE));
@@ -140,14 +140,14 @@ final class Target implements AutoCloseable {
     }
   }
 
-  /** The same refusal, saying whose it is. */
+  /** Returns the error with the target and endpoint added to its message. */
   private StatusRuntimeException named(StatusRuntimeException e, int connection) {
     Status status = e.getStatus();
     String said = status.getDescription();
     if (said == null || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       said =
           status.getCode() == Status.Code.DEADLINE_EXCEEDED
-              ? "no answer in time"
+              ? "request timed out"
               : status.getCode().name();
     }
     String where = name + " (" + endpoint(connection).getAuthority() + "): ";

@@ -6,21 +6,21 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "txn",
-    description = "Compare a key's version, which holds, and write some keys in one transaction.",
+    description = "Benchmark transactions with one successful version comparison and several puts.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki kv bench txn --txn-ops 8",
       "  kontiki kv bench txn --txn-ops 8 --against 127.0.0.1:12379 --names kontiki,etcd",
     })
 final class TxnBench extends KeyedBench {
-  /** etcd's own limit, where it is not raised. */
+  /** etcd's default limit. */
   private static final int MOST_OPS = 128;
 
   @Option(
       names = "--txn-ops",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Keys that one transaction writes (default: ${DEFAULT-VALUE}).")
+      description = "Number of puts per transaction (default: ${DEFAULT-VALUE}).")
   private int ops;
 
   @Override

@@ -8,9 +8,12 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the first key's version, which always holds, and writes some keys in a row. */
+/**
+ * A benchmark transaction that compares the first key's version, which always succeeds, and puts
+ * consecutive keys.
+ */
 final class TxnRequests extends UnaryRequest<TxnRequest, TxnResponse> {
-  /** The comparison did not hold. */
+  /** The error code for a failed comparison. */
   static final String COMPARE_FAILED = "COMPARE_FAILED";
 
   private static final long NEVER_A_VERSION = -1;

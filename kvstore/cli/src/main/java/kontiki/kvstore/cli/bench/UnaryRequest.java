@@ -10,12 +10,12 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message out, one back. The answer is told on the connection's event loop: no thread waits and
- * none is woken. A call has no deadline of its own, which would cost a timer each; the round gives
- * up those that hang.
+ * Base class for benchmark operations that make one unary call. The callback runs on the
+ * connection's event loop, so no thread blocks or is woken. Calls have no deadline, which would
+ * cost a timer each; the round cancels calls that hang.
  */
 abstract class UnaryRequest<Q, R> implements Request {
-  /** Calls back on the event loop. */
+  /** Runs callbacks directly on the event loop. */
   static final CallOptions OPTIONS =
       CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor());
 
@@ -28,13 +28,13 @@ abstract class UnaryRequest<Q, R> implements Request {
     this.method = method;
   }
 
-  /** The next message. */
+  /** Returns the next request to send. */
   abstract Q message();
 
-  /** Takes the answer; returns the bytes of key-values, of the message or of the answer. */
+  /** Handles the response and returns the size of the keys and values written or read. */
   abstract long take(R response);
 
-  /** A word for what is wrong with the answer; null: nothing. */
+  /** Returns an error code if the response is incorrect, or null otherwise. */
   @Nullable String wrong(R response) {
     return null;
   }

@@ -5,8 +5,9 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.SplittableRandom;
 
 /**
- * Values: pieces, at random places, of random bytes from a fixed seed. No two are alike, so that no
- * server compresses them better than the other. Immutable; a source is of one client.
+ * Provides benchmark values as slices at random offsets of a pool of random bytes with a fixed
+ * seed. The values differ, so that no server gains an advantage from compression. Immutable; each
+ * client has its own source.
  */
 final class Values {
   private static final long SEED = 0x56414c554553L;
@@ -29,7 +30,7 @@ final class Values {
     return new Source(new SplittableRandom(SEED + 1 + client));
   }
 
-  /** Not thread-safe. */
+  /** Generates the values of one client. Not thread-safe. */
   final class Source {
     private final SplittableRandom random;
 

@@ -7,8 +7,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "watch",
     description = {
-      "Deliver one writer's events to many watchers, and check that each got every event exactly",
-      "once and in order. Counted are delivered events.",
+      "Benchmark event delivery from one writer to many watchers, counting delivered events.",
+      "Verifies that each watcher receives every event exactly once and in order.",
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -20,21 +20,21 @@ final class WatchBench extends AbstractWatchBench {
       names = "--watchers",
       paramLabel = "N",
       defaultValue = "100",
-      description = "Watchers (default: ${DEFAULT-VALUE}).")
+      description = "Number of watchers (default: ${DEFAULT-VALUE}).")
   private int watchers;
 
   @Option(
       names = "--streams",
       paramLabel = "N",
       defaultValue = "10",
-      description = "Streams that they share (default: ${DEFAULT-VALUE}).")
+      description = "Number of streams that the watchers share (default: ${DEFAULT-VALUE}).")
   private int streams;
 
   @Option(
       names = "--put-rate",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Writes a second (default: 0, each when the last was answered).")
+      description = "Puts per second (default: 0, unlimited, with one put in flight).")
   private double rate;
 
   @Override

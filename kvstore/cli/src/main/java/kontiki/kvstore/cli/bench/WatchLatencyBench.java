@@ -7,9 +7,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "watch-latency",
     description = {
-      "How long an event takes from when its write is sent until a watcher has it, at a steady"
-          + " rate",
-      "of writes; each watcher counts by itself.",
+      "Benchmark the latency from sending a put to receiving its event, at a steady put rate.",
+      "Each watcher's delivery is measured separately.",
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -22,21 +21,21 @@ final class WatchLatencyBench extends AbstractWatchBench {
       names = "--watchers",
       paramLabel = "N",
       defaultValue = "10",
-      description = "Watchers (default: ${DEFAULT-VALUE}).")
+      description = "Number of watchers (default: ${DEFAULT-VALUE}).")
   private int watchers;
 
   @Option(
       names = "--streams",
       paramLabel = "N",
       defaultValue = "10",
-      description = "Streams that they share (default: ${DEFAULT-VALUE}).")
+      description = "Number of streams that the watchers share (default: ${DEFAULT-VALUE}).")
   private int streams;
 
   @Option(
       names = "--put-rate",
       paramLabel = "N",
       defaultValue = "100",
-      description = "Writes a second; 0: each when the last was answered (default: 100).")
+      description = "Puts per second; 0: unlimited, with one put in flight (default: 100).")
   private double rate;
 
   @Override

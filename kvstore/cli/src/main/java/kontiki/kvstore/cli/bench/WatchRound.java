@@ -6,7 +6,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 
-/** One round of a {@link WatchWorkload}, on the command's thread; events come on event loops. */
+/**
+ * Runs one round of a {@link WatchWorkload} on the command's thread. Events arrive on the event
+ * loops.
+ */
 final class WatchRound implements AutoCloseable {
   private static final long MILLIS_BETWEEN_LOOKS = 1;
 
@@ -40,7 +43,7 @@ final class WatchRound implements AutoCloseable {
     return Tally.round(tallies, length / 1e9);
   }
 
-  /** Opens the streams and waits until each watcher is confirmed. */
+  /** Opens the streams and waits until the server has confirmed every watcher. */
   private void watch() throws InterruptedException {
     int connections = target.connections() - workload.extraConnections();
     for (int i = 0; i < connections; i++) {
@@ -51,7 +54,8 @@ final class WatchRound implements AutoCloseable {
       var tally = tallies.get(i % connections);
       streams.add(new WatchStream(target.channel(i % connections), tally, created));
     }
-    // A member that lags behind must not show the writes of the round before.
+    // Start after the current revision, so that a lagging member does not deliver the previous
+    // round's writes.
     long revision = target.revision() + 1;
     long keys = workload.space().size();
     for (int i = 0; i < workload.watchers(); i++) {
@@ -66,7 +70,7 @@ final class WatchRound implements AutoCloseable {
     boolean all = created.await(target.timeout().toMillis(), TimeUnit.MILLISECONDS);
     if (!all) {
       throw new BenchFailure(
-          "%s: %d of %d watchers were not confirmed within %d ms: give fewer --watchers or a longer"
+          "%s: %d of %d watchers were not confirmed within %d ms: use fewer --watchers or a longer"
                   .formatted(
                       target.name(),
                       created.getCount(),
@@ -76,7 +80,7 @@ final class WatchRound implements AutoCloseable {
     }
   }
 
-  /** Waits for every event, as long as events come. */
+  /** Waits for all events to be delivered, or until delivery stalls. */
   private void awaitDelivery(long start) throws InterruptedException {
     long seen = -1;
     long seenAt = System.nanoTime();

@@ -18,7 +18,10 @@ import kontiki.kvstore.api.pb.WatchGrpc;
 import kontiki.kvstore.api.pb.WatchRequest;
 import kontiki.kvstore.api.pb.WatchResponse;
 
-/** A stream of several watchers. Events come on its event loop; the lock is for the round's end. */
+/**
+ * A watch stream shared by several benchmark watchers. Events arrive on the stream's event loop;
+ * the lock synchronizes them with the end of the round.
+ */
 final class WatchStream extends ClientCall.Listener<WatchResponse> implements AutoCloseable {
   private final ClientCall<WatchRequest, WatchResponse> call;
   private final Tally tally;
@@ -37,7 +40,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements Au
     call.request(1);
   }
 
-  /** One more watcher, of the writes {@code first, first + step ...}. */
+  /** Adds a watcher that expects the writes {@code first, first + step ...}. */
   void watch(WatchCreateRequest create, long first, long step, LongPredicate uncertain) {
     var check =
         new DeliveryCheck(first, step, uncertain, (fault, n) -> tally.failed(fault.name(), n));
@@ -48,7 +51,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements Au
     call.sendMessage(WatchRequest.newBuilder().setCreateRequest(create).build());
   }
 
-  /** The round's time ends then, in nanoseconds of the system's timer. */
+  /** Sets the time at which the round ends, in {@link System#nanoTime} units. */
   synchronized void begin(long endNanos) {
     end = endNanos;
   }
@@ -57,7 +60,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements Au
     return over || checks.stream().allMatch(check -> check.isComplete(writes));
   }
 
-  /** Takes no event any more, and tells which are missing of that many writes. */
+  /** Stops accepting events and reports which of the given number of writes are missing. */
   synchronized void end(long writes) {
     over = true;
     checks.forEach(check -> check.end(writes));
@@ -83,7 +86,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements Au
     call.request(1);
   }
 
-  /** A server confirms the watchers of a stream in the order in which they were asked for. */
+  /** The server confirms a stream's watchers in the order they were requested. */
   private void confirm(long id) {
     var check = unconfirmed.poll();
     if (check != null) {

@@ -4,12 +4,14 @@ import java.util.Optional;
 import kontiki.kvstore.cli.bench.RequestWorkload.Load;
 
 /**
- * One writer, and watchers that must see each of its writes exactly once and in order; an event's
- * latency is the time from when its write was sent. The writer has a connection of its own.
+ * A workload with one writer and many watchers, which must receive each write exactly once and in
+ * order. An event's latency is measured from when its write was sent. The writer has its own
+ * connection.
  *
- * @param streams over which the watchers are spread by turns; the streams over the connections
- * @param space the keys that are written by turns and watched by turns, each by itself
- * @param writer one client
+ * @param streams the number of streams; watchers are spread round-robin over streams, and streams
+ *     over connections
+ * @param space the keys, which are written round-robin; each watcher watches a single key
+ * @param writer the load of the single writing client
  */
 record WatchWorkload(
     String name, int watchers, int streams, KeySpace space, Values values, Load writer)

@@ -2,28 +2,31 @@ package kontiki.kvstore.cli.bench;
 
 import java.util.Optional;
 
-/** What is measured. Used by the command's thread. */
+/** The load that a benchmark generates and measures. Used only by the command's thread. */
 interface Workload {
 
-  /** The command's name. */
+  /** Returns the name of the benchmark command. */
   String name();
 
-  /** What is counted: "ops" or "events". */
+  /** Returns the unit counted: "ops" or "events". */
   default String unit() {
     return "ops";
   }
 
-  /** The keys that it writes, and that are deleted in the end; none: it writes no key. */
+  /**
+   * Returns the keys that the workload writes, which are deleted afterwards, or empty if it writes
+   * none.
+   */
   Optional<KeySpace> keys();
 
-  /** Connections that it needs beside those that the command line asks for. */
+  /** Returns the number of connections needed in addition to {@code --conns}. */
   default int extraConnections() {
     return 0;
   }
 
-  /** Once for each target, before its warm-up. */
+  /** Prepares a target. Called once per target, before its warm-up. */
   default void prepare(Target target, Progress progress) throws InterruptedException {}
 
-  /** One round, or a warm-up. */
+  /** Runs one round or a warm-up. */
   Round run(Target target, Limits limits, Progress progress) throws InterruptedException;
 }

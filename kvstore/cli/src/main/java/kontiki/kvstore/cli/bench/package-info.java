@@ -1,7 +1,7 @@
 /**
- * {@code kontiki kv bench}: measures any server that speaks etcd, alone or against another in
- * turns. One thread, the command's, decides when a round begins and ends; requests and their
- * answers live on the event loops of the connections.
+ * {@code kontiki kv bench}: benchmarks an etcd-compatible server, or compares two in interleaved
+ * rounds. The command's thread starts and ends each round; requests and responses are handled on
+ * the connections' event loops.
  */
 @org.jspecify.annotations.NullMarked
 package kontiki.kvstore.cli.bench;

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection over TLS is made with: PEM files.
+ * The PEM files and verification setting for a TLS connection.
  *
- * @param cacert the members' authorities; null: those that the JDK knows
- * @param cert the client's own, with its key; both null where the members ask for none
- * @param unverified every member is believed, whatever it shows
+ * @param cacert the CA bundle for server certificates, or null for the JDK's default trust store
+ * @param cert the client certificate; null, like the key, if the server requires none
+ * @param unverified whether to skip server certificate verification
  */
 public record Certificates(
     @Nullable Path cacert, @Nullable Path cert, @Nullable Path key, boolean unverified) {}

@@ -27,29 +27,31 @@ import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
 
-/** TLS of the JDK from PEM files, for one short command. */
+/** Sets up the JDK's TLS from PEM files, optimized for a short-lived command. */
 final class ClientTls {
   private static final String ONLY = "client";
 
   /**
-   * What is offered first. The JDK makes a key of each kind that is offered, and one of a NIST
-   * curve needs the table that {@link P256} avoids; nearly every server takes X25519.
+   * The groups offered first. The JDK generates a key for every offered group, and a NIST curve
+   * needs the precomputed table that {@link P256} avoids. Nearly all servers accept X25519.
    */
   static final List<String> QUICK_GROUPS = List.of("x25519");
 
-  /** For servers that do not. */
+  /** The fallback for servers that do not accept X25519. */
   static final List<String> ALL_GROUPS = List.of("x25519", "secp256r1", "secp384r1");
 
   private ClientTls() {}
 
-  /** The JDK's providers of what a handshake needs; they need no lookup among all others. */
+  /**
+   * The JDK providers that a handshake needs. Keeping only these avoids searching all the others.
+   */
   private static final Set<String> PROVIDERS =
       Set.of("SUN", "SunRsaSign", "SunEC", "SunJSSE", "SunJCE");
 
   /**
-   * Makes the JDK of this process quick to its first handshake, partly on a thread of its own while
-   * the command line is being read. Only for a process that does nothing else: it leaves out
-   * security providers.
+   * Speeds up the first handshake by loading the TLS code on a background thread while the command
+   * line is parsed. Use it only in a process that does nothing else, because it removes security
+   * providers.
    */
   static void warmUp() {
     Thread.ofPlatform().daemon().name("tls-warm-up").start(ClientTls::load);
@@ -61,12 +63,12 @@ final class ClientTls {
     try {
       rehearse();
     } catch (GeneralSecurityException | SSLException e) {
-      // The handshake says it better.
+      // The real handshake reports a more useful error.
       return;
     }
   }
 
-  /** Makes a greeting that is not sent, a signature that proves nothing, and reads both. */
+  /** Generates a ClientHello and a dummy signature, neither of which is sent, to load the code. */
   private static void rehearse() throws GeneralSecurityException, SSLException {
     var context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[0], null);
@@ -78,7 +80,7 @@ final class ClientTls {
     P256.rehearse();
   }
 
-  /** Ends the list of providers where the first stands that is not needed. */
+  /** Truncates the provider list after the last required provider. */
   private static void keepProviders() {
     var missing = new HashSet<>(PROVIDERS);
     for (int i = 1; ; i++) {
@@ -96,7 +98,9 @@ final class ClientTls {
   }
 
   /**
-   * @throws kontiki.pki.ca.PkiException where a file holds no certificate or key
+   * Creates an SSL context from the files.
+   *
+   * @throws kontiki.pki.ca.PkiException if a file contains no certificate or key
    */
   static SSLContext context(Certificates files) throws IOException {
     Path cert = files.cert();
@@ -112,11 +116,11 @@ final class ClientTls {
       context.init(mine, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IOException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new IOException("failed to set up TLS: " + e.getMessage(), e);
     }
   }
 
-  /** Those in a file, or all that the JDK knows. */
+  /** Trusts the CAs in the file, or the JDK's default CAs if the file is null. */
   private static TrustManagerFactory authorities(@Nullable Path file)
       throws IOException, GeneralSecurityException {
     KeyStore trusted = null;
@@ -139,10 +143,13 @@ final class ClientTls {
         return new ServerTrust(jdk);
       }
     }
-    throw new KeyStoreException("the JDK checks no certificates");
+    throw new KeyStoreException("the JDK provides no X.509 trust manager");
   }
 
-  /** HTTP/2 only; the server's name or address must stand in its certificate. */
+  /**
+   * Returns parameters that allow only HTTP/2 and require the server's name or address to match its
+   * certificate.
+   */
   static SSLParameters parameters(SSLContext context, List<String> groups) {
     var parameters = context.getDefaultSSLParameters();
     parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
@@ -152,7 +159,7 @@ final class ClientTls {
     return parameters;
   }
 
-  /** Shows the same certificate to whoever asks for one. */
+  /** Presents the same client certificate to every server. */
   private static final class OneIdentity extends X509ExtendedKeyManager {
     private final X509Certificate[] chain;
     private final PrivateKey key;

@@ -23,9 +23,9 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to one member, for unary gRPC calls one after the other. Used by one thread. Every
- * failure is a {@link io.grpc.StatusRuntimeException}: DEADLINE_EXCEEDED, UNAVAILABLE, or what the
- * server said.
+ * A connection to one member for sequential unary gRPC calls. Not thread-safe. Every failure is a
+ * {@link io.grpc.StatusRuntimeException}: DEADLINE_EXCEEDED, UNAVAILABLE, or the status returned by
+ * the server.
  */
 public final class DirectConnection implements AutoCloseable {
   private static final int PREFIX_BYTES = 5;
@@ -39,9 +39,11 @@ public final class DirectConnection implements AutoCloseable {
   }
 
   /**
-   * @param context null: without TLS
-   * @throws io.grpc.StatusRuntimeException UNAVAILABLE where the member cannot be reached, or is
-   *     not the one that its address says
+   * Connects to a member.
+   *
+   * @param context the TLS context, or null for plaintext
+   * @throws io.grpc.StatusRuntimeException UNAVAILABLE if the member is unreachable or fails
+   *     certificate verification
    */
   static DirectConnection open(URI endpoint, @Nullable SSLContext context, Duration timeout) {
     try {
@@ -77,7 +79,7 @@ public final class DirectConnection implements AutoCloseable {
       socket.setSoTimeout(millis(timeout));
       socket.startHandshake();
       if (!"h2".equals(socket.getApplicationProtocol())) {
-        throw new SSLException("the server does not speak HTTP/2");
+        throw new SSLException("the server does not support HTTP/2");
       }
       return new DirectConnection(socket, http(socket, endpoint));
     } catch (IOException e) {
@@ -114,7 +116,9 @@ public final class DirectConnection implements AutoCloseable {
   }
 
   /**
-   * @param token of a user; null: none
+   * Makes a unary call.
+   *
+   * @param token the user's auth token, or null
    */
   public <Q, R> R call(
       MethodDescriptor<Q, R> method, Q request, Duration timeout, @Nullable String token) {
@@ -155,11 +159,11 @@ public final class DirectConnection implements AutoCloseable {
   private static byte[] message(byte[] body) throws IOException {
     var buffer = ByteBuffer.wrap(body);
     if (body.length < PREFIX_BYTES || buffer.get() != 0) {
-      throw new IOException("the answer is not one plain message");
+      throw new IOException("the response is not a single uncompressed gRPC message");
     }
     int length = buffer.getInt();
     if (length != buffer.remaining()) {
-      throw new IOException("the answer has " + buffer.remaining() + " of " + length + " bytes");
+      throw new IOException("the response has " + buffer.remaining() + " of " + length + " bytes");
     }
     byte[] message = new byte[length];
     buffer.get(message);
@@ -188,7 +192,7 @@ public final class DirectConnection implements AutoCloseable {
     }
   }
 
-  /** Percent-encoding; a plus is a plus. */
+  /** Decodes percent-encoding, leaving plus signs unchanged. */
   private static String unescape(String message) {
     try {
       return URLDecoder.decode(message.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -10,10 +10,7 @@ import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Unary calls to the first member that can be reached, in the order of the endpoints, over one
- * connection. Used by one thread.
- */
+/** Makes unary calls over a single connection to the first reachable endpoint. Not thread-safe. */
 public final class DirectStore implements AutoCloseable {
   private final List<URI> endpoints;
   private final @Nullable SSLContext context;
@@ -23,8 +20,10 @@ public final class DirectStore implements AutoCloseable {
   private @Nullable String token;
 
   /**
-   * @param endpoints {@code https://HOST:PORT}, at least one
-   * @throws IOException where a file cannot be read
+   * Creates a TLS client.
+   *
+   * @param endpoints at least one {@code https://HOST:PORT}
+   * @throws IOException if a file cannot be read
    */
   public DirectStore(
       List<URI> endpoints, Certificates certificates, Duration dial, Duration timeout)
@@ -36,9 +35,9 @@ public final class DirectStore implements AutoCloseable {
   }
 
   /**
-   * Without TLS.
+   * Creates a plaintext client.
    *
-   * @param endpoints {@code http://HOST:PORT}, at least one
+   * @param endpoints at least one {@code http://HOST:PORT}
    */
   public DirectStore(List<URI> endpoints, Duration dial, Duration timeout) {
     this.endpoints = endpoints;
@@ -47,17 +46,17 @@ public final class DirectStore implements AutoCloseable {
     this.timeout = timeout;
   }
 
-  /** Begins, in the background, to load what a connection will need. */
+  /** Starts loading the TLS code in the background. */
   public static void warmUp() {
     ClientTls.warmUp();
   }
 
-  /** Calls carry this token from now on; null: none. */
+  /** Sets the auth token for subsequent calls, or null for none. */
   public void bearing(@Nullable String newToken) {
     token = newToken;
   }
 
-  /** Connects if need be; a call is sent once and never repeated. */
+  /** Makes a call, connecting first if necessary. Calls are never retried. */
   public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
     DirectConnection open = connection;
     if (open == null) {

@@ -7,11 +7,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Believes every server, for who has asked for it by {@code --insecure-skip-tls-verify}. The
- * transport's own class is not on the short class path of commands that ask once.
+ * Trusts every server, for {@code --insecure-skip-tls-verify}. The transport module's equivalent is
+ * not on the reduced class path of the unary commands.
  */
 final class EveryServer extends X509ExtendedTrustManager {
-  private static final String NO_CLIENTS = "clients are not checked here";
+  private static final String NO_CLIENTS = "client certificate verification is not supported";
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}

@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * HTTP/2 headers (RFC 7541) as far as a gRPC call needs them: what is sent are plain literals; what
- * is read are names and values, without a dynamic table, whose size this side has set to 0. Of the
- * static table only {@code :status} is known; other headers from it are passed over.
+ * The subset of HPACK (RFC 7541) that a gRPC call needs. Headers are sent as plain literals and
+ * read without a dynamic table, whose size this client sets to 0. Only {@code :status} is
+ * recognized from the static table; its other entries are ignored.
  */
 final class HeaderBlock {
-  /** Index 8 to 14 of the static table. */
+  /** The {@code :status} entries are indexes 8 to 14 of the static table. */
   private static final int FIRST_STATUS = 8;
 
   private static final String[] STATUS = {"200", "204", "206", "304", "400", "404", "500"};
@@ -25,7 +25,7 @@ final class HeaderBlock {
     this.block = block;
   }
 
-  /** A header that the receiver need not remember. */
+  /** Writes a literal header without indexing. */
   static void write(ByteArrayOutputStream out, String name, String value) {
     out.write(0);
     string(out, name);
@@ -48,13 +48,15 @@ final class HeaderBlock {
   }
 
   /**
-   * @throws IllegalArgumentException where the block is malformed
+   * Decodes a header block.
+   *
+   * @throws IllegalArgumentException if the block is malformed
    */
   static Map<String, String> read(byte[] block) {
     try {
       return new HeaderBlock(block).read();
     } catch (IndexOutOfBoundsException e) {
-      throw new IllegalArgumentException("a header ends too early", e);
+      throw new IllegalArgumentException("truncated header", e);
     }
   }
 
@@ -65,7 +67,7 @@ final class HeaderBlock {
       if ((first & 0x80) != 0) {
         indexed(integer(7), headers);
       } else if ((first & 0xe0) == 0x20) {
-        integer(5); // the size of the dynamic table: it stays empty
+        integer(5); // A dynamic table size update; the table stays empty.
       } else {
         int index = integer((first & 0x40) != 0 ? 6 : 4);
         String name = index == 0 ? string() : nameOf(index);
@@ -84,7 +86,7 @@ final class HeaderBlock {
 
   private static String nameOf(int index) {
     if (index < 1 || index > STATIC_ENTRIES) {
-      throw new IllegalArgumentException("header " + index + " is in no table");
+      throw new IllegalArgumentException("invalid header table index " + index);
     }
     return index >= FIRST_STATUS && index < FIRST_STATUS + STATUS.length ? ":status" : PASSED_OVER;
   }
@@ -102,7 +104,7 @@ final class HeaderBlock {
         return value;
       }
     }
-    throw new IllegalArgumentException("a number in a header is too large");
+    throw new IllegalArgumentException("integer overflow in header");
   }
 
   private String string() {
@@ -111,7 +113,7 @@ final class HeaderBlock {
     int from = at;
     at += length;
     if (at > block.length) {
-      throw new IllegalArgumentException("a header ends too early");
+      throw new IllegalArgumentException("truncated header");
     }
     return huffman
         ? new String(Huffman.decode(block, from, at), StandardCharsets.ISO_8859_1)

@@ -12,9 +12,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * HTTP/2 (RFC 9113) for requests that follow one another on one connection: no concurrent streams,
- * no push, windows wide open for answers, the peer's windows respected for requests. Used by one
- * thread.
+ * A minimal HTTP/2 (RFC 9113) client for sequential requests on one connection. It has no
+ * concurrent streams and no server push, advertises a very large receive window, and respects the
+ * peer's flow control when sending. Not thread-safe.
  */
 final class Http2Call {
   private static final int DATA = 0;
@@ -42,7 +42,7 @@ final class Http2Call {
   private static final int FRAME_BYTES = 16_384;
   private static final int MAX_FRAME_BYTES = 1 << 24;
 
-  /** An answer: the headers and trailers together, and the body. */
+  /** A response, with its headers and trailers merged. */
   record Answer(Map<String, String> headers, byte[] body) {}
 
   private record Frame(int type, int flags, int stream, byte[] payload) {
@@ -80,9 +80,9 @@ final class Http2Call {
   }
 
   /**
-   * Sends a POST and reads its answer to the end.
+   * Sends a POST request and reads the whole response.
    *
-   * @throws IOException where the connection or the stream ends before the answer does
+   * @throws IOException if the connection or stream closes before the response is complete
    */
   Answer post(String path, Map<String, String> more, byte[] request) throws IOException {
     stream = nextStream;
@@ -106,7 +106,7 @@ final class Http2Call {
     return new Answer(headers, body.toByteArray());
   }
 
-  /** Small requests leave in one write together with their headers. */
+  /** Sends the body. A small request goes out in a single write with its headers. */
   private void send(ByteArrayOutputStream buffered, byte[] request) throws IOException {
     int sent = 0;
     do {
@@ -151,7 +151,7 @@ final class Http2Call {
       case RST_STREAM -> {
         if (frame.stream == stream) {
           throw new IOException(
-              "the server ended the request (code " + number(frame.payload, 0) + ")");
+              "the server reset the stream (code " + number(frame.payload, 0) + ")");
         }
       }
       case GOAWAY -> {
@@ -160,8 +160,8 @@ final class Http2Call {
         }
       }
       case PUSH_PROMISE, CONTINUATION ->
-          throw new IOException("the server sent a frame that was not asked for: " + frame.type);
-      default -> {} // unknown frames are passed over, as the standard says
+          throw new IOException("the server sent an unexpected frame of type " + frame.type);
+      default -> {} // RFC 9113 requires unknown frame types to be ignored.
     }
   }
 
@@ -173,7 +173,8 @@ final class Http2Call {
       ended = frame.has(END_STREAM);
     }
     if (body.size() > WIDE_WINDOW / 2) {
-      throw new IOException("the answer is larger than " + WIDE_WINDOW / 2 + " bytes: use --limit");
+      throw new IOException(
+          "the response is larger than " + WIDE_WINDOW / 2 + " bytes: use --limit");
     }
   }
 
@@ -186,7 +187,7 @@ final class Http2Call {
     while (!whole) {
       var next = readFrame();
       if (next.type != CONTINUATION || next.stream != first.stream) {
-        throw new IOException("headers were interrupted");
+        throw new IOException("expected a CONTINUATION frame");
       }
       block.writeBytes(next.payload);
       whole = next.has(END_HEADERS);
@@ -194,7 +195,7 @@ final class Http2Call {
     try {
       headers.putAll(HeaderBlock.read(block.toByteArray()));
     } catch (IllegalArgumentException e) {
-      throw new IOException("the server sent headers that cannot be read: " + e.getMessage(), e);
+      throw new IOException("the server sent malformed headers: " + e.getMessage(), e);
     }
     ended = first.has(END_STREAM);
   }
@@ -227,7 +228,7 @@ final class Http2Call {
     int flags = in.readUnsignedByte();
     int id = in.readInt() & Integer.MAX_VALUE;
     if (length > MAX_FRAME_BYTES) {
-      throw new IOException("a frame of " + length + " bytes");
+      throw new IOException("frame too large: " + length + " bytes");
     }
     byte[] payload = new byte[length];
     in.readFully(payload);

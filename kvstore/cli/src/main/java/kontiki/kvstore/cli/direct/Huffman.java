@@ -3,15 +3,18 @@ package kontiki.kvstore.cli.direct;
 import java.io.ByteArrayOutputStream;
 
 /**
- * The Huffman code of HTTP/2 headers (RFC 7541, appendix B). It is canonical: symbols in the order
- * of their code's length, then of their value, have ascending codes; so the lengths say it all.
+ * Decodes the HPACK Huffman code (RFC 7541, appendix B). The code is canonical: codes ascend by
+ * length and then by symbol value, so the lengths alone define it.
  */
 final class Huffman {
   private static final int SHORTEST = 5;
   private static final int LONGEST = 30;
   private static final int END_OF_STRING = 256;
 
-  /** The length of each symbol's code, 0 to 256: 'a' is 5 bits, 'b' 6, and so on. */
+  /**
+   * The code length of each symbol from 0 to 256, encoded as a letter: 'a' is 5 bits, 'b' is 6, and
+   * so on.
+   */
   private static final String LENGTHS =
       "isxxxxxxxtzxxzxxxxxxxxzxxxxxxxxxbffhibdgffdgdbbbaaabbbbbbbcdkbhf"
           + "ibccccccccccccccccccccccdcdioijbkabababbbaccbbbabcbaabccccckgjix"
@@ -19,7 +22,9 @@ final class Huffman {
           + "vvporsruvvvwwvtuoqvwwvwtqqvvxwwwptpqrqqsrruuttvsvwvvwwwwwxwwwwwv"
           + "z";
 
-  /** By length: the first code, how many there are, and where their symbols begin. */
+  /**
+   * Indexed by code length: the first code, the number of codes, and the offset of their symbols.
+   */
   private static final int[] FIRST_CODE = new int[LONGEST + 1];
 
   private static final int[] COUNT = new int[LONGEST + 1];
@@ -46,8 +51,10 @@ final class Huffman {
   private Huffman() {}
 
   /**
-   * @throws IllegalArgumentException where the bytes hold the end-of-string symbol or padding that
-   *     is none
+   * Decodes a string.
+   *
+   * @throws IllegalArgumentException if the input contains the end-of-string symbol or invalid
+   *     padding
    */
   static byte[] decode(byte[] bytes, int from, int to) {
     var out = new ByteArrayOutputStream(2 * (to - from));
@@ -61,18 +68,18 @@ final class Huffman {
         if (place >= 0 && place < COUNT[length]) {
           int symbol = SYMBOLS[OFFSET[length] + place];
           if (symbol == END_OF_STRING) {
-            throw new IllegalArgumentException("end of string inside a header");
+            throw new IllegalArgumentException("end-of-string symbol inside a header");
           }
           out.write(symbol);
           code = 0;
           length = 0;
         } else if (length == LONGEST) {
-          throw new IllegalArgumentException("no Huffman code");
+          throw new IllegalArgumentException("invalid Huffman code");
         }
       }
     }
     if (length > 7 || code != (1 << length) - 1) {
-      throw new IllegalArgumentException("wrong padding after a header");
+      throw new IllegalArgumentException("invalid padding after a header");
     }
     return out.toByteArray();
   }

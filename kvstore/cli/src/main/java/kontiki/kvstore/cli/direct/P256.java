@@ -38,10 +38,10 @@ import org.bouncycastle.math.ec.custom.sec.SecP256R1Curve;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JCA provider with one algorithm: ECDSA over P-256 with SHA-256 (FIPS 186-5), done by Bouncy
- * Castle. The JDK's own first computes a table of the curve, which takes a process that has just
- * started longer than a whole TLS handshake. Keys of other curves are refused, and the JDK then
- * asks its own provider. Immutable; any thread.
+ * A JCA provider with one algorithm: ECDSA over P-256 with SHA-256 (FIPS 186-5), implemented by
+ * Bouncy Castle. The JDK's provider first precomputes a table for the curve, which in a newly
+ * started process takes longer than a whole TLS handshake. Keys on other curves are rejected, so
+ * the JDK falls back to its own provider. Immutable and thread-safe.
  */
 final class P256 extends Provider {
   private static final long serialVersionUID = 1;
@@ -64,7 +64,7 @@ final class P256 extends Provider {
         });
   }
 
-  /** Signs and checks once with the key 1, so that the code for it is loaded and compiled. */
+  /** Signs and verifies once with the private key 1, so that the code is loaded and compiled. */
   static void rehearse() throws GeneralSecurityException {
     var parameters = AlgorithmParameters.getInstance("EC");
     parameters.init(new ECGenParameterSpec("secp256r1"));
@@ -77,7 +77,7 @@ final class P256 extends Provider {
     signature.verify(signed);
   }
 
-  /** The curve of SEC 2, section 2.4.2, loaded when the first key is seen. */
+  /** The curve from SEC 2, section 2.4.2, loaded on first use. */
   private static final class Curve {
     static final SecP256R1Curve CURVE = new SecP256R1Curve();
     static final ECPoint GENERATOR =
@@ -97,7 +97,7 @@ final class P256 extends Provider {
       return new BigInteger(hex, 16);
     }
 
-    /** True where each of the parameters is that of P-256. */
+    /** Returns whether all parameters match those of P-256. */
     static boolean is(ECParameterSpec key) {
       return key.getCurve().getField().getFieldSize() == CURVE.getFieldSize()
           && key.getCurve().getA().equals(CURVE.getA().toBigInteger())
@@ -108,7 +108,7 @@ final class P256 extends Provider {
     }
   }
 
-  /** One signature after the other; used by one thread. */
+  /** Computes or verifies one signature at a time. Not thread-safe. */
   private static final class Ecdsa extends SignatureSpi {
     private final ECDSASigner signer = new ECDSASigner();
     private final MessageDigest digest;
@@ -127,7 +127,7 @@ final class P256 extends Provider {
         var point = Curve.CURVE.createPoint(ec.getW().getAffineX(), ec.getW().getAffineY());
         init(false, new ECPublicKeyParameters(point, Curve.DOMAIN));
       } catch (IllegalArgumentException e) {
-        throw new InvalidKeyException("the key is no point of P-256", e);
+        throw new InvalidKeyException("the public key is not a point on P-256", e);
       }
     }
 
@@ -141,7 +141,7 @@ final class P256 extends Provider {
         var secret = new ECPrivateKeyParameters(ec.getS(), Curve.DOMAIN);
         init(true, new ParametersWithRandom(secret, new SecureRandom()));
       } catch (IllegalArgumentException e) {
-        throw new InvalidKeyException("the key is out of the range of P-256", e);
+        throw new InvalidKeyException("the private key is out of range for P-256", e);
       }
     }
 
@@ -152,13 +152,13 @@ final class P256 extends Provider {
 
     private static void check(ECKey key) throws InvalidKeyException {
       if (key.getParams() == null || !Curve.is(key.getParams())) {
-        throw new InvalidKeyException("not a key of P-256");
+        throw new InvalidKeyException("not a P-256 key");
       }
     }
 
     private static InvalidKeyException refused(@Nullable Key key) {
       return new InvalidKeyException(
-          "not a key of P-256: " + (key == null ? "none" : key.getAlgorithm()));
+          "not a P-256 key: " + (key == null ? "none" : key.getAlgorithm()));
     }
 
     @Override
@@ -178,11 +178,11 @@ final class P256 extends Provider {
         return StandardDSAEncoding.INSTANCE.encode(
             Curve.CURVE.getOrder(), signature[0], signature[1]);
       } catch (IOException e) {
-        throw new SignatureException("the signature cannot be encoded", e);
+        throw new SignatureException("failed to encode the signature", e);
       }
     }
 
-    /** False for anything that is not exactly the DER of two numbers below the curve's order. */
+    /** Accepts only the strict DER encoding of two integers below the curve's order. */
     @Override
     protected boolean engineVerify(byte[] signature) throws SignatureException {
       byte[] hash = digest.digest();
@@ -195,7 +195,7 @@ final class P256 extends Provider {
       }
     }
 
-    /** The algorithm has none. */
+    /** The algorithm has no parameters. */
     @Override
     @Deprecated
     protected void engineSetParameter(String name, Object value) {

@@ -10,13 +10,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JDK's check of a server's certificate, with the server's name or address. Where the
- * certificate names exactly what was connected to, that is the whole check of the name (RFC 6125,
- * section 6.4); only otherwise is the JDK asked to look at wildcards, for which it reads every
- * public authority that it knows. Either way the JDK checks the chain. Any thread.
+ * Verifies a server's certificate and its host name or address. If a SAN matches the host exactly,
+ * the name check is complete (RFC 6125, section 6.4). Only otherwise is the JDK's wildcard matching
+ * used, which loads all of its public CAs. The JDK verifies the chain in both cases. Thread-safe.
  */
 final class ServerTrust extends X509ExtendedTrustManager {
-  /** The JDK's name of its check; sockets have it from the start. */
+  /** The JDK's endpoint identification algorithm, which is initially set on every socket. */
   static final String NAME_CHECK = "HTTPS";
 
   private static final int DNS_NAME = 2;
@@ -32,7 +31,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable Socket socket)
       throws CertificateException {
     if (!(socket instanceof SSLSocket tls)) {
-      throw new CertificateException("the name of the server is not known");
+      throw new CertificateException("the server name is unknown");
     }
     if (!names(chain, tls.getHandshakeSession().getPeerHost())) {
       jdk.checkServerTrusted(chain, type, socket);
@@ -57,7 +56,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
     if (host == null || chain.length == 0) {
       return false;
     }
-    // An address is no name, whatever a certificate calls it.
+    // An IP address must match an IP SAN, never a DNS SAN.
     int wanted = isAddress(host) ? IP_ADDRESS : DNS_NAME;
     var names = chain[0].getSubjectAlternativeNames();
     if (names != null) {
@@ -80,29 +79,29 @@ final class ServerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    throw new CertificateException("only sockets are checked");
+    throw new CertificateException("only socket connections are supported");
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    throw new CertificateException("the name of the server is not known");
+    throw new CertificateException("the server name is unknown");
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    throw new CertificateException("clients are not checked here");
+    throw new CertificateException("client certificate verification is not supported");
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    throw new CertificateException("clients are not checked here");
+    throw new CertificateException("client certificate verification is not supported");
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    throw new CertificateException("clients are not checked here");
+    throw new CertificateException("client certificate verification is not supported");
   }
 
   @Override

@@ -1,6 +1,6 @@
 /**
- * One call on one connection, for a command that ends right after: gRPC's unary call over HTTP/2
- * and the JDK's TLS, with as few classes as that takes. docs/decisions has the measurement.
+ * A minimal gRPC client for short-lived commands: unary calls over HTTP/2 and the JDK's TLS,
+ * loading as few classes as possible. See docs/decisions for the measurements.
  */
 @org.jspecify.annotations.NullMarked
 package kontiki.kvstore.cli.direct;

@@ -13,11 +13,11 @@ import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All members, found by what those say that are known: it begins with the endpoints that were
- * given, and whoever joins later is found too. Used by one thread.
+ * Polls all members of a cluster. Starts with the given endpoints and discovers the other members,
+ * including ones that join later, from their member lists. Not thread-safe.
  */
 final class Cluster implements AutoCloseable {
-  /** More would not fit on a screen; etcd advises seven. */
+  /** More members would not fit on a screen, and etcd recommends at most seven. */
   private static final int MOST_MEMBERS = 64;
 
   private final Connection connection;
@@ -35,10 +35,9 @@ final class Cluster implements AutoCloseable {
   }
 
   /**
-   * Asks every member how it is, each once.
+   * Polls every member once.
    *
-   * @param patienceNanos how long to wait for those that do not answer, and again for those that
-   *     the others name
+   * @param patienceNanos how long to wait for responses; applies again to newly discovered members
    */
   List<MemberView> look(long patienceNanos) throws InterruptedException {
     int taken = 0;
@@ -75,7 +74,7 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  /** By id, as the member that knows most says it. */
+  /** Returns the members by ID, as reported by the member with the highest Raft index. */
   private Map<Long, Member> members() {
     Sample newest = null;
     for (Observed member : observed) {

@@ -4,22 +4,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of the view. Figures are NaN where there are none: of a time in which nothing happened,
- * at the first look, or because the member does not measure it.
+ * One row of {@code top}. A value is NaN if it is unavailable: in an idle interval, on the first
+ * poll, or if the member does not export the metric.
  *
- * @param name as the cluster knows the member, or its address
- * @param status null where it does not answer
- * @param alarms what is wrong with it
+ * @param name the member's name in the cluster, or its address
+ * @param status null if the member is unreachable
+ * @param alarms the member's alarms or errors
  */
 record MemberView(String name, @Nullable Standing status, List<String> alarms) {
   /**
-   * How the member stands, and what it did since the look before.
+   * A member's state, and its activity since the previous poll.
    *
-   * @param lag entries that somebody has committed and this member has not applied
-   * @param requests for keys, a second
-   * @param puts a second, those that others proposed too
-   * @param p99 seconds in which 99% of the requests for keys were answered
-   * @param syncP99 seconds in which 99% of the log's syncs ended
+   * @param lag entries committed by any member that this member has not applied
+   * @param requests KV requests per second
+   * @param puts puts per second, including those proposed by other members
+   * @param p99 the 99th percentile of KV request latency, in seconds
+   * @param syncP99 the 99th percentile of WAL fsync latency, in seconds
    */
   record Standing(
       String id,
@@ -40,8 +40,8 @@ record MemberView(String name, @Nullable Standing status, List<String> alarms) {
   private static final double SHARE = 0.99;
 
   /**
-   * @param before the look before; null at the first
-   * @param committed the greatest index that any member knows to be committed
+   * @param before the previous sample, or null on the first poll
+   * @param committed the highest commit index of any member
    */
   static MemberView of(String name, @Nullable Sample before, Sample now, long committed) {
     var status = now.status();

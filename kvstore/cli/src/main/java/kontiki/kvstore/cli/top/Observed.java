@@ -24,9 +24,8 @@ import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member under observation: its connections, what it said last and the time before. It is asked
- * on a thread of its own, one question at a time, so that a silent one stops nobody. Used by one
- * thread.
+ * Polls one member and keeps its last two samples. Each poll runs on its own thread, one at a time,
+ * so that an unresponsive member does not block the others. Not thread-safe.
  */
 final class Observed implements AutoCloseable {
   private final URI endpoint;
@@ -50,22 +49,22 @@ final class Observed implements AutoCloseable {
     return endpoint;
   }
 
-  /** Null while it has said nothing, or where the last question failed. */
+  /** Returns the latest sample, or null if there is none yet or the last poll failed. */
   @Nullable Sample last() {
     return problem.isEmpty() ? last : null;
   }
 
-  /** What it had said before that; null at first. */
+  /** Returns the sample before the latest, or null if there is none. */
   @Nullable Sample before() {
     return before;
   }
 
-  /** Why it does not answer; empty where it does. */
+  /** Returns the error of the last poll, or an empty string if it succeeded. */
   String problem() {
     return problem;
   }
 
-  /** Asks, unless the last question is still open. */
+  /** Starts a poll, unless one is still in flight. */
   void ask() {
     if (asked == null) {
       var answer = new CompletableFuture<Sample>();
@@ -75,7 +74,7 @@ final class Observed implements AutoCloseable {
             try {
               answer.complete(sample());
             } catch (IOException | RuntimeException e) {
-              // A token may have ended.
+              // The auth token may have expired.
               calls = null;
               answer.completeExceptionally(e);
             } catch (InterruptedException e) {
@@ -85,7 +84,7 @@ final class Observed implements AutoCloseable {
     }
   }
 
-  /** Takes the answer, waiting for it until {@code deadline} of {@link System#nanoTime}. */
+  /** Waits for the poll's result until {@code deadline}, a {@link System#nanoTime} value. */
   void take(long deadline) throws InterruptedException {
     var answer = asked;
     if (answer == null) {
@@ -97,7 +96,7 @@ final class Observed implements AutoCloseable {
       last = sample;
       problem = "";
     } catch (TimeoutException e) {
-      problem = "has not answered yet";
+      problem = "no response yet";
       return;
     } catch (ExecutionException e) {
       problem = ConnectedCommand.reason(e);
@@ -114,7 +113,7 @@ final class Observed implements AutoCloseable {
         MaintenanceGrpc.newBlockingStub(calls)
             .withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS)
             .status(StatusRequest.getDefaultInstance());
-    // Also where no majority is left.
+    // A serializable read, so it also works without a quorum.
     var cluster =
         ClusterGrpc.newBlockingStub(calls)
             .withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS)
@@ -122,7 +121,7 @@ final class Observed implements AutoCloseable {
     var request = HttpRequest.newBuilder(endpoint.resolve("/metrics")).timeout(time).build();
     var page = https.send(request, HttpResponse.BodyHandlers.ofString());
     if (page.statusCode() != 200) {
-      throw new IOException("/metrics answers with status " + page.statusCode());
+      throw new IOException("/metrics returned status " + page.statusCode());
     }
     return new Sample(System.nanoTime(), status, cluster, Scrape.parse(page.body()));
   }

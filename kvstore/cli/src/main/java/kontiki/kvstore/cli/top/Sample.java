@@ -4,9 +4,9 @@ import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.api.pb.StatusResponse;
 
 /**
- * What a member said at one time.
+ * The result of polling a member once.
  *
- * @param nanos when, of {@link System#nanoTime}
- * @param cluster whom it takes for members
+ * @param nanos the time of the poll, from {@link System#nanoTime}
+ * @param cluster the member list as this member sees it
  */
 record Sample(long nanos, StatusResponse status, MemberListResponse cluster, Scrape scrape) {}

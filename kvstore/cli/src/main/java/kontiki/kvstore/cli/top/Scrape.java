@@ -3,13 +3,13 @@ package kontiki.kvstore.cli.top;
 import java.util.TreeMap;
 
 /**
- * The numbers of a member's metrics that the view needs. What the member does not show is 0, or has
- * no buckets.
+ * The metrics of a member that {@code top} displays. A metric that the member does not export is 0
+ * or has no buckets.
  *
- * @param requests for keys, since it started
- * @param puts that it applied
- * @param handling how many requests for keys were answered within so many seconds
- * @param syncs how many syncs of its log took up to so many seconds
+ * @param requests KV requests since the member started
+ * @param puts puts that the member has applied
+ * @param handling cumulative KV request counts by latency bound, in seconds
+ * @param syncs cumulative WAL fsync counts by latency bound, in seconds
  */
 record Scrape(
     double requests,
@@ -21,7 +21,7 @@ record Scrape(
     TreeMap<Double, Double> syncs) {
   private static final String KV = "grpc_service=\"etcdserverpb.KV\"";
 
-  /** Reads Prometheus' text format; lines that it does not know do not matter. */
+  /** Parses the Prometheus text format, ignoring unknown metrics. */
   static Scrape parse(String page) {
     double requests = 0;
     double puts = 0;
@@ -76,8 +76,8 @@ record Scrape(
   }
 
   /**
-   * The least bound that {@code share} of what happened between two looks did not exceed; NaN where
-   * nothing happened.
+   * Returns the lowest bucket bound that covers the given fraction of the observations between two
+   * polls, or NaN if there were none.
    */
   static double quantile(
       double share, TreeMap<Double, Double> before, TreeMap<Double, Double> after) {

@@ -13,61 +13,62 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code kontiki kv top}: on a terminal one picture that is painted anew, elsewhere plain lines. It
- * asks what every etcd answers, so it shows real ones too.
+ * {@code kontiki kv top}: redraws a table of the members on a terminal, and prints plain lines
+ * otherwise. Uses only standard etcd APIs and metrics, so it also works with etcd.
  */
 @Command(
     name = "top",
-    description = "Watch all members at work: load, delays, sizes.",
+    description = "Monitor the load, latency and size of all members.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki kv top",
       "  kontiki kv top --once -w json",
-      "* marks the leader. 99%% of the requests for keys took less than P99,",
-      "and 99%% of the syncs of the log less than FSYNC. Without a terminal it",
-      "looks once, unless --interval is given. Ctrl-C ends it.",
+      "* marks the leader. P99 is the 99th percentile of KV request latency, and",
+      "FSYNC that of WAL fsync latency. Without a terminal, prints once unless",
+      "--interval is given. Press Ctrl-C to exit.",
     })
 public final class TopCommand extends ConnectedCommand {
   private static final Duration USUAL = Duration.ofSeconds(1);
   private static final Duration SHORTEST = Duration.ofMillis(100);
   private static final Duration LONGEST = Duration.ofHours(1);
 
-  // What a terminal understands: home, forget the rest of the line, of the screen, do not wrap.
+  // ANSI terminal control sequences.
   private static final String HOME = "\033[H";
   private static final String REST_OF_LINE = "\033[K";
   private static final String REST_OF_SCREEN = "\033[J";
   private static final String CUT_LINES = "\033[?7l";
   private static final String WRAP_LINES = "\033[?7h";
 
-  @Option(names = "--once", description = "Look for one interval, and end.")
+  @Option(names = "--once", description = "Measure for one interval, print and exit.")
   private boolean once;
 
   @Option(
       names = "--interval",
       paramLabel = "TIME",
       converter = Time.class,
-      description = "Time between two looks (default: 1s).")
+      description = "Refresh interval (default: 1s).")
   private @Nullable Duration interval;
 
   @Override
   protected void perform() throws InterruptedException {
     if (!List.of("simple", "json").contains(format())) {
-      throw unsupported("unsupported output format '" + format() + "': top has simple and json");
+      throw unsupported(
+          "unsupported output format '" + format() + "': top supports simple and json");
     }
     Duration pause = interval == null ? USUAL : interval;
     if (pause.compareTo(SHORTEST) < 0 || pause.compareTo(LONGEST) > 0) {
-      throw badArguments("--interval must be 100ms to 1h");
+      throw badArguments("--interval must be between 100ms and 1h");
     }
     boolean terminal = System.console() != null && System.console().isTerminal();
     try (var cluster = new Cluster(connection())) {
       if (once || (interval == null && !terminal)) {
-        // Rates need two looks.
+        // Computing rates takes two samples.
         var unused = cluster.look(connection().command().toNanos());
         TimeUnit.NANOSECONDS.sleep(pause.toNanos());
         show(cluster.look(connection().command().toNanos()), false);
         return;
       }
-      // The first connections take longer.
+      // The first poll takes longer, because it opens the connections.
       Duration patience = connection().command();
       while (true) {
         long next = System.nanoTime() + pause.toNanos();
@@ -81,7 +82,7 @@ public final class TopCommand extends ConnectedCommand {
   private void show(List<MemberView> members, boolean terminal) {
     if (members.stream().allMatch(member -> member.status() == null) && !terminal) {
       throw failed(
-          "no member answers: "
+          "no member is reachable: "
               + String.join(", ", members.stream().map(TopCommand::problem).toList()));
     }
     if (format().equals("json")) {
@@ -101,7 +102,7 @@ public final class TopCommand extends ConnectedCommand {
     var picture = new StringBuilder(CUT_LINES + HOME);
     List<String> all = new ArrayList<>(lines);
     all.add("");
-    all.add(Instant.now().truncatedTo(ChronoUnit.SECONDS) + "  Ctrl-C ends");
+    all.add(Instant.now().truncatedTo(ChronoUnit.SECONDS) + "  Ctrl-C to exit");
     all.forEach(
         line -> picture.append(TerminalWriter.escape(line)).append(REST_OF_LINE).append('\n'));
     printRaw(picture + REST_OF_SCREEN + WRAP_LINES);

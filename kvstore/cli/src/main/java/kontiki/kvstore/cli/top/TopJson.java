@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import kontiki.kvstore.cli.GoJson;
 
-/** The view for programs: one object on one line; figures that there are not are left out. */
+/** Formats the output of {@code top} as one line of JSON, omitting unavailable values. */
 final class TopJson {
   private static final int DIGITS = 4;
 

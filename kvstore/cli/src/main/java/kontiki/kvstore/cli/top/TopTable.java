@@ -6,19 +6,22 @@ import java.util.Collections;
 import java.util.List;
 import kontiki.kvstore.cli.ConnectedCommand;
 
-/** The view for people: a line a member, and below what is wrong. */
+/**
+ * Formats the output of {@code top} as a table with one row per member, followed by alarms and
+ * errors.
+ */
 final class TopTable {
   private static final List<String> HEADER =
       List.of(
           "MEMBER", "ROLE", "TERM", "INDEX", "LAG", "DB", "IN USE", "REQ/S", "PUT/S", "P99",
           "FSYNC", "WATCH", "SLOW", "PENDING");
 
-  /** Names are read from the left, numbers from the right. */
+  /** Text columns are left-aligned, and numbers are right-aligned. */
   private static final int WORDS = 2;
 
   private TopTable() {}
 
-  /** Lines without their ends. */
+  /** Returns the lines, without line terminators. */
   static List<String> lines(List<MemberView> members) {
     List<List<String>> rows = new ArrayList<>(List.of(HEADER));
     List<String> problems = new ArrayList<>();
@@ -73,7 +76,7 @@ final class TopTable {
     return Double.isNaN(perSecond) ? "-" : Long.toString(Math.round(perSecond));
   }
 
-  /** A bound of a histogram: what is known is that it was not exceeded. */
+  /** Formats a histogram bucket bound, which is only an upper bound on the latency. */
   private static String time(double seconds) {
     if (Double.isNaN(seconds)) {
       return "-";

@@ -1,3 +1,3 @@
-/** {@code kontiki kv top}: all members at a glance, as they say themselves. */
+/** {@code kontiki kv top}: a live overview of all members, based on their status and metrics. */
 @org.jspecify.annotations.NullMarked
 package kontiki.kvstore.cli.top;

@@ -28,9 +28,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** The benchmarks against a real etcd, over mutual TLS: what they print, count and leave behind. */
+/**
+ * Runs the benchmarks against a real etcd over mutual TLS, and checks their output, counts and
+ * cleanup.
+ */
 class BenchCommandTest {
-  /** On a busy machine a first answer takes longer than people would wait. */
+  /** On a busy host, the first response can take longer than the default timeouts. */
   private static final List<String> PATIENT =
       List.of("--dial-timeout=30s", "--command-timeout=60s");
 
@@ -53,7 +56,7 @@ class BenchCommandTest {
     }
   }
 
-  /** The executable, with the arguments of {@code kontiki kv}. */
+  /** Runs {@code kontiki kv} as a separate process. */
   public static void main(String[] arguments) {
     System.exit(
         line(new KvCommand(), new PrintWriter(System.err, true, StandardCharsets.UTF_8))
@@ -120,7 +123,7 @@ class BenchCommandTest {
     assertNoKeysLeft();
   }
 
-  /** Two targets, two rounds each: everything was answered, and the figures are in order. */
+  /** Asserts that two targets completed two rounds each, with no errors and consistent metrics. */
   private static void assertSane(String json) {
     assertThat(figures("operations", json)).hasSize(6).allMatch(operations -> operations > 0);
     assertThat(json.replace("\"errors\":{}", "")).doesNotContain("errors");
@@ -169,7 +172,7 @@ class BenchCommandTest {
         bench(
             "watch --total 40 --watchers 6 --watched-keys 4 --rounds 1 --warm-up 0s",
             List.of("-w", "json"));
-    // Each key is written 10 times; two of the keys have two watchers.
+    // Each key is written 10 times, and two of the keys have two watchers.
     assertThat(figures("operations", result.out())).containsExactly(60.0, 60.0);
   }
 
@@ -247,7 +250,8 @@ class BenchCommandTest {
     var command =
         new ArrayList<>(
             List.of(
-                // What a shell starts in the background ignores it, with all that it starts.
+                // Background jobs of a shell, and their children, ignore SIGINT, so reset its
+                // handling.
                 "env",
                 "--default-signal=INT",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

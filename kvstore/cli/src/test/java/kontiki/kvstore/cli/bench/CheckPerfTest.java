@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** etcdctl's verdicts, in its words. */
+/** Tests that the results use etcdctl's thresholds and messages. */
 class CheckPerfTest {
   private static final long MILLISECOND = 1_000_000;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ClosedLoopTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
-  /** A request whose answer is what the test says; given up, it fails. */
+  /** An operation whose outcome the test scripts. It fails when canceled. */
   private static final class Planned implements Request {
     interface Plan {
       void answer(int number, Answer answer);
@@ -96,7 +96,7 @@ class ClosedLoopTest {
   void whatAStallKeepsAPacedClientFromSendingCountsAsSlow() throws Exception {
     var limits = new Limits(LONG, 21, LONG);
     Planned.Plan stalled = (number, answer) -> after(number == 0 ? 1000 : 0, () -> answer.done(0));
-    // 20 quick answers, and about 100 slots of 10 ms that were missed in a stalled second.
+    // 20 fast responses, plus about 100 slots of 10 ms missed during the one-second stall.
     var round = run(1, limits, Pace.of(100, 1), stalled);
     assertThat(round.operations()).isEqualTo(21);
     assertThat(round.latency().p50()).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(200));

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A delivery without a fault passes, and each planted fault is found and named. */
+/** Tests that correct delivery passes and that each injected fault is detected and classified. */
 class DeliveryCheckTest {
   private static final Set<Long> NONE = Set.of();
 

@@ -24,7 +24,7 @@ import kontiki.pki.transport.TlsIdentity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Handshakes with a server of the JDK: which are made, and which are refused. */
+/** Tests which TLS handshakes with a JDK server succeed and which are rejected. */
 class DirectConnectionTest {
   private static final String[] X25519 = {"x25519"};
   private static final String[] P_256 = {"secp256r1"};
@@ -39,7 +39,7 @@ class DirectConnectionTest {
         Clock.systemUTC());
   }
 
-  /** Accepts until it is closed; a client that has come in is kept until it leaves. */
+  /** Accepts connections until closed, and keeps each one open until the client disconnects. */
   private record Server(SSLServerSocket socket) implements AutoCloseable {
     static Server start(PkiDirectory pki, String... groups) throws IOException {
       var set = CertificateSet.STORE_CLIENT;
@@ -66,7 +66,7 @@ class DirectConnectionTest {
         try (var client = (SSLSocket) socket.accept()) {
           client.getInputStream().readAllBytes();
         } catch (IOException refused) {
-          continue; // the client says why
+          continue; // The client reports the error.
         }
       }
     }

@@ -14,7 +14,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The header coding against Netty's, and against the examples of RFC 7541. */
+/** Tests the HPACK codec against Netty's and against the examples in RFC 7541. */
 class HeaderBlockTest {
   private static final int HUFFMAN_FROM = 4;
 
@@ -64,7 +64,7 @@ class HeaderBlockTest {
 
   @Test
   void readsTheExampleOfTheStandard() {
-    // RFC 7541, C.6.1, its first line and an unindexed literal.
+    // The first header of RFC 7541, C.6.1, followed by an unindexed literal.
     byte[] block = HexFormat.of().parseHex("4882640" + "2" + "5885aec3771a4b");
     assertThat(HeaderBlock.read(block)).isEqualTo(Map.of(":status", "302", "", "private"));
   }

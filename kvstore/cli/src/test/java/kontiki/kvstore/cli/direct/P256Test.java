@@ -16,7 +16,7 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** Signatures on P-256 beside the JDK's own provider of them. */
+/** Tests P-256 signatures against the JDK's provider. */
 class P256Test {
   private static final byte[] TEXT = "what is signed".getBytes(StandardCharsets.UTF_8);
   private static final Provider OURS = new P256();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The view of a real etcd, over mutual TLS. */
+/** Runs {@code top} against a real etcd over mutual TLS. */
 class TopCommandTest {
   @TempDir static Path directory;
   private static RealEtcd etcd;
