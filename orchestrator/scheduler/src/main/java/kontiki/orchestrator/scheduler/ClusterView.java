@@ -37,8 +37,8 @@ import kontiki.orchestrator.scheduler.profile.Profile;
 import kontiki.orchestrator.scheduler.profile.SchedulerFile;
 
 /**
- * What the scheduler knows, fed by informers: the nodes with their pods, and the queue of pods
- * without a node, which it wakes when the cluster changes. Handlers run on informer threads.
+ * Feeds informer events into the scheduler cache and the scheduling queue, and requeues pending
+ * pods when the cluster changes. Handlers run on informer threads.
  */
 final class ClusterView {
   private final InformerSet informers;
@@ -96,7 +96,7 @@ final class ClusterView {
     return queue;
   }
 
-  /** A pod that was counted on a node is not bound to it: others may have the room. */
+  /** Removes an assumed pod that was not bound, and requeues the pods that may now fit. */
   void forget(PodInfo pod) {
     cache.forget(pod);
     queue.changed(ClusterChange.POD_GONE);
@@ -177,7 +177,7 @@ final class ClusterView {
         queue.delete(Store.key(pod));
         queue.changed(ClusterChange.POD_PLACED);
       } else if (isMine(pod)) {
-        // The scheduler before this one may have promised it a node.
+        // The previous scheduler instance may have nominated a node for the pod.
         String promised = promised(pod);
         if (!promised.isEmpty()) {
           cache.promise(PodInfo.of(pod), promised);
@@ -237,7 +237,9 @@ final class ClusterView {
       return !Pods.nodeName(pod).isEmpty() && !Pods.isFinished(pod);
     }
 
-    /** Whether the pod waits for a node from this scheduler and no gate holds it back. */
+    /**
+     * Returns whether the pod is pending, assigned to this scheduler, and has no scheduling gates.
+     */
     private boolean isMine(Pod pod) {
       return Pods.nodeName(pod).isEmpty()
           && Pods.isActive(pod)

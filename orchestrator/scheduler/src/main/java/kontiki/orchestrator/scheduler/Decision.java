@@ -4,20 +4,20 @@ import java.util.List;
 import java.util.Set;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 
-/** What came of looking for a node for one pod. */
+/** The result of one attempt to find a node for a pod. */
 public sealed interface Decision {
   /**
-   * A node was found.
+   * A node was selected.
    *
-   * @param feasible how many nodes could take the pod
+   * @param feasible the number of feasible nodes found
    */
   record Placed(String node, int feasible) implements Decision {}
 
   /**
-   * No node can take the pod now.
+   * The pod currently fits on no node.
    *
-   * @param message why, as the event and the pod's condition say it
-   * @param plugins the plugins that refused nodes
+   * @param message the message for the event and the PodScheduled condition
+   * @param plugins the plugins that rejected nodes
    */
   record Unschedulable(String message, Set<String> plugins) implements Decision {
     public Unschedulable {
@@ -26,9 +26,10 @@ public sealed interface Decision {
   }
 
   /**
-   * No node can take the pod now, but one can when pods of lower priority have left it.
+   * The pod will fit on a node once lower-priority pods have been preempted.
    *
-   * @param victims who must leave, the most important first; empty where they are leaving already
+   * @param victims the pods to preempt, highest priority first; empty if they are already
+   *     terminating
    */
   record Displacing(String node, List<PodInfo> victims, Unschedulable until) implements Decision {
     public Displacing {

@@ -17,7 +17,7 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Claims and volumes as the informers know them, and the room for new ones. */
+/** Looks up PVCs, PVs, storage classes and CSI storage capacity in the informer caches. */
 record Disks(
     Store<PersistentVolumeClaim> claims,
     Store<PersistentVolume> known,
@@ -73,7 +73,7 @@ record Disks(
             .anyMatch(places -> places != null && LabelSelectors.matches(places, node));
   }
 
-  /** The largest volume that can be made there. */
+  /** Returns the size of the largest volume that can be provisioned, or -1 if unknown. */
   private static long bytes(CSIStorageCapacity capacity) {
     Quantity most =
         capacity.getMaximumVolumeSize() == null

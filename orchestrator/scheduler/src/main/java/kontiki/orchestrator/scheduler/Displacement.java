@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets pods leave a node for a more important one, to which the room is promised meanwhile. When
- * one cannot be asked to leave, the others go on; the pod's next try sees what has become of it.
+ * Nominates a node for the preemptor and deletes the victims. If one deletion fails, the others
+ * still proceed; the preemptor's next scheduling attempt sees the result.
  */
 final class Displacement {
   private static final Logger LOG = LoggerFactory.getLogger(Displacement.class);
@@ -29,7 +29,9 @@ final class Displacement {
     this.events = events;
   }
 
-  /** On the scheduler's own thread: the room is kept. Less important pods lose their promise. */
+  /**
+   * Nominates the node and clears its lower-priority nominations. Runs on the scheduling thread.
+   */
   void begin(PodInfo pod, Decision.Displacing plan) {
     for (Snapshot.Promise other : cache.promises()) {
       if (other.node().equals(plan.node()) && other.pod().priority() < pod.priority()) {
@@ -39,7 +41,7 @@ final class Displacement {
     cache.promise(pod, plan.node());
   }
 
-  /** Takes as long as the API server does. */
+  /** Deletes the victims. Blocks on API requests. */
   void run(PodInfo pod, Decision.Displacing plan) {
     for (PodInfo victim : plan.victims()) {
       if (victim.terminating()) {

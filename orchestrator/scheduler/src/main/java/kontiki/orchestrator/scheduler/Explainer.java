@@ -24,8 +24,8 @@ import kontiki.orchestrator.scheduler.profile.Profile;
 import kontiki.orchestrator.scheduler.profile.SchedulerFile;
 
 /**
- * Tells why a pod is where it is, or waits: looks at the cluster as the scheduler does, and decides
- * again without doing anything.
+ * Explains why a pod is on its node or still pending, by repeating the scheduling decision against
+ * the current cluster state without changing anything.
  */
 public final class Explainer {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -33,9 +33,9 @@ public final class Explainer {
   private Explainer() {}
 
   /**
-   * By the default weights and settings.
+   * Explains a pod using the default profile.
    *
-   * @throws IOException when the cluster cannot be looked at in time
+   * @throws IOException if the informer caches do not sync in time
    */
   public static Explanation explain(ApiClient client, String namespace, String name)
       throws IOException, InterruptedException {
@@ -43,9 +43,9 @@ public final class Explainer {
   }
 
   /**
-   * By the profile that the pod names.
+   * Explains a pod using the profile that matches its schedulerName.
    *
-   * @throws IOException when the cluster cannot be looked at in time
+   * @throws IOException if the informer caches do not sync in time
    */
   public static Explanation explain(
       ApiClient client, String namespace, String name, SchedulerFile settings)
@@ -56,9 +56,9 @@ public final class Explainer {
       ClusterView view = new ClusterView(informers, clock, settings);
       informers.start();
       if (!informers.awaitSync(PATIENCE)) {
-        throw new IOException("the API server has not told everything yet: " + informers.waiting());
+        throw new IOException("timed out waiting for caches to sync: " + informers.waiting());
       }
-      // As it was decided: without the pod itself.
+      // Exclude the pod itself, as in the original decision.
       view.cache().removePod(Store.key(pod));
       return explain(pod, view.snapshot(), settings.profiles());
     }
@@ -71,11 +71,11 @@ public final class Explainer {
     String doubt =
         named.isPresent()
             ? ""
-            : "; the rules of "
+            : "; the profile of "
                 + scheduler
-                + " are not known here, so the default ones are shown: give its file with"
+                + " is unknown, so the default profile is used: pass its configuration with"
                 + " --scheduler-config";
-    // With the name that its binding gave it, every other node would refuse it for that alone.
+    // Clear the nodeName set by the binding, or the NodeName plugin would reject all other nodes.
     PodInfo info = PodInfo.of(new PodBuilder(pod).editSpec().withNodeName(null).endSpec().build());
     Placement placement = named.map(Placement::new).orElseGet(Placement::new);
     List<Explanation.Group> refusing = placement.refusals(info, snapshot);
@@ -91,21 +91,23 @@ public final class Explainer {
     List<String> gates =
         pod.getSpec().getSchedulingGates().stream().map(PodSchedulingGate::getName).toList();
     if (Pods.isFinished(pod)) {
-      return "has ended: " + Pods.phase(pod);
+      return "has finished: " + Pods.phase(pod);
     }
     if (!Pods.nodeName(pod).isEmpty()) {
       return "is on " + Pods.nodeName(pod) + waiting(pod);
     }
     if (!gates.isEmpty()) {
-      return "is held back by its scheduling gates " + gates + ": whoever set them removes them";
+      return "is blocked by the scheduling gates "
+          + gates
+          + ": the client that added them must remove them";
     }
     String scheduler = Scheduler.nameFor(pod);
     return Pods.condition(pod, "PodScheduled").isPresent()
-        ? "waits for a node"
-        : "was not looked at yet: its scheduler is " + scheduler;
+        ? "is waiting for a node"
+        : "has not been processed yet: its scheduler is " + scheduler;
   }
 
-  /** The first container that does not run yet, and why; empty for none. */
+  /** Describes the first waiting container and its reason, or returns an empty string. */
   private static String waiting(Pod pod) {
     return Stream.ofNullable(pod.getStatus())
         .flatMap(status ->
@@ -113,15 +115,15 @@ public final class Explainer {
                 status.getInitContainerStatuses().stream(), status.getContainerStatuses().stream()))
         .filter(one -> one.getState() != null && one.getState().getWaiting() != null)
         .map(one ->
-            "; its container "
+            "; container "
                 + one.getName()
-                + " waits: "
+                + " is waiting: "
                 + one.getState().getWaiting().getReason())
         .findFirst()
         .orElse("");
   }
 
-  /** For each plug-in that refuses a node, what would change its mind. */
+  /** Returns a suggested fix for each plugin that rejects a node. */
   private static List<String> help(
       PodInfo pod, Snapshot snapshot, List<Explanation.Group> refusing) {
     TreeSet<String> plugins = new TreeSet<>();
@@ -138,33 +140,32 @@ public final class Explainer {
     return switch (plugin) {
       case "NodeResourcesFit" -> room(pod, snapshot, refusing);
       case "DynamicResources" ->
-          "leave spec.resourceClaims out, and ask for the device under resources.limits where nodes"
-              + " offer it";
+          "remove spec.resourceClaims, and request the device in resources.limits if nodes"
+              + " advertise it";
       case "TaintToleration" ->
-          "give the pod a toleration, or remove the taint: kubectl taint nodes NODE KEY-";
-      case "NodeUnschedulable" -> "let the node take pods again: kubectl uncordon NODE";
+          "add a toleration to the pod, or remove the taint: kubectl taint nodes NODE KEY-";
+      case "NodeUnschedulable" -> "make the node schedulable again: kubectl uncordon NODE";
       case "NodeAffinity" ->
-          "label a node as the pod's nodeSelector and node affinity ask, or ask for less";
-      case "NodePorts" -> "leave hostPort out and use a Service, or choose another port";
+          "label a node to match the pod's nodeSelector and node affinity, or relax them";
+      case "NodePorts" -> "remove hostPort and use a Service, or choose another port";
       case "NodeVolumeLimits" ->
-          "add nodes: the storage driver gives no more volumes to this one (kubectl get csinode"
-              + " -o yaml)";
+          "add nodes: the CSI driver's volume limit is reached (kubectl get csinode -o yaml)";
       case "VolumeBinding" ->
-          "look at the claims: kubectl describe pvc; a claim needs a volume of its class, size and"
-              + " access mode that this node reaches, or a provisioner";
+          "check the PVCs: kubectl describe pvc; each needs a provisioner, or a PV of its class,"
+              + " size and access mode that this node can access";
       case "VolumeRestrictions" ->
-          "end the pod that has the claim, or make a claim that several may have: ReadWriteOnce";
+          "delete the pod that uses the PVC, or create a PVC that pods can share: ReadWriteOnce";
       case "VolumeZone" -> "add nodes in the zone of the pod's volumes";
       case "PodTopologySpread" ->
-          "allow a larger maxSkew, or add nodes where there are few such pods";
+          "increase maxSkew, or add nodes in the topology domains with few matching pods";
       case "InterPodAffinity" ->
-          "look at the (anti-)affinity of this pod and of those on the nodes; prefer instead of"
-              + " require";
-      default -> "see its reasons";
+          "check the (anti-)affinity of this pod and of the pods on the nodes; use preferred"
+              + " instead of required terms";
+      default -> "see the reasons it reported";
     };
   }
 
-  /** Figures for each thing that some node has too little of. */
+  /** Describes each insufficient resource, with the requested and the available amount. */
   private static String room(PodInfo pod, Snapshot snapshot, List<Explanation.Group> refusing) {
     List<Explanation.Reason> reasons =
         refusing.stream().flatMap(group -> group.reasons().stream()).toList();
@@ -182,13 +183,13 @@ public final class Explainer {
             .filter(node -> node.pods().size() >= node.maxPods())
             .map(NodeInfo::maxPods)
             .toList();
-    String less = lacks.isEmpty() ? "" : "ask for less, ";
+    String less = lacks.isEmpty() ? "" : "reduce the requests, ";
     if (!limits.isEmpty()) {
       lacks.add(
-          "%d node(s) have as many pods as they take, up to %d"
+          "%d node(s) have reached their pod limit (at most %d)"
               .formatted(limits.size(), Collections.max(limits)));
     }
-    return String.join("; ", lacks) + ": " + less + "end other pods, or add a node";
+    return String.join("; ", lacks) + ": " + less + "delete other pods, or add a node";
   }
 
   private static String lack(String resource, PodInfo pod, Snapshot snapshot) {
@@ -197,7 +198,7 @@ public final class Explainer {
       free =
           Math.max(free, node.allocatable().amount(resource) - node.requested().amount(resource));
     }
-    return "it asks for %s of %s, and no node has more free than %s"
+    return "the pod requests %s of %s, but no node has more than %s free"
         .formatted(
             amount(resource, pod.requests().amount(resource)), resource, amount(resource, free));
   }
@@ -206,7 +207,7 @@ public final class Explainer {
     if (resource.equals("cpu")) {
       return amount + "m";
     }
-    // Devices have a domain; all else is bytes.
+    // Device names have a domain prefix; all other resources are measured in bytes.
     return resource.contains("/") ? Long.toString(amount) : (amount >> 20) + " MiB";
   }
 }

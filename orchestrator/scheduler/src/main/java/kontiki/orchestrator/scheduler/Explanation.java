@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Why a pod is where it is, or waits.
+ * Why a pod is on its node or still pending.
  *
- * @param state where it is, or what it waits for
- * @param refusing the nodes that cannot take it, those with the same reasons together
- * @param fitting the nodes that could take it, the best first
- * @param help what would let it run, or run elsewhere
+ * @param state the pod's node, or what the pod is waiting for
+ * @param refusing the nodes that reject the pod, grouped by their reasons
+ * @param fitting the feasible nodes, highest score first
+ * @param help suggested changes that would make more nodes feasible
  */
 public record Explanation(
     String pod, String state, List<Group> refusing, List<Place> fitting, List<String> help) {
@@ -19,7 +19,7 @@ public record Explanation(
     help = List.copyOf(help);
   }
 
-  /** Nodes that refuse the pod for the same reasons. */
+  /** Nodes that reject the pod for the same reasons. */
   public record Group(List<Reason> reasons, List<String> nodes) {
     public Group {
       reasons = List.copyOf(reasons);
@@ -28,15 +28,15 @@ public record Explanation(
   }
 
   /**
-   * @param plugin who refuses
-   * @param text in Kubernetes' words
+   * @param plugin the plugin that rejected the node
+   * @param text the reason, worded as in kube-scheduler
    */
   public record Reason(String plugin, String text) {}
 
   /**
-   * A node with what each plug-in gives it, times the plug-in's weight.
+   * A node with its weighted score from each plugin.
    *
-   * @param total the sum; the highest is chosen
+   * @param total the sum; the node with the highest total is selected
    */
   public record Place(String node, long total, Map<String, Long> points) {
     public Place {

@@ -9,11 +9,11 @@ import kontiki.orchestrator.scheduler.plugin.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells on which nodes of one snapshot a pod fits: with the pods that are there, and also when
- * those have come that room is being made for. Pure.
+ * Runs the filter plugins for one pod against the nodes of a snapshot, both with and without the
+ * pods nominated to each node. Pure.
  */
 final class Fitting {
-  /** The first filter that does not agree. */
+  /** The first filter that rejected the node. */
   record Refusal(FilterPlugin filter, Verdict.Refused verdict) {}
 
   private final List<FilterPlugin> filters;
@@ -32,8 +32,8 @@ final class Fitting {
   }
 
   /**
-   * @param index of the node in the snapshot
-   * @return null where it fits
+   * @param index the node's index in the snapshot
+   * @return null if the pod fits
    */
   @Nullable Refusal test(int index) {
     NodeInfo node = now.nodes().get(index);
@@ -51,15 +51,15 @@ final class Fitting {
     return null;
   }
 
-  /** A node on which a plugin fails is refused, and the other nodes are still tried. */
+  /** Rejects the node if the plugin throws, so that the other nodes are still evaluated. */
   static Verdict verdict(FilterPlugin filter, FilterPlugin.NodeTest test, NodeInfo node) {
     try {
       return test.test(node);
     } catch (RuntimeException e) {
       return Verdict.never(
-          "node(s) made the plugin "
+          "node(s) caused plugin "
               + filter.name()
-              + " fail with "
+              + " to fail with "
               + e.getClass().getSimpleName());
     }
   }

@@ -10,10 +10,10 @@ import kontiki.orchestrator.scheduler.plugin.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What may help a pod that no node could take. Pure.
+ * The cluster events that may make an unschedulable pod schedulable. Pure.
  *
- * @param changes the kinds of change that could turn a refusal
- * @param demands what a node must be for the pod, whichever pods are on it
+ * @param changes the event types that could resolve a rejection
+ * @param demands the tests that a node must pass regardless of the pods on it
  */
 record Hints(Set<ClusterChange> changes, List<FilterPlugin.NodeTest> demands) {
   Hints {
@@ -22,15 +22,15 @@ record Hints(Set<ClusterChange> changes, List<FilterPlugin.NodeTest> demands) {
   }
 
   /**
-   * A node has come or changed; it is shown without pods.
+   * A node was added or updated. Both versions are given without their pods.
    *
-   * @param before null for a new one
+   * @param before null if the node is new
    */
   record NodeChange(Set<ClusterChange> kinds, @Nullable NodeInfo before, NodeInfo now) {}
 
   /**
-   * A change that leaves a node out of the question is passed over. So the one that ends this
-   * counts, of whatever kind it is: a new node is tainted until it is ready.
+   * Ignores changes after which the node still fails the requirements. The change that makes the
+   * node pass therefore counts whatever its type: a new node is tainted until it is ready.
    */
   boolean mayHelp(NodeChange change) {
     NodeInfo before = change.before();
@@ -42,7 +42,9 @@ record Hints(Set<ClusterChange> changes, List<FilterPlugin.NodeTest> demands) {
     return demands.stream().allMatch(demand -> fits(demand, node));
   }
 
-  /** A test that throws counts as passed: the pod is tried again, and that attempt reports it. */
+  /**
+   * A test that throws counts as passed: the pod is retried, and that attempt reports the error.
+   */
   private static boolean fits(FilterPlugin.NodeTest demand, NodeInfo node) {
     try {
       return demand.test(node) instanceof Verdict.Fits;

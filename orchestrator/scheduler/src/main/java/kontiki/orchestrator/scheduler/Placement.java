@@ -40,13 +40,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses a node for a pod: every filter must agree, then the best sum of weighted scores wins.
- * Pure but for the random choice among equals. In a large cluster it stops filtering when it has
- * enough nodes to choose from, and starts behind them the next time. Where none fits, pods of lower
- * priority may have to leave one.
+ * Selects a node for a pod: runs the filter plugins, then picks the highest sum of weighted scores.
+ * Pure except for random tie-breaking. In a large cluster, filtering stops once enough feasible
+ * nodes are found, and the next pod starts from that position. If no node fits, preemption is
+ * attempted.
  */
 public final class Placement {
-  /** With so many nodes or fewer all are looked at. */
+  /** In a cluster of up to this size, all nodes are evaluated. */
   static final int LEAST_NODES = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(Placement.class);
@@ -58,19 +58,19 @@ public final class Placement {
   private final Profile profile;
   private final List<FilterPlugin> filters;
 
-  /** Those of the filters that look at nothing but the pod and one node. */
+  /** The filters that depend only on the pod and a single node. */
   private final List<FilterPlugin> local;
 
   private final List<ScorePlugin> scorers;
   private final Preemption preemption;
   private int start;
 
-  /** With everything that Kubernetes has on by default. */
+  /** Uses the default plugins of kube-scheduler. */
   public Placement() {
     this(Profile.of(Profile.DEFAULT_NAME));
   }
 
-  /** With what an operator has chosen, in the framework's order. */
+  /** Uses the plugins enabled in a profile, in the scheduling framework's order. */
   public Placement(Profile profile) {
     Profile.Settings settings = profile.settings();
     NodeUnschedulable cordons = new NodeUnschedulable();
@@ -117,7 +117,7 @@ public final class Placement {
     this.preemption = new Preemption(filters, settings.candidates());
   }
 
-  /** The changes after which pods that these plugins refused are worth another try. */
+  /** Returns the events after which pods rejected by these plugins should be retried. */
   public Set<ClusterChange> helpedBy(Set<String> plugins) {
     Set<ClusterChange> out = new LinkedHashSet<>();
     for (FilterPlugin filter : filters) {
@@ -128,16 +128,16 @@ public final class Placement {
     return out;
   }
 
-  /** What may help a pod that these plugins refused. */
+  /** Returns the queueing hints for a pod rejected by these plugins. */
   Hints hints(PodInfo pod, Set<String> plugins) {
     Set<ClusterChange> changes = helpedBy(plugins);
-    // Where the loss of a node can help, so can a change of one that the pod will never be on.
+    // If deleting a node can help, so can a change to a node on which the pod cannot run.
     List<FilterPlugin> asked = changes.contains(ClusterChange.NODE_GONE) ? List.of() : local;
     return new Hints(
         changes, asked.stream().map(filter -> filter.prepare(pod, NO_CLUSTER)).toList());
   }
 
-  /** Looks for a node. */
+  /** Finds a node for the pod. */
   public Decision decide(PodInfo pod, Snapshot snapshot, RandomGenerator random) {
     List<NodeInfo> nodes = snapshot.nodes();
     if (nodes.isEmpty()) {
@@ -181,7 +181,7 @@ public final class Placement {
     return new Decision.Placed(best.name(), feasible.size());
   }
 
-  /** All reasons of all nodes that refuse a pod, those with the same reasons together. */
+  /** Returns every rejection reason of every node, grouping nodes with identical reasons. */
   List<Explanation.Group> refusals(PodInfo pod, Snapshot snapshot) {
     Map<List<Explanation.Reason>, List<String>> groups = new LinkedHashMap<>();
     List<FilterPlugin.NodeTest> tests =
@@ -204,7 +204,7 @@ public final class Placement {
         .toList();
   }
 
-  /** Every node that could take a pod, with what each plug-in gives it; the best first. */
+  /** Returns every feasible node with its score from each plugin, best first. */
   List<Explanation.Place> places(PodInfo pod, Snapshot snapshot) {
     Fitting fitting = new Fitting(filters, pod, snapshot);
     List<NodeInfo> nodes = new ArrayList<>();
@@ -257,7 +257,7 @@ public final class Placement {
     return Math.max(LEAST_NODES, nodes * percent / 100);
   }
 
-  /** Scores are only preferences: a plugin that fails on some node or pod gives none. */
+  /** Scores are only preferences, so a plugin that throws scores all nodes as zero. */
   private static long[] score(
       ScorePlugin scorer, PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes) {
     try {

@@ -18,7 +18,7 @@ import kontiki.orchestrator.client.Timestamps;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the scheduler writes into the status of pods that it does not place. Thread-safe. */
+/** Updates the status of unschedulable and preempted pods. Thread-safe. */
 final class PodNotes {
   private static final Logger LOG = LoggerFactory.getLogger(PodNotes.class);
 
@@ -31,9 +31,9 @@ final class PodNotes {
   }
 
   /**
-   * Says why a pod waits. A failure is passed over: the next try writes it again.
+   * Records why a pod is pending. Failures are ignored, because the next attempt writes it again.
    *
-   * @param promised the node on which room is made for it; empty for none
+   * @param promised the nominated node, or an empty string
    */
   void waits(Pod pod, String message, String promised) {
     Optional<PodCondition> before =
@@ -54,7 +54,7 @@ final class PodNotes {
     }
   }
 
-  /** Says that a pod has to leave for a more important one, so that a Job need not count it. */
+  /** Sets the DisruptionTarget condition, so that a Job can ignore the pod's failure. */
   void leaves(Pod pod) {
     String message = Scheduler.nameFor(pod) + ": preempting to accommodate a higher priority pod";
     String now = Timestamps.format(clock.instant());
@@ -81,7 +81,7 @@ final class PodNotes {
         .build();
   }
 
-  /** Other conditions, which the kubelet writes, stay as they are. */
+  /** Leaves the other conditions, which the kubelet owns, unchanged. */
   private void write(Pod pod, PodCondition condition, String promised) {
     Map<String, Object> status = new LinkedHashMap<>();
     status.put("conditions", List.of(condition));

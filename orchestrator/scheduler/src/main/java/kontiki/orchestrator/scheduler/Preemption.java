@@ -16,19 +16,19 @@ import kontiki.orchestrator.scheduler.profile.Profile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the node on which a pod gets room when pods of lower priority leave: as few as possible,
- * and rather those that no disruption budget protects. Pure but for the node at which it begins.
+ * Finds the node on which a pod fits after preempting lower-priority pods. Minimizes the victims
+ * and avoids violating PodDisruptionBudgets. Pure except for the random starting node.
  */
 final class Preemption {
   private static final String NO_VICTIMS = "No preemption victims found for incoming pod";
   private static final String USELESS = "Preemption is not helpful for scheduling";
 
-  /** The more important first: those that stay where only some can. */
+  /** Most important first, which is the order in which pods are reprieved. */
   private static final Comparator<PodInfo> BY_IMPORTANCE =
       Comparator.comparing((PodInfo pod) -> -(long) pod.priority())
           .thenComparing(Preemption::started);
 
-  /** The node where the least is lost comes first. */
+  /** The least disruptive candidate first. */
   private static final Comparator<Candidate> BY_LOSS =
       Comparator.comparingInt(Candidate::violations)
           .thenComparingInt(candidate -> candidate.victims().getFirst().priority())
@@ -40,31 +40,29 @@ final class Preemption {
   private final Profile.Candidates enough;
 
   /**
-   * @param enough on how many nodes that would do the loss is compared
+   * @param enough how many candidate nodes to compare
    */
   Preemption(List<FilterPlugin> filters, Profile.Candidates enough) {
     this.filters = filters;
     this.enough = enough;
   }
 
-  /** What came of it: a node and who must leave it, or why none will do. */
+  /** The selected candidate, or the reason why preemption is not possible. */
   record Outcome(@Nullable Candidate chosen, String message) {}
 
   /**
-   * A node on which the pod fits without some others.
+   * A node on which the pod fits after preemption.
    *
-   * @param victims who must leave, the most important first; none where they were told before
-   * @param violations how many of them a budget protects
+   * @param victims the pods to preempt, most important first; empty if they are already terminating
+   * @param violations the number of victims that violate a PodDisruptionBudget
    */
   record Candidate(String node, List<PodInfo> victims, int violations) {
-    /**
-     * Each counts from the lowest priority that there is, so that more victims never weigh less.
-     */
+    /** Offsets each priority to be non-negative, so that more victims never give a smaller sum. */
     long sumOfPriorities() {
       return victims.stream().mapToLong(pod -> pod.priority() - (long) Integer.MIN_VALUE).sum();
     }
 
-    /** Since when the most important victims have run: the later, the less work is lost. */
+    /** Returns when the first highest-priority victim started. A later time loses less work. */
     Instant since() {
       int highest = victims.getFirst().priority();
       return victims.stream()
@@ -76,7 +74,7 @@ final class Preemption {
   }
 
   /**
-   * @param curable the nodes, by index, that refuse the pod for what is on them
+   * @param curable the indexes of the nodes on which removing pods could help
    */
   Outcome choose(PodInfo pod, Snapshot snapshot, BitSet curable, RandomGenerator random) {
     if ("Never".equals(pod.pod().getSpec().getPreemptionPolicy())) {
@@ -107,7 +105,7 @@ final class Preemption {
         .orElseGet(() -> new Outcome(null, reasons.message(nodes)));
   }
 
-  /** Whether those who must make room for the pod are still about to leave. */
+  /** Returns whether lower-priority pods on the nominated node are still terminating. */
   private static boolean awaitsRoom(PodInfo pod, Snapshot snapshot, BitSet curable) {
     String promised = snapshot.promisedTo(pod);
     return curable.stream()
@@ -168,7 +166,7 @@ final class Preemption {
     return new Fitting(filters, pod, snapshot.with(index, without)).test(index);
   }
 
-  /** Those whose leaving, one after another, takes more from a group than its budget allows. */
+  /** Returns the pods whose preemption, in the given order, would violate a PodDisruptionBudget. */
   private static List<PodInfo> guarded(List<PodInfo> pods, List<Budget> budgets) {
     int[] allowed = budgets.stream().mapToInt(Budget::allowed).toArray();
     List<PodInfo> out = new ArrayList<>();

@@ -8,7 +8,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.scheduler.plugin.Verdict;
 
-/** Why nodes refuse a pod, and how many for each reason; in the words of Kubernetes. One thread. */
+/**
+ * Counts the nodes for each rejection reason and formats the message as kube-scheduler does. Not
+ * thread-safe.
+ */
 final class Reasons {
   private final Map<String, Integer> counts = new TreeMap<>();
   private final Set<String> ofPod = new TreeSet<>();

@@ -18,7 +18,7 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.PodLimits;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Finds what a pod is a replica of: the services that select it and the set that made it. */
+/** Builds the default topology spread selector of a pod from its Services and its controller. */
 final class Replicas implements Snapshot.Owners {
   private final Store<Service> services;
   private final Store<ReplicaSet> replicaSets;

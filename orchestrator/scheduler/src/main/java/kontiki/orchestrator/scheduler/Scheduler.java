@@ -32,20 +32,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Places pending pods one after another: takes a pod, decides on a snapshot, counts the pod on its
- * node at once, and binds it on another thread while the next is decided. {@link #step} does one
- * pod; {@link SchedulerLoops} drives it. A binding that fails takes the pod off the node again.
+ * Schedules pending pods one at a time: takes a pod from the queue, selects a node from a snapshot,
+ * assumes the pod on that node, and binds it asynchronously. A failed binding removes the assumed
+ * pod. {@link #step} schedules one pod; {@link SchedulerLoops} runs the loop.
  */
 final class Scheduler {
-  /** How many bindings may be under way; more hold up the next decision. */
+  /** The maximum number of concurrent bindings. At the limit, scheduling blocks. */
   static final int MAX_BINDINGS = 64;
 
-  /** Every request has a deadline, so a loop that is at one pod for so long hangs. */
+  /** Every request has a timeout, so a loop that spends this long on one pod is stuck. */
   static final Duration HANGS_AFTER = Duration.ofMinutes(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
 
-  /** The pod that is being placed. */
+  /** The scheduling attempt in progress. */
   private record Begun(String pod, Instant at) {}
 
   private final Resource<Pod> pods;
@@ -82,7 +82,7 @@ final class Scheduler {
     this.reservation = new VolumeReservation(client);
   }
 
-  /** Places one pod if one is due; false when none is. */
+  /** Schedules one pod. Returns false if no pod is ready. */
   boolean step() throws InterruptedException {
     Optional<Pod> next = view.queue().poll();
     if (next.isPresent()) {
@@ -91,7 +91,7 @@ final class Scheduler {
     return next.isPresent();
   }
 
-  /** Waits for pods and places them until the queue is closed. */
+  /** Schedules pods until the queue is closed. */
   void run() throws InterruptedException {
     for (Optional<Pod> next = view.queue().take(); next.isPresent(); next = view.queue().take()) {
       begun = new Begun(Store.key(next.get()), clock.instant());
@@ -116,11 +116,11 @@ final class Scheduler {
     }
   }
 
-  /** Why the loop will not go on by itself; empty if it will. Any thread, never waits. */
+  /** Returns why the loop is stuck, or empty if it is healthy. Thread-safe and non-blocking. */
   Optional<String> stuck() {
     Begun one = begun;
     return one != null && clock.instant().isAfter(one.at().plus(HANGS_AFTER))
-        ? Optional.of("the scheduler has been at " + one.pod() + " since " + one.at())
+        ? Optional.of("the scheduler has been stuck on pod " + one.pod() + " since " + one.at())
         : Optional.empty();
   }
 
@@ -177,7 +177,7 @@ final class Scheduler {
         .node();
   }
 
-  /** The pod keeps its room on the node, and comes again when its volumes are bound. */
+  /** Nominates the node to hold the pod's resources. The pod is retried when its PVCs are bound. */
   private void awaitVolumes(PodInfo pod, PodVolumes volumes, Node node) {
     view.cache().promise(pod, node.getMetadata().getName());
     binder.execute(() -> {
@@ -191,18 +191,19 @@ final class Scheduler {
     });
   }
 
-  /** The scheduler's name that a pod asks for. */
+  /** Returns the pod's schedulerName, or the default. */
   static String nameFor(Pod pod) {
     String name = pod.getSpec().getSchedulerName();
     return name == null || name.isEmpty() ? Profile.DEFAULT_NAME : name;
   }
 
   private Placement placement(Pod pod) {
-    return Objects.requireNonNull(placements.get(nameFor(pod)), "not this scheduler's pod");
+    return Objects.requireNonNull(
+        placements.get(nameFor(pod)), "no profile matches the pod's schedulerName");
   }
 
   /**
-   * @param promised the node on which room is made for the pod; empty for none
+   * @param promised the nominated node, or an empty string
    */
   private void refuse(PodInfo info, Decision.Unschedulable no, String promised) {
     Pod pod = info.pod();
@@ -212,9 +213,9 @@ final class Scheduler {
   }
 
   /**
-   * Asks the server what became of a binding whose answer was lost.
+   * Checks the result of a binding whose response was lost.
    *
-   * @return false when it cannot be asked now; the pod comes again
+   * @return false if the pod is deleted, or if the request fails, in which case the pod is retried
    */
   private boolean settle(PodInfo pod) {
     try {
@@ -267,7 +268,7 @@ final class Scheduler {
       LOG.debug("pod={} event=bound node={}", pod.key(), node);
     } catch (ApiException e) {
       if (e.code() == 0 || e.code() >= 500) {
-        // Bound or not, nobody knows: the pod keeps its room until the next try has asked.
+        // The result is unknown, so the pod stays assumed until the next attempt checks it.
         LOG.info("pod={} event=binding-unknown node={} error={}", pod.key(), node, e.getMessage());
         view.queue().failed(pod.key());
         return;

@@ -14,9 +14,8 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /**
- * The nodes and the pods on them, kept up to date by the informers, plus pods that the scheduler
- * has placed but whose binding is not visible yet (assumed pods). Thread-safe. A snapshot costs
- * work only for the nodes that changed since the last one.
+ * Caches the nodes and their pods from the informers, plus assumed pods, whose binding has not been
+ * observed yet. Thread-safe. A snapshot recomputes only the nodes that changed since the last one.
  */
 final class SchedulerCache {
   private static final class Slot {
@@ -29,7 +28,7 @@ final class SchedulerCache {
     }
   }
 
-  /** Where a pod counts. */
+  /** The node to which a pod is bound or assumed. */
   private record Place(String node, PodInfo pod) {}
 
   private final Map<String, Slot> slots = new LinkedHashMap<>();
@@ -38,7 +37,7 @@ final class SchedulerCache {
   private final Set<String> assumed = new LinkedHashSet<>();
   private final Map<String, Snapshot.Promise> promises = new LinkedHashMap<>();
 
-  // What the last snapshot showed, by the slots' indexes, and what has changed since.
+  // The nodes of the last snapshot, by entry index, and the changes since then.
   private final List<NodeInfo> infos = new ArrayList<>();
   private final Set<Slot> touched = new LinkedHashSet<>();
   private boolean otherNodes;
@@ -74,9 +73,9 @@ final class SchedulerCache {
   }
 
   /**
-   * A pod is bound to a node, as the API says: replaces an assumption.
+   * Adds or updates a bound pod, replacing the assumed pod if there is one.
    *
-   * @return whether it asks for less than before
+   * @return whether the pod's requests have decreased
    */
   synchronized boolean putPod(Pod pod) {
     PodInfo info = PodInfo.of(pod);
@@ -91,20 +90,22 @@ final class SchedulerCache {
     take(key);
   }
 
-  /** The scheduler placed a pod: it counts on the node from now on. */
+  /** Counts the pod on the node before its binding is confirmed. */
   synchronized void assume(PodInfo pod, String node) {
     assumed.add(pod.key());
     place(pod, node);
   }
 
-  /** The binding failed: the pod no longer counts. Nothing where the API showed it bound. */
+  /**
+   * Removes an assumed pod after a failed binding. Does nothing if the pod was observed as bound.
+   */
   synchronized void forget(PodInfo pod) {
     if (assumed.contains(pod.key())) {
       removePod(pod.key());
     }
   }
 
-  /** Whether the pod was placed here and the API has not shown it bound yet. */
+  /** Returns whether the pod is assumed and has not been observed as bound yet. */
   synchronized boolean isAssumed(String key) {
     return assumed.contains(key);
   }
@@ -113,12 +114,12 @@ final class SchedulerCache {
     return placed.containsKey(key);
   }
 
-  /** Others make room for a pod on a node, which nobody less important may take meanwhile. */
+  /** Nominates a node for the pod, so that lower-priority pods cannot take the resources. */
   synchronized void promise(PodInfo pod, String node) {
     promises.put(pod.key(), new Snapshot.Promise(pod, node));
   }
 
-  /** Tells whether there was one. */
+  /** Returns whether the pod had a nomination. */
   synchronized boolean breakPromise(String key) {
     return promises.remove(key) != null;
   }
@@ -141,7 +142,7 @@ final class SchedulerCache {
     }
   }
 
-  /** Takes a pod off the node on which it counts, if it does. */
+  /** Removes a pod from its node, if it has one. */
   private void take(String key) {
     Place old = placed.remove(key);
     if (old == null) {
@@ -162,7 +163,7 @@ final class SchedulerCache {
     }
   }
 
-  /** The nodes at this moment, in the order of their appearance. */
+  /** Returns the current nodes in the order in which they were added. */
   synchronized List<NodeInfo> nodes() {
     if (touched.isEmpty() && !otherNodes) {
       return snapshot;

@@ -20,12 +20,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs the scheduler: kube-scheduler's part of a cluster. */
+/** Runs the scheduler, the equivalent of kube-scheduler. */
 @Command(
     name = "scheduler",
     mixinStandardHelpOptions = true,
     description = {
-      "Run the scheduler: it chooses a node for each pod that has none.",
+      "Run the scheduler, which assigns pending pods to nodes.",
       "",
       "Example:",
       "  kontiki scheduler --kubeconfig scheduler.kubeconfig",
@@ -35,15 +35,15 @@ public final class SchedulerCommand implements Callable<Integer> {
   @Option(
       names = "--kubeconfig",
       paramLabel = "FILE",
-      description = "How to reach the API server, and as whom.")
+      description = "The kubeconfig with the API server's address and credentials.")
   private @Nullable Path kubeconfig;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       description = {
-        "A KubeSchedulerConfiguration: profiles with their plug-ins, weights and settings.",
-        "What it says of the leader's election counts instead of the flags."
+        "A KubeSchedulerConfiguration: profiles with plugins, weights and arguments.",
+        "Its leaderElection section overrides the flags."
       })
   private @Nullable Path config;
 
@@ -51,7 +51,7 @@ public final class SchedulerCommand implements Callable<Integer> {
       names = "--scheduler-name",
       defaultValue = Profile.DEFAULT_NAME,
       paramLabel = "NAME",
-      description = "Place the pods that ask for this scheduler (default: default-scheduler).")
+      description = "Schedule the pods with this schedulerName (default: default-scheduler).")
   private String name = Profile.DEFAULT_NAME;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -65,7 +65,7 @@ public final class SchedulerCommand implements Callable<Integer> {
     if (access == null) {
       throw new ParameterException(
           spec.commandLine(),
-          "no API server is named: give --kubeconfig, or clientConnection.kubeconfig in --config");
+          "no kubeconfig specified: set --kubeconfig, or clientConnection.kubeconfig in --config");
     }
     ApiClient client = ApiClient.unlimited(KubeConfig.load(access), SchedulerFile.COMPONENT);
     String source = settings.profiles().getFirst().name();

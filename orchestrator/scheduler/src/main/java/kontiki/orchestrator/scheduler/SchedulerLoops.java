@@ -12,7 +12,7 @@ import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.scheduler.profile.SchedulerFile;
 import org.jspecify.annotations.Nullable;
 
-/** The driver of {@link Scheduler}: one thread decides, virtual threads bind. */
+/** Runs the {@link Scheduler}: one thread for scheduling, and virtual threads for binding. */
 final class SchedulerLoops implements ElectedProcess.Loops {
   private final ClusterView view;
   private final Scheduler scheduler;
@@ -49,7 +49,7 @@ final class SchedulerLoops implements ElectedProcess.Loops {
   public Optional<String> stuck() {
     Thread running = thread;
     boolean ended = running != null && !running.isAlive();
-    return ended ? Optional.of("the scheduler's thread has ended") : scheduler.stuck();
+    return ended ? Optional.of("the scheduler thread has exited") : scheduler.stuck();
   }
 
   @Override

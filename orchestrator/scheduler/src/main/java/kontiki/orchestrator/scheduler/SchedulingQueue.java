@@ -22,9 +22,9 @@ import kontiki.orchestrator.scheduler.plugin.ClusterChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pods that want a node: ready ones by priority and age, those that failed a moment ago (back
- * off), and those that no node could take (unschedulable), which wait for a change that may help
- * them or for {@link #MOST_WAIT}. Thread-safe. It holds one entry a pending pod.
+ * The queue of pending pods. Active pods are ordered by priority and age. Pods that recently failed
+ * back off. Unschedulable pods wait for a relevant cluster event, or at most {@link #MOST_WAIT}.
+ * Holds one entry per pending pod. Thread-safe.
  */
 final class SchedulingQueue {
   static final Duration MOST_WAIT = Duration.ofMinutes(5);
@@ -42,7 +42,7 @@ final class SchedulingQueue {
   private static final class Entry {
     private Pod pod;
     private final long order;
-    private Place place = Place.ACTIVE; // changed by move() only
+    private Place place = Place.ACTIVE; // Only move() changes this.
     private int attempts;
     private Instant until = Instant.MIN;
     private Hints hints = new Hints(Set.of(), List.of());
@@ -71,7 +71,7 @@ final class SchedulingQueue {
   private final PriorityQueue<Entry> waiting =
       new PriorityQueue<>(Comparator.comparing((Entry e) -> e.until).thenComparing(e -> e.order));
 
-  /** Those in flight, and those that no node could take: a change of the cluster concerns them. */
+  /** The in-flight and unschedulable pods, which cluster events may affect. */
   private final Set<Entry> concerned = new HashSet<>();
 
   private long order;
@@ -83,7 +83,7 @@ final class SchedulingQueue {
     this.mostBackoff = mostBackoff;
   }
 
-  /** A pod without a node appeared or changed. */
+  /** Adds or updates a pending pod. */
   void put(Pod pod, boolean specChanged) {
     lock.lock();
     try {
@@ -112,7 +112,7 @@ final class SchedulingQueue {
     return uid == null || uid.equals(b.getMetadata().getUid());
   }
 
-  /** The pod is bound, gone or not this scheduler's any more. */
+  /** Removes a pod that is bound, deleted or no longer this scheduler's responsibility. */
   void delete(String key) {
     lock.lock();
     try {
@@ -144,7 +144,7 @@ final class SchedulingQueue {
     }
   }
 
-  /** Takes the next pod; empty when the queue was closed. */
+  /** Waits for the next pod. Returns empty once the queue is closed. */
   Optional<Pod> take() throws InterruptedException {
     lock.lockInterruptibly();
     try {
@@ -200,7 +200,7 @@ final class SchedulingQueue {
     active.add(entry);
   }
 
-  /** No node could take the pod; these changes may help. */
+  /** Marks an in-flight pod as unschedulable until one of the given events occurs. */
   void unschedulable(String key, Set<ClusterChange> helpedBy) {
     unschedulable(key, new Hints(helpedBy, List.of()));
   }
@@ -226,7 +226,7 @@ final class SchedulingQueue {
     }
   }
 
-  /** Placing the pod failed for a passing reason: it comes again after its back-off. */
+  /** Retries a pod with backoff after a transient error. */
   void failed(String key) {
     lock.lock();
     try {
@@ -251,7 +251,7 @@ final class SchedulingQueue {
     return wait.compareTo(mostBackoff) > 0 ? mostBackoff : wait;
   }
 
-  /** The cluster changed: pods that this may help become ready after their back-off. */
+  /** Requeues the pods that this event may help. They become active after their backoff. */
   void changed(ClusterChange change) {
     wakeThose(hints -> hints.changes().contains(change));
   }
@@ -280,7 +280,7 @@ final class SchedulingQueue {
     }
   }
 
-  /** Out of the unschedulable pool: ready at once where its back-off is over already. */
+  /** Moves an unschedulable pod to backoff, or to the active queue if its backoff has expired. */
   private void wake(Entry entry) {
     if (entry.place != Place.UNSCHEDULABLE) {
       return;
@@ -297,7 +297,7 @@ final class SchedulingQueue {
     }
   }
 
-  /** When the next waiting pod becomes ready. */
+  /** Returns when the next waiting pod becomes active. */
   Optional<Instant> nextDue() {
     lock.lock();
     try {

@@ -12,9 +12,9 @@ import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.scheduler.plugin.PodVolumes;
 
 /**
- * Gets the volumes for a pod's claims on the node that was chosen: reserves those that are there,
- * and asks provisioners for the others. The binding itself is the controller's; the pod waits for
- * it. Each write holds only for the object as it was seen, so two pods never get one volume.
+ * Reserves existing PVs for a pod's PVCs on the selected node, and triggers provisioning for the
+ * rest. The PV controller completes the binding while the pod waits. Updates are conditional on the
+ * resourceVersion, so two pods never get the same PV.
  */
 final class VolumeReservation {
   private final Resource<PersistentVolume> volumes;

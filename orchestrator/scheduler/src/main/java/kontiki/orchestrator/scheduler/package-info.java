@@ -1,3 +1,3 @@
-/** Chooses a node for each pod: snapshot, plugins, decision, binding. */
+/** The scheduler, which selects a node for each pending pod and binds the pod to it. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.scheduler;

@@ -14,7 +14,7 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import org.junit.jupiter.api.Test;
 
-/** An extreme or broken pod or node does not keep other pods from being placed. */
+/** An oversized or malformed pod or node does not prevent other pods from being scheduled. */
 class BadObjectTest {
   private static final String TERM =
       "{'topologyKey':'zone','labelSelector':{'matchLabels':{'app':'web'}}}";

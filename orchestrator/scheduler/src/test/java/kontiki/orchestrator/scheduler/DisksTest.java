@@ -23,7 +23,7 @@ import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The room that drivers tell of in CSIStorageCapacity objects. */
+/** Capacity checks based on CSIStorageCapacity objects. */
 class DisksTest {
   private final ApiClient client = new ApiClient(new MemoryApi(new SteppingClock(), new Random(1)));
 

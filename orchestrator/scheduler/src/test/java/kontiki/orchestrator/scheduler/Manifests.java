@@ -13,7 +13,7 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Nodes and pods from pieces of JSON, in which ' stands for ". */
+/** Builds nodes and pods from JSON fragments that use ' in place of ". */
 final class Manifests {
   static final String TAINTED = "'taints':[{'key':'k','effect':'NoSchedule'}]";
 
@@ -23,7 +23,7 @@ final class Manifests {
     return Json.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
   }
 
-  /** With two processors, one GPU and room for four pods. */
+  /** Returns a node with two CPUs, one GPU and a limit of four pods. */
   static Node node(String name, String labels, String spec) {
     return read(
         "{'metadata':{'name':'%s','labels':{%s}},'spec':{%s},'status':{'allocatable':{'cpu':'2','memory':'4Gi','ephemeral-storage':'1Gi','pods':'4','a.io/gpu':'1'}}}"
@@ -31,7 +31,7 @@ final class Manifests {
         Node.class);
   }
 
-  /** With the labels app=web and name=NAME. */
+  /** Returns a pod with the labels app=web and name=NAME. */
   static Pod pod(String name, String requests, String... spec) {
     String more = spec.length == 0 ? "" : "," + String.join(",", spec);
     return read(
@@ -40,7 +40,7 @@ final class Manifests {
         Pod.class);
   }
 
-  /** The part of a spec that spreads the pods of app=web by each key, with more fields for each. */
+  /** Returns a spec fragment that spreads the app=web pods over each key, with extra fields. */
   static String spread(String when, String more, String... keys) {
     return Stream.of(keys)
         .map(key ->

@@ -23,7 +23,7 @@ import kontiki.orchestrator.scheduler.plugin.ResourceStrategy;
 import kontiki.orchestrator.scheduler.profile.Profile;
 import org.junit.jupiter.api.Test;
 
-/** The rules of placement, and the words in which they refuse. */
+/** The filter and score plugins, and their rejection messages. */
 class PlacementTest {
   private final Placement placement = new Placement();
   private final Map<String, List<Pod>> placed = new LinkedHashMap<>();
@@ -79,7 +79,7 @@ class PlacementTest {
     return placement.decide(PodInfo.of(pod), snapshot(p -> Optional.empty()), new Random(5));
   }
 
-  /** Why the nodes refuse the pod; what is said about preemption has a test of its own. */
+  /** Returns the rejection message without the preemption part, which is tested separately. */
   private String refusal(Pod pod) {
     return ((Decision.Unschedulable) decide(pod)).message().split(" preemption: ", 2)[0];
   }

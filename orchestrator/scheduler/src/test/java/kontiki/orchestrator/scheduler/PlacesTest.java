@@ -16,9 +16,7 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import org.junit.jupiter.api.Test;
 
-/**
- * Which nodes are open to a pod, and their points: by each field of spreading, and by resources.
- */
+/** Feasible nodes and their scores, for each topology spread field and for resources. */
 class PlacesTest {
   private static final String MUST = "DoNotSchedule";
   private static final Pod OLD = pod("old", "");

@@ -20,7 +20,7 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 import org.junit.jupiter.api.Test;
 
-/** Who has to leave for whom. Every node has a processor. */
+/** Victim selection. Every node has one CPU. */
 class PreemptionTest {
   private final List<NodeInfo> nodes = new ArrayList<>();
   private final List<Budget> budgets = new ArrayList<>();
@@ -75,7 +75,7 @@ class PreemptionTest {
             new Random(3));
   }
 
-  /** The node, and who leaves it. */
+  /** Returns the selected node and its victims. */
   private String displaced(Pod pod) {
     Decision.Displacing plan = (Decision.Displacing) decide(pod);
     return plan.node() + plan.victims().stream().map(one -> " " + one.uid()).sorted().toList();

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A placement that remembers what it counted for earlier pods judges each node as one that counts
- * everything anew, whatever happened to the cluster meanwhile.
+ * An algorithm that reuses cached counts evaluates every node the same as one that recounts from
+ * scratch, after any sequence of cluster changes.
  */
 class RememberedCountsTest {
   private static final int NODES = 9;
@@ -89,7 +89,7 @@ class RememberedCountsTest {
         .build();
   }
 
-  /** One of a few kinds, so that most have had others of their kind before them. */
+  /** Returns a pod of one of a few types, so that most pods hit the cache. */
   private static Pod pod(int number, Random random) {
     int kind = random.nextInt(6);
     Map<String, String> labels = Map.of("app", "app" + kind % 3);

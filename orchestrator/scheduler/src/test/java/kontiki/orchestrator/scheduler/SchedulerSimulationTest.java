@@ -39,7 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The scheduler against an API server in memory, with faults: no node ever gets too much. */
+/**
+ * Runs the scheduler against an in-memory API server with faults. No node is ever overcommitted.
+ */
 class SchedulerSimulationTest {
   private final SteppingClock clock = new SteppingClock();
   private final List<String> events = new ArrayList<>();
@@ -101,7 +103,7 @@ class SchedulerSimulationTest {
       throw new AssertionError("not settled: " + events);
     }
 
-    /** As a node does. */
+    /** Removes terminating pods, as the kubelet would. */
     void endWhatIsTerminating() {
       pods().listAll(ListOptions.ALL).items().stream()
           .filter(Pods::isTerminating)
@@ -255,7 +257,7 @@ class SchedulerSimulationTest {
     world.settle(() -> world.load().equals(Map.of("a", 3, "b", 1)));
   }
 
-  /** Binds what is reserved, as the controller of volumes does. */
+  /** Binds the reserved PVs, as the PV controller would. */
   private static void bindClaims(World world) {
     Resource<PersistentVolumeClaim> claims =
         world.client.resource(PersistentVolumeClaim.class).inNamespace("default");
@@ -300,7 +302,7 @@ class SchedulerSimulationTest {
             event -> event.contains("3 node(s) didn't find available persistent volumes to bind"));
   }
 
-  /** A node whose driver gives it so many volumes. */
+  /** Creates a node with a CSI volume limit. */
   private static CSINode limited(String name, int volumes) {
     return new CSINodeBuilder()
         .withNewMetadata()

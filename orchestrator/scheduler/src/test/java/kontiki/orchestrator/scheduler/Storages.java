@@ -14,14 +14,14 @@ import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import java.util.Map;
 import kontiki.orchestrator.client.volume.Claims;
 
-/** Volumes on nodes' disks, and claims for them. */
+/** Builds PVs, PVCs and storage classes for tests. */
 final class Storages {
   static final String DRIVER = "disks.example.com";
   private static final String HOSTNAME = "kubernetes.io/hostname";
 
   private Storages() {}
 
-  /** A class whose claims wait for their pods, and whose volumes people make. */
+  /** Returns a WaitForFirstConsumer class without a provisioner. */
   static StorageClass waiting(String name) {
     return new StorageClassBuilder()
         .withNewMetadata()
@@ -40,7 +40,7 @@ final class Storages {
         .build();
   }
 
-  /** A free volume that one node reaches. */
+  /** Returns an available PV that is accessible from one node. */
   static PersistentVolume volume(String name, String storageClass, String node) {
     return new PersistentVolumeBuilder()
         .withNewMetadata()
@@ -84,7 +84,7 @@ final class Storages {
         .build();
   }
 
-  /** A volume that every node with its driver reaches. */
+  /** Returns a PV that is accessible from every node with its CSI driver. */
   static PersistentVolume ofDriver(String name) {
     return new PersistentVolumeBuilder(volume(name, "", ""))
         .editSpec()
@@ -97,7 +97,7 @@ final class Storages {
         .build();
   }
 
-  /** A claim that has its volume. */
+  /** Returns a bound PVC. */
   static PersistentVolumeClaim bound(String name, String volume) {
     return new PersistentVolumeClaimBuilder(claim(name, ""))
         .editMetadata()

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where a pod may go, and what is said, for what its claims are. */
+/** How a pod's PVCs restrict its nodes, and the resulting messages. */
 class VolumePlacementTest {
   private final List<PersistentVolumeClaim> claims = new ArrayList<>();
   private final List<PersistentVolume> volumes = new ArrayList<>();
@@ -96,7 +96,7 @@ class VolumePlacementTest {
     return PodInfo.of(Storages.with(pod, claim));
   }
 
-  /** The node that a pod with the claim "data" gets, or why it gets none. */
+  /** Returns the node selected for a pod with the PVC "data", or the rejection message. */
   private String decide() {
     Snapshot snapshot =
         new Snapshot(

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which pods the scheduler takes up, and after which changes it tries one again. */
+/** Which pods the scheduler queues, and which events make it retry them. */
 class WaitingTest {
   private static final String ALL_CPU = "'cpu':'2'";
   private static final String ON_A = "'nodeName':'a'";
@@ -69,7 +69,9 @@ class WaitingTest {
     public void warning(HasMetadata about, String reason, String message) {}
   }
 
-  /** Lets a back-off pass; tells how many pods were tried. Nothing is bound yet. */
+  /**
+   * Advances past the backoff and returns the number of pods attempted. Bindings do not run yet.
+   */
   private int decide() throws InterruptedException {
     for (Informer<?> informer : view.informers().all()) {
       while (informer.poll()) {}
@@ -82,7 +84,7 @@ class WaitingTest {
     return tries;
   }
 
-  /** Where a pod is some seconds later. */
+  /** Returns the pod's node a few seconds later. */
   private String where(String pod) throws InterruptedException {
     for (int i = 0; i < 3; i++) {
       decide();
@@ -163,7 +165,7 @@ class WaitingTest {
     assertThat(where("p")).isEqualTo("a");
   }
 
-  /** The zone a has too many, and b is full. */
+  /** Zone a has too many matching pods, and zone b is full. */
   private void waitForSpreading() throws InterruptedException {
     nodes.create(node("a", "'zone':'a'", ""));
     nodes.create(node("b", "'zone':'b'", ""));
@@ -200,7 +202,7 @@ class WaitingTest {
     patch(nodes, "a", "'metadata':{'labels':{'zone':'a'}}");
     nodes.create(node("b", "'zone':'b'", TAINTED));
     assertThat(decide()).isZero();
-    // No taint was in its way when it was tried.
+    // The pod was not rejected because of a taint.
     patch(nodes, "b", "'spec':{'taints':[]}");
     assertThat(where("p")).isEqualTo("b");
   }

@@ -7,9 +7,9 @@ import kontiki.orchestrator.client.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many pods of a group may be taken from it now.
+ * The number of disruptions that a PodDisruptionBudget currently allows.
  *
- * @param leaving names of pods that count as taken already
+ * @param leaving the names of the pods already counted as disrupted
  */
 public record Budget(
     String namespace, @Nullable LabelSelector selector, int allowed, Set<String> leaving) {
@@ -29,7 +29,7 @@ public record Budget(
             : status.getDisruptedPods().keySet());
   }
 
-  /** Whether the pod is one of the group, and would be taken from it. */
+  /** Returns whether preempting the pod would count against this budget. */
   public boolean covers(PodInfo pod) {
     return namespace.equals(pod.namespace())
         && selector != null

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A port that a pod takes on its node's own address. */
+/** A host port used by a pod. */
 public record HostPort(String address, String protocol, int port) {
   private static final String ANY = "0.0.0.0";
 

@@ -11,12 +11,12 @@ import java.util.Map;
 import kontiki.orchestrator.client.LabelSelectors;
 
 /**
- * A node and the pods on it, with sums. Immutable; a change makes a new one.
+ * A node with its pods and their aggregated requests. Immutable.
  *
- * @param maxPods how many pods the node takes
+ * @param maxPods the node's pod limit
  * @param comparable the sum of {@link PodInfo#comparable}
- * @param choosy those of the pods that care which others are near
- * @param images bytes of each image on the node, by each of its names
+ * @param choosy the pods that have pod affinity or anti-affinity terms
+ * @param images the size in bytes of each image on the node, keyed by each of its names
  */
 public record NodeInfo(
     Node node,
@@ -44,7 +44,7 @@ public record NodeInfo(
         .with(pods);
   }
 
-  /** The same node with these pods instead of its own. */
+  /** Returns a copy of this node with the given pods. */
   public NodeInfo with(Collection<PodInfo> others) {
     Resources sum = Resources.NONE;
     Resources comparableSum = Resources.NONE;

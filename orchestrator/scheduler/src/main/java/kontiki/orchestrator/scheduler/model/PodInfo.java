@@ -11,10 +11,10 @@ import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pod with what decisions need of it, worked out once.
+ * A pod with precomputed data for scheduling.
  *
- * @param requests what it asks for
- * @param comparable the same with defaults for containers that ask for nothing
+ * @param requests the pod's resource requests
+ * @param comparable the requests with defaults for containers that have none, used for scoring
  */
 public record PodInfo(
     Pod pod,
@@ -27,7 +27,7 @@ public record PodInfo(
     List<WeightedPodAffinityTerm> avoided) {
 
   public static PodInfo of(Pod pod) {
-    // A pod that names its node never passed the limits; its terms must not slow down other pods.
+    // A pod created with a nodeName bypasses the limits; its terms must not slow down other pods.
     Affinity affinity =
         PodLimits.hasTooManyPodRules(pod.getSpec()) ? null : pod.getSpec().getAffinity();
     var near = affinity == null ? null : affinity.getPodAffinity();
@@ -59,12 +59,12 @@ public record PodInfo(
         .toList();
   }
 
-  /** Terms are evaluated for other pods too, which an incomplete one must not fail. */
+  /** Terms are also evaluated for other pods, and an incomplete term must not make those fail. */
   private static boolean isComplete(@Nullable PodAffinityTerm term) {
     return term != null && term.getTopologyKey() != null;
   }
 
-  /** Whether it wants to be near other pods or far from them. */
+  /** Returns whether the pod has any pod affinity or anti-affinity terms. */
   boolean isChoosy() {
     return !(affinity.isEmpty()
         && antiAffinity.isEmpty()

@@ -20,24 +20,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits on the parts of a pod that the scheduler evaluates for every node or every other pod. One
- * thread places all pods, so a pod beyond them is not placed. Pure.
+ * Limits on the parts of a pod that the scheduler evaluates for every node or every other pod. A
+ * single thread schedules all pods, so a pod that exceeds the limits is rejected. Pure.
  */
 public final class PodLimits {
-  /**
-   * The most terms, keys, values and namespaces in pod affinity and topology spread constraints.
-   */
+  /** Maximum terms, keys, values and namespaces in pod affinity and topology spread constraints. */
   static final int MAX_POD_RULE_ITEMS = 1000;
 
-  /** The most terms, keys and values in node selector, node affinity, tolerations and volumes. */
+  /** Maximum terms, keys and values in node selector, node affinity, tolerations and volumes. */
   static final int MAX_NODE_RULE_ITEMS = 20_000;
 
-  /** The most requests for extended resources and huge pages, over all containers. */
+  /** Maximum requests for extended resources and huge pages, across all containers. */
   static final int MAX_EXTENDED_REQUESTS = 256;
 
   private PodLimits() {}
 
-  /** Why the scheduler does not place this pod; empty if it is within the limits. */
+  /** Returns which limit the pod exceeds, or empty if it is within the limits. */
   public static Optional<String> violation(Pod pod) {
     PodSpec spec = pod.getSpec();
     if (hasTooManyPodRules(spec)) {
@@ -54,10 +52,10 @@ public final class PodLimits {
 
   private static Optional<String> tooMany(String what, int limit) {
     return Optional.of(
-        "the pod's %s have more than %d entries in all; use fewer".formatted(what, limit));
+        "the pod's %s have more than %d entries in total; use fewer".formatted(what, limit));
   }
 
-  /** Whether a selector is small enough to be evaluated for every pod. */
+  /** Returns whether a selector is small enough to be evaluated for every pod. */
   public static boolean allows(LabelSelector selector) {
     return items(selector) <= MAX_POD_RULE_ITEMS;
   }

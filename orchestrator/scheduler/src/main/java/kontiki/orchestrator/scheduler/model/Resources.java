@@ -12,9 +12,9 @@ import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Amounts of computing resources.
+ * Amounts of compute resources.
  *
- * @param milliCpu thousandths of a processor
+ * @param milliCpu CPU in millicores
  * @param memory bytes
  * @param storage bytes of ephemeral storage
  * @param extended other resources by name, such as huge pages and devices
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record Resources(long milliCpu, long memory, long storage, Map<String, Long> extended) {
   public static final Resources NONE = new Resources(0, 0, 0, Map.of());
 
-  /** What a container without a request counts as when nodes are compared. */
+  /** The request assumed during scoring for a container that has none. */
   static final long DEFAULT_MILLI_CPU = 100;
 
   static final long DEFAULT_MEMORY = 200L << 20;
@@ -37,7 +37,7 @@ public record Resources(long milliCpu, long memory, long storage, Map<String, Lo
     return combine(other, Resources::sum);
   }
 
-  /** Adds two amounts; a sum that would overflow stays at the largest long. */
+  /** Adds two amounts, saturating at {@code Long.MAX_VALUE}. */
   public static long sum(long a, long b) {
     return a > 0 && b > Long.MAX_VALUE - a ? Long.MAX_VALUE : a + b;
   }
@@ -50,7 +50,7 @@ public record Resources(long milliCpu, long memory, long storage, Map<String, Lo
     return combine(other, (a, b) -> a - b);
   }
 
-  /** Whether there is less here of at least one resource. */
+  /** Returns whether at least one amount is smaller than in {@code other}. */
   public boolean lacksSomeOf(Resources other) {
     return milliCpu < other.milliCpu
         || memory < other.memory
@@ -78,7 +78,7 @@ public record Resources(long milliCpu, long memory, long storage, Map<String, Lo
         more);
   }
 
-  /** How much there is of one resource, by the name that manifests have for it. */
+  /** Returns the amount of a resource, given its API name. */
   public long amount(String name) {
     return switch (name) {
       case "cpu" -> milliCpu;
@@ -88,7 +88,7 @@ public record Resources(long milliCpu, long memory, long storage, Map<String, Lo
     };
   }
 
-  /** Reads a resource list such as a node's allocatable. {@code pods} is left out. */
+  /** Parses a resource list such as a node's allocatable, ignoring {@code pods}. */
   public static Resources of(@Nullable Map<String, Quantity> list) {
     if (list == null || list.isEmpty()) {
       return NONE;
@@ -116,10 +116,10 @@ public record Resources(long milliCpu, long memory, long storage, Map<String, Lo
   }
 
   /**
-   * What a pod asks for: its containers and sidecars together, or its largest initialization step
-   * if that is more, plus its overhead; requests of the pod as a whole win.
+   * Returns a pod's effective requests: the larger of its containers plus sidecars and its largest
+   * init step, plus overhead. Pod-level requests take precedence.
    *
-   * @param defaults whether containers that ask for nothing count with a small default
+   * @param defaults whether to use a small default for containers without requests
    */
   static Resources requests(Pod pod, boolean defaults) {
     PodSpec spec = pod.getSpec();

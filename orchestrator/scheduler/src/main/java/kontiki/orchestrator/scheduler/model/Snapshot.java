@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The cluster at one moment, as one decision sees it.
+ * The cluster state used for one scheduling attempt.
  *
  * @param namespaceLabels the labels of each namespace
- * @param owners finds what a pod is a replica of
- * @param budgets how many pods of each group may be taken from it
- * @param promises rooms on nodes that pods wait for
- * @param storage claims and volumes
- * @param imagined whether it shows what would be, not what is
+ * @param owners resolves the selector of a pod's Services and controller
+ * @param budgets the PodDisruptionBudgets
+ * @param promises the pods nominated to nodes
+ * @param storage the PVCs, PVs and storage classes
+ * @param imagined whether pods were added or removed to simulate a change
  */
 public record Snapshot(
     List<NodeInfo> nodes,
@@ -34,7 +34,7 @@ public record Snapshot(
     promises = List.copyOf(promises);
   }
 
-  /** What is. */
+  /** Creates a snapshot of the actual cluster state. */
   public Snapshot(
       List<NodeInfo> nodes,
       Map<String, Map<String, String>> namespaceLabels,
@@ -45,19 +45,21 @@ public record Snapshot(
     this(nodes, namespaceLabels, owners, budgets, promises, storage, false);
   }
 
-  /** A cluster without volumes, in which no pod is protected and none waits for room. */
+  /** Creates a snapshot without volumes, PodDisruptionBudgets or nominations. */
   public Snapshot(
       List<NodeInfo> nodes, Map<String, Map<String, String>> namespaceLabels, Owners owners) {
     this(nodes, namespaceLabels, owners, List.of(), List.of(), Storage.NONE);
   }
 
-  /** Selects the pods that do the same work as a given one. */
+  /** Selects the other replicas of a pod. */
   public interface Owners {
-    /** The selector of the pod's services and its controller; empty where it has none. */
+    /**
+     * Returns the combined selector of the pod's Services and controller, or empty if it has none.
+     */
     Optional<LabelSelector> selectorOf(PodInfo pod);
   }
 
-  /** What is known of the claims of pods, and of the volumes for them. */
+  /** Looks up PVCs, PVs and storage classes. */
   public interface Storage {
     Storage NONE =
         new Storage() {
@@ -89,34 +91,34 @@ public record Snapshot(
           .findFirst();
     }
 
-    /** How many volumes a driver can give to a node; empty where nothing is known of that. */
+    /** Returns how many volumes a CSI driver can attach to a node, or empty if unknown. */
     default Optional<Integer> limit(String driver, String node) {
       return Optional.empty();
     }
 
     /**
-     * Whether a volume can be made for a node, as far as its driver tells how much room there is.
+     * Returns whether the driver's reported capacity, if any, allows provisioning for this node.
      */
     default boolean hasRoom(StorageClass storageClass, long bytes, Node node) {
       return true;
     }
   }
 
-  /** A node on which others make room for a pod: the pod's {@code nominatedNodeName}. */
+  /** A pod and its {@code nominatedNodeName}. */
   public record Promise(PodInfo pod, String node) {}
 
   public Map<String, String> labelsOfNamespace(String name) {
     return namespaceLabels.getOrDefault(name, Map.of());
   }
 
-  /** The same cluster with other pods on one node. */
+  /** Returns a copy with one node replaced. */
   public Snapshot with(int index, NodeInfo node) {
     List<NodeInfo> changed = new ArrayList<>(nodes);
     changed.set(index, node);
     return new Snapshot(changed, namespaceLabels, owners, budgets, promises, storage, true);
   }
 
-  /** The same cluster where pods that matter at least as much have the rooms promised to them. */
+  /** Returns a copy in which nominated pods of equal or higher priority are on their nodes. */
   public Snapshot withPromisesKept(PodInfo towards) {
     List<Promise> kept =
         promises.stream()
@@ -135,7 +137,7 @@ public record Snapshot(
     return new Snapshot(changed, namespaceLabels, owners, budgets, promises, storage, true);
   }
 
-  /** The node whose room is promised to a pod; empty for none. */
+  /** Returns the pod's nominated node, or an empty string. */
   public String promisedTo(PodInfo pod) {
     return promises.stream()
         .filter(promise -> promise.pod().key().equals(pod.key()))

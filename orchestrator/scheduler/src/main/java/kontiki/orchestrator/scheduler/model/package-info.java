@@ -1,3 +1,3 @@
-/** What a scheduling decision sees: immutable nodes, their pods and what these take. */
+/** Immutable views of nodes, pods and their resource requests, used for scheduling. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.scheduler.model;

@@ -7,12 +7,12 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Resources;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Prefers nodes whose resources, as processor and memory, would be used in like parts. */
+/** Prefers nodes on which resources such as CPU and memory would be evenly utilized. */
 public final class BalancedAllocation implements ScorePlugin {
   private final Set<String> resources;
 
   /**
-   * @param resources those that count
+   * @param resources the resources to balance
    */
   public BalancedAllocation(Set<String> resources) {
     this.resources = Set.copyOf(resources);
@@ -27,7 +27,7 @@ public final class BalancedAllocation implements ScorePlugin {
   public long[] score(PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes) {
     long[] scores = new long[nodes.size()];
     if (resources.stream().allMatch(name -> pod.requests().amount(name) == 0)) {
-      // It takes nothing that could be out of balance.
+      // The pod requests none of the resources, so it cannot affect the balance.
       return scores;
     }
     for (int i = 0; i < scores.length; i++) {
@@ -36,7 +36,7 @@ public final class BalancedAllocation implements ScorePlugin {
     return scores;
   }
 
-  /** The standard deviation of the parts that would be used. */
+  /** Returns the standard deviation of the utilization with the pod added. */
   private double deviation(PodInfo pod, NodeInfo node) {
     int count = 0;
     double sum = 0;

@@ -1,6 +1,6 @@
 package kontiki.orchestrator.scheduler.plugin;
 
-/** A change that may make room for a pod that found none. */
+/** A cluster event that may make an unschedulable pod schedulable. */
 public enum ClusterChange {
   NODE_ADDED,
   NODE_GONE,
@@ -8,12 +8,12 @@ public enum ClusterChange {
   NODE_LABELS,
   NODE_TAINTS,
   POD_PLACED,
-  /** Also room that was kept for a pod and is not any more. */
+  /** Also sent when a nomination or an assumed pod is removed. */
   POD_GONE,
   NAMESPACE,
   STORAGE,
-  /** A pod on a node asks for less. */
+  /** The requests of an assigned pod have decreased. */
   POD_SHRUNK,
-  /** A pod on a node is being deleted. */
+  /** An assigned pod has started terminating. */
   POD_ENDING
 }

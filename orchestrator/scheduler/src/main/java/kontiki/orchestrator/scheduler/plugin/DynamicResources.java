@@ -5,8 +5,8 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /**
- * Refuses pods that ask for devices by resource claims: nobody gives these out here, and a pod that
- * ran without its device would fail where nobody looks.
+ * Rejects pods with resource claims. Dynamic resource allocation is not implemented, and a pod that
+ * ran without its device would fail in ways that are hard to notice.
  */
 public final class DynamicResources implements FilterPlugin {
   @Override
@@ -18,7 +18,8 @@ public final class DynamicResources implements FilterPlugin {
   public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
     return pod.pod().getSpec().getResourceClaims().isEmpty()
         ? NodeTest.ALL
-        : node -> Verdict.nowhere("devices of resource claims are not given out here");
+        : node ->
+            Verdict.nowhere("resource claims (dynamic resource allocation) are not supported");
   }
 
   @Override

@@ -5,9 +5,9 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Says on which nodes a pod may run. Implementations are pure and have no state. */
+/** Decides which nodes can run a pod. Implementations are pure and stateless. */
 public interface FilterPlugin {
-  /** The test of one pod in one snapshot, with what it needs worked out once for all nodes. */
+  /** Tests nodes for one pod and snapshot, using state that is computed once for all nodes. */
   interface NodeTest {
     NodeTest ALL = node -> Verdict.OK;
 
@@ -18,6 +18,6 @@ public interface FilterPlugin {
 
   NodeTest prepare(PodInfo pod, Snapshot snapshot);
 
-  /** After which changes a pod that this plugin refused is worth another try. */
+  /** Returns the events after which a pod rejected by this plugin should be retried. */
   Set<ClusterChange> helpedBy();
 }

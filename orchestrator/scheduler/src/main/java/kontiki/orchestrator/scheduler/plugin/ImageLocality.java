@@ -6,7 +6,7 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Prefers nodes that have the pod's images already, the larger the better. */
+/** Prefers nodes that already have the pod's images, weighted by image size. */
 public final class ImageLocality implements ScorePlugin {
   private static final long LEAST_BYTES = 23L << 20;
   private static final long MOST_BYTES_EACH = 1000L << 20;

@@ -13,8 +13,8 @@ import kontiki.orchestrator.scheduler.plugin.Tally.Places;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places pods near to or far from other pods, as they and those others ask for. For one thread, and
- * one decision at a time.
+ * Implements pod affinity and anti-affinity, for both the incoming pod and existing pods. Not
+ * thread-safe; handles one scheduling attempt at a time.
  */
 public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
   private final Tally<Question, Neighbours> required = new Tally<>();
@@ -24,8 +24,8 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
   private Map<String, Map<String, String>> namespaceLabels = Map.of();
 
   /**
-   * @param demand how much it counts that a pod which is there demands the new one near it
-   * @param ignoresPresent whether the mere wishes of pods that are there do not count
+   * @param demand the score weight of an existing pod's required affinity to the incoming pod
+   * @param ignoresPresent whether to ignore the preferred terms of existing pods
    */
   public InterPodAffinity(int demand, boolean ignoresPresent) {
     this.demand = demand;
@@ -37,7 +37,7 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
     return "InterPodAffinity";
   }
 
-  /** What the sums depend on besides the nodes and the labels of namespaces. */
+  /** The inputs of the cached counts, apart from the nodes and the namespace labels. */
   private record Question(
       String namespace,
       Map<String, String> labels,
@@ -57,11 +57,11 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
   }
 
   /**
-   * Where pods stand that decide about a new one.
+   * The matching pods in each topology domain.
    *
-   * @param guarded by pods that do not want it near them
-   * @param avoided by the pod itself
-   * @param wanted for each of its terms, where pods are that all of them match
+   * @param guarded existing pods whose anti-affinity matches the incoming pod
+   * @param avoided pods that match the incoming pod's anti-affinity
+   * @param wanted for each affinity term, the pods that match all affinity terms
    */
   private record Neighbours(Places guarded, Places avoided, List<Places> wanted) {
     static Neighbours none(PodInfo pod) {
@@ -126,7 +126,7 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
     for (int i = 0; i < pod.affinity().size(); i++) {
       String label = pod.affinity().get(i).getTopologyKey();
       String value = node.labels().get(label);
-      // The first of a group that wants to be together may start anywhere.
+      // The first pod of a group with affinity to itself may go to any domain.
       if (neighbours.wanted().get(i).at(label, value) == 0 && !(first && value != null)) {
         return Verdict.never("node(s) didn't match pod affinity rules");
       }
@@ -198,7 +198,7 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
     }
   }
 
-  /** Whether a term of one pod selects another. */
+  /** Returns whether a term of the owner pod matches the target pod. */
   private static boolean matches(
       PodAffinityTerm term, PodInfo owner, PodInfo target, Snapshot snapshot) {
     List<String> namespaces = term.getNamespaces();

@@ -11,12 +11,12 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
-/** Honours the pod's node selector and node affinity: the plugin NodeAffinity. */
+/** The NodeAffinity plugin, which applies the pod's node selector and node affinity. */
 public final class NodeAffinityRule implements FilterPlugin, ScorePlugin {
   private final @Nullable NodeAffinity added;
 
   /**
-   * @param added what every pod asks for besides its own wishes; null for nothing
+   * @param added a node affinity applied to every pod in addition to its own, or null
    */
   public NodeAffinityRule(@Nullable NodeAffinity added) {
     this.added = added;
@@ -45,7 +45,7 @@ public final class NodeAffinityRule implements FilterPlugin, ScorePlugin {
         || NodeSelectors.matchesAny(required.getNodeSelectorTerms(), node.node());
   }
 
-  /** Whether the node has what the pod requires of it. */
+  /** Returns whether the node matches the pod's node selector and required node affinity. */
   static boolean matches(PodInfo pod, NodeInfo node) {
     return NodeSelectors.matches(pod.pod().getSpec(), node.node());
   }

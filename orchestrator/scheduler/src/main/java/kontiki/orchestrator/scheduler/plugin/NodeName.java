@@ -5,7 +5,7 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Honours a node that the pod names itself. */
+/** Restricts a pod to the node in its {@code spec.nodeName}. */
 public final class NodeName implements FilterPlugin {
   @Override
   public String name() {

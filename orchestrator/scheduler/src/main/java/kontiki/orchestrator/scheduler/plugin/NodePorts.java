@@ -10,7 +10,7 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Keeps two pods from taking the same port of a node. */
+/** Rejects nodes on which one of the pod's host ports is already in use. */
 public final class NodePorts implements FilterPlugin {
   @Override
   public String name() {

@@ -8,13 +8,13 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Resources;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Keeps the sum of requests within what a node has, and compares nodes by what would be used. */
+/** Rejects nodes without enough allocatable resources, and scores nodes by utilization. */
 public final class NodeResourcesFit implements FilterPlugin, ScorePlugin {
   private final ResourceStrategy strategy;
   private final Set<String> ignored;
 
   /**
-   * @param ignored extended resources that others look after, by their names or their groups
+   * @param ignored the names or groups of extended resources that are managed elsewhere
    */
   public NodeResourcesFit(ResourceStrategy strategy, Set<String> ignored) {
     this.strategy = strategy;

@@ -7,7 +7,7 @@ import kontiki.orchestrator.client.Tolerations;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Keeps pods off nodes that are cordoned. */
+/** Rejects cordoned nodes. */
 public final class NodeUnschedulable implements FilterPlugin {
   private static final Taint CORDON =
       new TaintBuilder()

@@ -15,14 +15,14 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /**
- * Keeps to the number of volumes that a storage driver can give to a node, as its CSINode says. One
- * that several pods have counts once.
+ * Enforces the per-driver volume limit in the node's CSINode. A volume shared by several pods
+ * counts once.
  */
 public final class NodeVolumeLimits implements FilterPlugin {
   /**
-   * A volume that counts.
+   * A volume that counts toward the limit.
    *
-   * @param name tells it from others; one that is still to be made has that of its claim
+   * @param name a unique name; the PVC's name if the volume is not provisioned yet
    */
   private record Counted(String driver, String name) {}
 
@@ -49,7 +49,8 @@ public final class NodeVolumeLimits implements FilterPlugin {
               drivers.stream()
                   .allMatch(each -> {
                     long count = count(then, each);
-                    // A node that has too many already takes a pod that brings none.
+                    // A node that is already over the limit still accepts a pod that adds no
+                    // volumes.
                     return count == count(there, each)
                         || count <= storage.limit(each, node.name()).orElse(Integer.MAX_VALUE);
                   });
@@ -74,7 +75,7 @@ public final class NodeVolumeLimits implements FilterPlugin {
     return all;
   }
 
-  /** Empty for what no storage driver gives. */
+  /** Returns empty if the volume does not belong to a CSI driver. */
   private static Optional<Counted> counted(PersistentVolumeClaim claim, Snapshot.Storage storage) {
     Optional<PersistentVolume> volume = storage.volume(Claims.volumeName(claim));
     return volume.isPresent()

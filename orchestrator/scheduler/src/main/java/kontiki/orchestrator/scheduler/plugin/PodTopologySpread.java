@@ -20,9 +20,9 @@ import kontiki.orchestrator.scheduler.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads like pods evenly over places. Pods without constraints of their own are spread over nodes
- * and zones by the system's default, counted with the pods of the same service and owner. For one
- * thread, and one decision at a time.
+ * Spreads matching pods evenly across topology domains. Pods without constraints use the system
+ * defaults, which spread the pods of the same Service and controller across nodes and zones. Not
+ * thread-safe; handles one scheduling attempt at a time.
  */
 public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   private static final String HOSTNAME = "kubernetes.io/hostname";
@@ -33,7 +33,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   private final @Nullable List<TopologySpreadConstraint> defaults;
 
   /**
-   * @param defaults for pods that say nothing; null for the system's, by node and zone
+   * @param defaults the constraints for pods that have none; null for the system defaults
    */
   public PodTopologySpread(@Nullable List<TopologySpreadConstraint> defaults) {
     this.defaults = defaults == null ? null : List.copyOf(defaults);
@@ -73,7 +73,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     return Verdict.OK;
   }
 
-  /** How many like pods each place holds, among the places that the pod may use. */
+  /** The number of matching pods in each eligible domain, and the global minimum. */
   private record Count(TopologySpreadConstraint constraint, Map<String, Long> pods, long least) {
     static Count of(TopologySpreadConstraint constraint, Crowds crowds) {
       String key = constraint.getTopologyKey();
@@ -87,10 +87,10 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   }
 
   /**
-   * What each place that a pod may use holds.
+   * The totals for each eligible domain.
    *
-   * @param nodes how many nodes
-   * @param pods how many like pods
+   * @param nodes the number of nodes
+   * @param pods the number of matching pods
    */
   private record Crowds(Tally.Places nodes, Tally.Places pods) {
     static Crowds none() {
@@ -98,7 +98,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     }
   }
 
-  /** What the crowds of a pod depend on besides the nodes. */
+  /** The inputs of the cached totals, apart from the nodes. */
   private record Question(
       String namespace,
       TopologySpreadConstraint constraint,
@@ -133,7 +133,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   }
 
   /**
-   * @param keys the labels without which a node does not count
+   * @param keys the topology keys that a node must have to be counted
    */
   private Crowds crowds(
       PodInfo pod, TopologySpreadConstraint constraint, List<String> keys, Snapshot snapshot) {
@@ -194,7 +194,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
         .toList();
   }
 
-  /** Of the pod; where it has none, the defaults, counted with the pods of its kind. */
+  /** Returns the pod's constraints, or else the defaults with the selector of the pod's owners. */
   private List<TopologySpreadConstraint> constraints(PodInfo pod, Snapshot snapshot) {
     if (!own(pod).isEmpty() || (defaults != null && defaults.isEmpty())) {
       return own(pod);
@@ -223,7 +223,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   @Override
   public long[] score(PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes) {
     List<TopologySpreadConstraint> wishes = constraints(pod, snapshot, "ScheduleAnyway");
-    // The system's default spreads over nodes also where these have no zones.
+    // The system defaults spread across nodes even if the nodes have no zone label.
     List<String> keys = own(pod).isEmpty() && defaults == null ? List.of() : keys(wishes);
     if (keys.isEmpty()) {
       return compare(pod, snapshot, nodes, wishes, keys);

@@ -22,11 +22,11 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /**
- * The claims of a pod: those that have their volumes, and those that get them where the pod goes.
+ * The PVCs of a pod, split into bound ones and those that wait for the first consumer.
  *
- * @param bound what the node must reach: their volumes, and those that it is to clone
- * @param open waits for the choice of a node
- * @param problem why the pod can run nowhere now; empty for none
+ * @param bound the PVs that the node must be able to access, including clone sources
+ * @param open the PVCs that wait for a node to be selected
+ * @param problem why the pod cannot run on any node, or an empty string
  */
 public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String problem) {
   private static final String CONFLICT = "node(s) had volume node affinity conflict";
@@ -35,10 +35,10 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
   private static final String NOBODY = "kubernetes.io/no-provisioner";
 
   /**
-   * A claim that waits for the choice of a node.
+   * A PVC that waits for a node to be selected.
    *
-   * @param volumes that would suit it
-   * @param room whether there is some for a new one that a node reaches
+   * @param volumes the matching PVs
+   * @param room tests whether there is capacity to provision a volume for a node
    */
   public record Open(
       PersistentVolumeClaim claim,
@@ -47,21 +47,21 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
       Predicate<Node> room) {}
 
   /**
-   * What a claim gets on one node.
+   * The PV selected for a PVC on one node.
    *
-   * @param volume empty where one is to be made
+   * @param volume empty if a PV must be provisioned
    */
   public record Choice(PersistentVolumeClaim claim, Optional<PersistentVolume> volume) {}
 
-  /** What the claims get on one node, or why they do not. */
+  /** The bindings on one node, or the reason why the node is rejected. */
   public record Outcome(List<Choice> choices, String refusal) {}
 
-  /** Whether nothing has to be chosen any more. */
+  /** Returns whether all PVCs are bound. */
   public boolean isComplete() {
     return open.isEmpty();
   }
 
-  /** Sorts the claims of a pod. */
+  /** Classifies the PVCs of a pod. */
   public static PodVolumes of(PodInfo pod, Snapshot.Storage storage) {
     List<PersistentVolume> bound = new ArrayList<>();
     List<Open> open = new ArrayList<>();
@@ -95,14 +95,14 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
       }
       open.add(waiting(claim, of.get(), storage));
     }
-    // The smallest first, so that it does not take what another one needs.
+    // Match the smallest PVC first, so that it does not take a PV that a larger one needs.
     open.sort(Comparator.comparingLong(each -> Claims.bytes(each.claim())));
     return withSources(bound, open, storage);
   }
 
   private static Open waiting(
       PersistentVolumeClaim claim, StorageClass of, Snapshot.Storage storage) {
-    // A free volume does not have what a clone is to begin with.
+    // A clone cannot use an available PV, which would not contain the source's data.
     List<PersistentVolume> suiting =
         cloned(claim, of).isPresent()
             ? VolumeMatch.reserved(claim, storage.volumes()).stream().toList()
@@ -110,7 +110,7 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
     return new Open(claim, of, suiting, node -> storage.hasRoom(of, Claims.bytes(claim), node));
   }
 
-  /** The claim of which a node is to make a copy on its own disk. */
+  /** Returns the source PVC if this PVC is a clone on a node's local disk. */
   private static Optional<DataSource> cloned(PersistentVolumeClaim claim, StorageClass of) {
     return DataSource.of(claim)
         .filter(
@@ -130,7 +130,7 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
                 .flatMap(claim -> storage.volume(Claims.volumeName(claim)));
         if (volume.isEmpty()) {
           return hindered(
-              "persistentvolumeclaim \"%s\" is a clone of \"%s\", which is not there or not bound"
+              "persistentvolumeclaim \"%s\" is a clone of \"%s\", which does not exist or is not bound"
                   .formatted(each.claim().getMetadata().getName(), source.get().name()));
         }
         reached.add(volume.get());
@@ -174,7 +174,7 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
         : "persistentvolumeclaim \"" + name + "\" is being deleted";
   }
 
-  /** What the claims would get if the pod ran on a node. */
+  /** Returns how the PVCs would be bound if the pod ran on the node. */
   public Outcome on(Node node) {
     if (!bound.stream().allMatch(volume -> VolumeMatch.isReachedFrom(volume, node))) {
       return new Outcome(List.of(), CONFLICT);
@@ -189,7 +189,7 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
       List<PersistentVolume> left =
           each.volumes().stream().filter(volume -> !taken.contains(volume)).toList();
       String selected = Claims.annotation(each.claim().getMetadata(), Claims.SELECTED_NODE);
-      // Where one is being made already, nothing else is taken.
+      // If provisioning has already started, do not select another PV.
       Optional<PersistentVolume> volume =
           reserved.isPresent() || !selected.isEmpty()
               ? reserved

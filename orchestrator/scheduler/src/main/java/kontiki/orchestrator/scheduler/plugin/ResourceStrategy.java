@@ -7,18 +7,19 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Resources;
 
 /**
- * How nodes are compared by what would be used of them.
+ * Scores nodes by their resource utilization.
  *
- * @param shape how good each use is, from 0 to {@link ScorePlugin#MOST}, between two points a line
- * @param weights the resources that count, and how much
+ * @param shape a piecewise linear function from utilization to a score of 0 to {@link
+ *     ScorePlugin#MOST}
+ * @param weights the weight of each scored resource
  */
 public record ResourceStrategy(List<Point> shape, Map<String, Integer> weights) {
-  /** At this use, in percent, a node is worth so much. */
+  /** The score at a utilization, given in percent. */
   public record Point(int use, int score) {}
 
   private static final Map<String, Integer> EACH = Map.of("cpu", 1, "memory", 1);
 
-  /** The emptiest is the best. */
+  /** Prefers the least utilized node. */
   public static final ResourceStrategy LEAST_ALLOCATED = least(EACH);
 
   public ResourceStrategy {
@@ -30,7 +31,7 @@ public record ResourceStrategy(List<Point> shape, Map<String, Integer> weights) 
     return new ResourceStrategy(List.of(new Point(0, 100), new Point(100, 0)), weights);
   }
 
-  /** The fullest is the best, so that others can be given back. */
+  /** Prefers the most utilized node, so that other nodes can be scaled down. */
   public static ResourceStrategy most(Map<String, Integer> weights) {
     return new ResourceStrategy(List.of(new Point(0, 0), new Point(100, 100)), weights);
   }
@@ -52,7 +53,7 @@ public record ResourceStrategy(List<Point> shape, Map<String, Integer> weights) 
     return all == 0 ? 0 : sum / all;
   }
 
-  /** Of a node that is used beyond what it has. */
+  /** Returns the score of a node whose requests exceed its allocatable resources. */
   private long worst() {
     return shape.getLast().score();
   }

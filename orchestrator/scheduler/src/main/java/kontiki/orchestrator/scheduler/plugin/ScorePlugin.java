@@ -5,17 +5,17 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Says how good a node is for a pod. Implementations are pure and have no state. */
+/** Ranks the feasible nodes for a pod. Implementations are pure and stateless. */
 public interface ScorePlugin {
-  /** The best score of one plugin, before its weight. */
+  /** The highest score of a plugin, before weighting. */
   long MOST = 100;
 
   String name();
 
-  /** One score from 0 to {@link #MOST} for each of the nodes, in their order. */
+  /** Returns a score from 0 to {@link #MOST} for each node, in the same order. */
   long[] score(PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes);
 
-  /** Stretches scores so that the largest becomes {@link #MOST}. */
+  /** Scales the scores so that the largest becomes {@link #MOST}. */
   static long[] normalize(long[] scores, boolean smallIsGood) {
     long largest = 0;
     for (long score : scores) {

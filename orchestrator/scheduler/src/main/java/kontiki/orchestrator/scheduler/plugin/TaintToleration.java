@@ -9,7 +9,7 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Keeps pods off nodes with taints that they do not tolerate, and prefers nodes with fewer. */
+/** Rejects nodes with untolerated taints, and prefers nodes with fewer PreferNoSchedule taints. */
 public final class TaintToleration implements FilterPlugin, ScorePlugin {
   @Override
   public String name() {
@@ -24,7 +24,7 @@ public final class TaintToleration implements FilterPlugin, ScorePlugin {
         boolean counts =
             "NoSchedule".equals(taint.getEffect()) || "NoExecute".equals(taint.getEffect());
         if (counts && !Tolerations.tolerated(taint, tolerations)) {
-          // Not which: taints may say what users of the cluster are not to know.
+          // Do not name the taint: it may contain information that users must not see.
           return Verdict.never("node(s) had untolerated taint(s)");
         }
       }

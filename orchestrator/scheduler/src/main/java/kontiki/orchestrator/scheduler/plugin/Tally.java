@@ -10,17 +10,17 @@ import kontiki.orchestrator.scheduler.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums over all nodes, as one question asks for them. Replicas ask the same one after another, and
- * from one to the next a single node has changed: the last sums are kept, and only what is
- * different is counted again. For one thread, and one decision at a time.
+ * Caches sums over all nodes and updates them incrementally. Replicas are scheduled in sequence
+ * with the same key, and usually one node changes between them, so only changed nodes are
+ * recounted. Not thread-safe; handles one scheduling attempt at a time.
  *
- * @param <Q> all that the sums depend on besides the nodes
- * @param <S> the sums, which change
+ * @param <Q> the key: all inputs of the sums apart from the nodes
+ * @param <S> the mutable sums
  */
 final class Tally<Q, S> {
   private static final int MOST_KEPT = 16;
 
-  /** What a node adds to the sums, or takes away again. */
+  /** Adds or subtracts one node's contribution. */
   interface Part<S> {
     /**
      * @param sign 1 or -1
@@ -28,7 +28,7 @@ final class Tally<Q, S> {
     void add(S sums, NodeInfo node, int sign);
   }
 
-  /** What was counted last. The nodes of then are kept while there is room for them. */
+  /** The last sums, with the nodes they were computed from, which may be garbage collected. */
   private record Answer<S>(S sums, SoftReference<List<NodeInfo>> nodes) {}
 
   private final Map<Q, Answer<S>> kept =
@@ -39,22 +39,21 @@ final class Tally<Q, S> {
         }
       };
 
-  /** Forgets all sums. */
   void clear() {
     kept.clear();
   }
 
   /**
-   * The sums over a snapshot's nodes.
+   * Returns the sums over the nodes of a snapshot.
    *
-   * @return good for this decision
+   * @return valid only for the current scheduling attempt
    */
   S of(Q question, Snapshot snapshot, Supplier<S> empty, Part<S> part) {
     List<NodeInfo> nodes = snapshot.nodes();
     if (snapshot.imagined()) {
       return count(nodes, empty, part);
     }
-    // Removed first, so that sums that a failure leaves half corrected are not used again.
+    // Remove the entry first, so that an exception cannot leave partly updated sums in the cache.
     Answer<S> last = kept.remove(question);
     List<NodeInfo> before = last == null ? null : last.nodes().get();
     S sums =
@@ -81,11 +80,11 @@ final class Tally<Q, S> {
     return sums;
   }
 
-  /** An amount for each place: for one value of one topology label, such as one zone. */
+  /** A count for each topology domain, which is one value of a topology label, such as one zone. */
   static final class Places {
     private final Map<String, Map<String, Long>> amounts = new LinkedHashMap<>();
 
-    /** Adds to the place of a node, if it has such a label. What is zero is not there. */
+    /** Adds to the node's domain, if the node has the label. Zero counts are not stored. */
     void add(String label, NodeInfo node, long amount) {
       String value = node.labels().get(label);
       if (value == null || amount == 0) {
@@ -101,17 +100,17 @@ final class Tally<Q, S> {
       return amounts.values().stream().allMatch(Map::isEmpty);
     }
 
-    /** By the values of a label. */
+    /** Returns the counts by label value. */
     Map<String, Long> of(String label) {
       return amounts.getOrDefault(label, Map.of());
     }
 
-    /** What there is where a node is, for one label. */
+    /** Returns the count of one domain. */
     long at(String label, @Nullable String value) {
       return value == null ? 0 : of(label).getOrDefault(value, 0L);
     }
 
-    /** What there is where a node is, for all labels together. */
+    /** Returns the sum over all domains of the node. */
     long at(NodeInfo node) {
       long sum = 0;
       for (Map.Entry<String, Map<String, Long>> one : amounts.entrySet()) {
@@ -120,7 +119,7 @@ final class Tally<Q, S> {
       return sum;
     }
 
-    /** Whether anything is where a node is. */
+    /** Returns whether any domain of the node has a non-zero count. */
     boolean touch(NodeInfo node) {
       for (String label : amounts.keySet()) {
         if (at(label, node.labels().get(label)) != 0) {

@@ -2,19 +2,19 @@ package kontiki.orchestrator.scheduler.plugin;
 
 import java.util.List;
 
-/** Whether a pod may run on a node. */
+/** The result of running a filter plugin on a node. */
 public sealed interface Verdict {
   Verdict OK = new Fits();
 
-  /** It may. */
+  /** The pod can run on the node. */
   record Fits() implements Verdict {}
 
   /**
-   * It may not.
+   * The pod cannot run on the node.
    *
-   * @param reasons why, in Kubernetes' words
+   * @param reasons the reasons, worded as in kube-scheduler
    * @param resolvable whether removing pods from the node could help
-   * @param isOfPod whether the reasons are the pod's own, the same on every node
+   * @param isOfPod whether the reasons depend only on the pod, and so apply to every node
    */
   record Refused(List<String> reasons, boolean resolvable, boolean isOfPod) implements Verdict {
     public Refused {
@@ -26,17 +26,17 @@ public sealed interface Verdict {
     }
   }
 
-  /** Refused for what other pods take. */
+  /** Rejects the node because of the pods on it. Preemption may help. */
   static Verdict refused(String reason) {
     return new Refused(List.of(reason), true);
   }
 
-  /** Refused for what the node is. */
+  /** Rejects the node for a reason that preemption cannot resolve. */
   static Verdict never(String reason) {
     return new Refused(List.of(reason), false);
   }
 
-  /** Refused for what the pod is, on every node. */
+  /** Rejects every node because of the pod itself. */
   static Verdict nowhere(String reason) {
     return new Refused(List.of(reason), false, true);
   }

@@ -4,7 +4,7 @@ import java.util.Set;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Keeps a pod to the nodes that reach its volumes, or where its claims can get some. */
+/** Restricts a pod to nodes that can access its PVs and on which its unbound PVCs can be bound. */
 public final class VolumeBinding implements FilterPlugin {
   @Override
   public String name() {

@@ -8,7 +8,7 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Keeps a claim of the access mode ReadWriteOncePod to one pod in the whole cluster. */
+/** Ensures that at most one pod in the cluster uses a ReadWriteOncePod PVC. */
 public final class VolumeRestrictions implements FilterPlugin {
   private static final String TAKEN =
       "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access"
@@ -42,7 +42,7 @@ public final class VolumeRestrictions implements FilterPlugin {
     return node ->
         hasOne.test(node)
             ? Verdict.refused(TAKEN)
-            // No room that is made on this node would help.
+            // The PVC is in use on another node, so preemption on this one cannot help.
             : taken.stream().allMatch(node.name()::equals) ? Verdict.OK : Verdict.never(TAKEN);
   }
 

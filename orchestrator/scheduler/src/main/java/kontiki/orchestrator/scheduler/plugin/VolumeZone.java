@@ -10,9 +10,9 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot;
 
-/** Keeps pods in the zones and regions of their volumes, which old volumes name in their labels. */
+/** Restricts a pod to the zones and regions in the labels of its PVs, which older PVs use. */
 public final class VolumeZone implements FilterPlugin {
-  /** What a volume's label may say, and a node's. */
+  /** Maps each topology label to its beta or GA equivalent. */
   private static final Map<String, String> PLACES =
       Map.of(
           "topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone",
@@ -20,7 +20,7 @@ public final class VolumeZone implements FilterPlugin {
           "failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone",
           "failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region");
 
-  /** Between the zones of a volume that is in several. */
+  /** Separates the zones in the label of a multi-zone volume. */
   private static final String AND = "__";
 
   @Override
@@ -53,7 +53,7 @@ public final class VolumeZone implements FilterPlugin {
 
   private static boolean isThere(NodeInfo node, Map<String, Set<String>> wanted) {
     Map<String, String> labels = node.labels();
-    // A node that names no place at all is one of a cluster without zones.
+    // A node without any topology label belongs to a cluster without zones.
     return PLACES.keySet().stream().noneMatch(labels::containsKey)
         || wanted.entrySet().stream()
             .allMatch(each -> {

@@ -1,3 +1,5 @@
-/** The rules of placement, one class a plugin of Kubernetes' scheduler framework. Pure. */
+/**
+ * The filter and score plugins, one class per plugin of the Kubernetes scheduling framework. Pure.
+ */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.scheduler.plugin;

@@ -9,9 +9,9 @@ import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * The plug-ins of one profile: those that are on by default, without and with what the file says of
- * each step. Steps that a plug-in prepares itself with have no switch of their own here. One
- * thread.
+ * Computes a profile's plugins from the defaults and the enabled and disabled lists of each
+ * extension point. Preparatory extension points such as preFilter cannot be configured separately.
+ * Not thread-safe.
  */
 final class PluginChoice {
   private static final String ALL = "*";
@@ -41,7 +41,7 @@ final class PluginChoice {
           "NodeResourcesBalancedAllocation", 1,
           "ImageLocality", 1);
 
-  /** On by default too; what they do is no step of its own here. */
+  /** Also enabled by default, but built into the scheduler rather than implemented as plugins. */
   private static final Set<String> OTHERS =
       Set.of("SchedulingGates", "PrioritySort", "DefaultBinder");
 
@@ -63,7 +63,7 @@ final class PluginChoice {
   private boolean preempts = true;
 
   /**
-   * @param at where it stands in the file
+   * @param at the field path in the file, for error messages
    */
   void read(JsonObject plugins, String at) {
     List<String> known = new ArrayList<>(STEPS);
@@ -92,7 +92,7 @@ final class PluginChoice {
             || name.equals(PREEMPTION)
             || (mayBeAll && name.equals(ALL));
     if (!known) {
-      throw SchedulerFile.wrong(at, "there is no plug-in \"" + name + "\"");
+      throw SchedulerFile.wrong(at, "unknown plugin \"" + name + "\"");
     }
     return name;
   }

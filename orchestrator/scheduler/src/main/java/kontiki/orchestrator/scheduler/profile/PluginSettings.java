@@ -16,7 +16,7 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.scheduler.plugin.ResourceStrategy;
 import org.jspecify.annotations.Nullable;
 
-/** What a profile says of single plug-ins: its list {@code pluginConfig}. */
+/** Parses the {@code pluginConfig} list of a profile. */
 final class PluginSettings {
   private PluginSettings() {}
 
@@ -44,10 +44,10 @@ final class PluginSettings {
         neighbours, at, List.of("hardPodAffinityWeight", "ignorePreferredTermsOfExistingPods"));
     JsonObject preemption = take(args, "DefaultPreemption");
     onlyKnows(preemption, at, List.of("minCandidateNodesPercentage", "minCandidateNodesAbsolute"));
-    // Its patience with volumes: there are none to wait for.
+    // The bind timeout does not apply, because the scheduler does not block on volume binding.
     args.remove("VolumeBinding");
     if (!args.isEmpty()) {
-      throw wrong(at, "there is no plug-in with settings " + args.keySet());
+      throw wrong(at, "unknown or non-configurable plugins " + args.keySet());
     }
     JsonObject added = affinity.object("addedAffinity");
     return new Profile.Settings(
@@ -91,11 +91,11 @@ final class PluginSettings {
               shape(strategy.ensureObject("requestedToCapacityRatio"), at + ".shape"), weights);
       default ->
           throw wrong(
-              at + ".type", "it must be LeastAllocated, MostAllocated or RequestedToCapacityRatio");
+              at + ".type", "must be LeastAllocated, MostAllocated or RequestedToCapacityRatio");
     };
   }
 
-  /** Scores go from 0 to 10 in the file. */
+  /** Parses the shape, whose scores range from 0 to 10 in the file. */
   private static List<ResourceStrategy.Point> shape(JsonObject ratio, String at) {
     List<ResourceStrategy.Point> shape = new ArrayList<>();
     long before = -1;
@@ -103,18 +103,19 @@ final class PluginSettings {
       long use = point.integer("utilization", 0);
       long score = point.integer("score", 0);
       if (use <= before || use > 100 || score < 0 || score > 10) {
-        throw wrong(at, "utilization must rise from 0 to 100, score be between 0 and 10");
+        throw wrong(
+            at, "utilization must be increasing and between 0 and 100, and score between 0 and 10");
       }
       before = use;
       shape.add(new ResourceStrategy.Point((int) use, (int) score * 10));
     }
     if (shape.isEmpty()) {
-      throw wrong(at, "at least one point is needed");
+      throw wrong(at, "at least one point is required");
     }
     return shape;
   }
 
-  /** Processor and memory, each as much as the other, where nothing is said. */
+  /** Defaults to equal weights for CPU and memory. */
   private static Map<String, Integer> weights(List<JsonObject> resources, String at) {
     Map<String, Integer> weights = new LinkedHashMap<>();
     for (JsonObject one : resources) {

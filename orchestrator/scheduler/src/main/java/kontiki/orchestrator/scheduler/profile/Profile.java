@@ -9,12 +9,12 @@ import kontiki.orchestrator.scheduler.plugin.ResourceStrategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How pods are placed that ask for one scheduler's name.
+ * The scheduling configuration for one schedulerName.
  *
- * @param filters the plug-ins that may refuse a node
- * @param weights the plug-ins that compare nodes, and how much each counts
- * @param preempts whether pods may displace less important ones
- * @param percentage how many of a large cluster's nodes are compared; 0 for as many as seem enough
+ * @param filters the enabled filter plugins
+ * @param weights the enabled score plugins with their weights
+ * @param preempts whether preemption is enabled
+ * @param percentage the percentageOfNodesToScore; 0 selects an adaptive value
  */
 public record Profile(
     String name,
@@ -31,13 +31,13 @@ public record Profile(
   }
 
   /**
-   * Settings of single plug-ins.
+   * The arguments of individual plugins.
    *
-   * @param fit how resources are compared (NodeResourcesFit)
-   * @param ignored resources, and groups of them, that are left to others (NodeResourcesFit)
-   * @param balanced the resources that should be used in like parts
-   * @param spread how pods are spread that say nothing themselves; null for by service and owner
-   * @param affinity what every pod asks of its node besides its own wishes
+   * @param fit the scoring strategy of NodeResourcesFit
+   * @param ignored the resources and resource groups that NodeResourcesFit ignores
+   * @param balanced the resources that should be evenly utilized
+   * @param spread the default topology spread constraints; null for the system defaults
+   * @param affinity a node affinity applied to every pod in addition to its own
    */
   public record Settings(
       ResourceStrategy fit,
@@ -64,21 +64,21 @@ public record Profile(
   }
 
   /**
-   * Of InterPodAffinity.
+   * The arguments of InterPodAffinity.
    *
-   * @param required how much it counts that a pod which is there demands the new one near it
-   * @param ignoresPresent whether the mere wishes of pods that are there do not count
+   * @param required the score weight of an existing pod's required affinity to the incoming pod
+   * @param ignoresPresent whether to ignore the preferred terms of existing pods
    */
   public record Neighbours(int required, boolean ignoresPresent) {}
 
-  /** Of DefaultPreemption: on how many nodes the loss is compared, at least. */
+  /** The arguments of DefaultPreemption: the minimum number of candidate nodes to compare. */
   public record Candidates(int percentage, int absolute) {
     public int of(int nodes) {
       return Math.clamp((long) nodes * percentage / 100, Math.min(absolute, nodes), nodes);
     }
   }
 
-  /** With everything that Kubernetes has on by default. */
+  /** Returns a profile with the default plugins of kube-scheduler. */
   public static Profile of(String name) {
     return new PluginChoice().profile(name, 0, Settings.DEFAULT);
   }

@@ -18,9 +18,8 @@ import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.LeaderElector;
 
 /**
- * A {@code KubeSchedulerConfiguration} of kubescheduler.config.k8s.io: what it says of profiles and
- * waits. What may stand in such a file and has no counterpart here is refused by name, but for
- * limits on requests and threads, which this scheduler does not need.
+ * A parsed {@code KubeSchedulerConfiguration} (kubescheduler.config.k8s.io). Unsupported fields are
+ * rejected by name, except for request and thread limits, which this scheduler does not need.
  */
 public record SchedulerFile(
     Optional<Path> kubeconfig,
@@ -48,7 +47,7 @@ public record SchedulerFile(
     profiles = List.copyOf(profiles);
   }
 
-  /** What counts without a file, for pods that ask for one scheduler's name. */
+  /** Returns the default configuration, with one profile of the given name. */
   public static SchedulerFile none(String name) {
     return new SchedulerFile(
         Optional.empty(),
@@ -59,7 +58,7 @@ public record SchedulerFile(
   }
 
   /**
-   * @throws IOException saying what is wrong with the file, and where
+   * @throws IOException if the file is invalid; the message names the field
    */
   public static SchedulerFile load(Path file) throws IOException {
     byte[] text = Files.readAllBytes(file);
@@ -75,11 +74,11 @@ public record SchedulerFile(
     try {
       file = Yaml.parseObject(text, JsonLimits.REQUEST, field -> {});
     } catch (TreeSyntaxException e) {
-      throw new IllegalArgumentException("not YAML: " + e.getMessage(), e);
+      throw new IllegalArgumentException("invalid YAML: " + e.getMessage(), e);
     }
     String kind = "KubeSchedulerConfiguration";
     if (!file.string("apiVersion", "").startsWith(GROUP) || !file.string("kind", "").equals(kind)) {
-      throw new IllegalArgumentException("it must have apiVersion: " + GROUP + "v1, kind: " + kind);
+      throw new IllegalArgumentException("expected apiVersion: " + GROUP + "v1, kind: " + kind);
     }
     file.remove("apiVersion");
     file.remove("kind");
@@ -96,14 +95,14 @@ public record SchedulerFile(
     Set<String> names = new HashSet<>();
     for (Profile profile : profiles) {
       if (!names.add(profile.name())) {
-        throw wrong("profiles", "two have the schedulerName " + profile.name());
+        throw wrong("profiles", "duplicate schedulerName " + profile.name());
       }
     }
     String kubeconfig = file.stringAt("clientConnection", "kubeconfig");
     Duration first = seconds(file, "podInitialBackoffSeconds", 1);
     Duration most = seconds(file, "podMaxBackoffSeconds", 10);
     if (most.compareTo(first) < 0) {
-      throw wrong("podMaxBackoffSeconds", "it must not be less than podInitialBackoffSeconds");
+      throw wrong("podMaxBackoffSeconds", "must not be less than podInitialBackoffSeconds");
     }
     boolean given = kubeconfig != null && !kubeconfig.isEmpty();
     return new SchedulerFile(
@@ -128,7 +127,7 @@ public record SchedulerFile(
             "resourceName",
             "resourceNamespace"));
     if (!said.string("resourceLock", "leases").equals("leases")) {
-      throw wrong(at + ".resourceLock", "it must be leases");
+      throw wrong(at + ".resourceLock", "must be leases");
     }
     return new ElectedProcess.Settings(
         !Boolean.FALSE.equals(said.get("leaderElect")),
@@ -144,7 +143,7 @@ public record SchedulerFile(
   private static Duration duration(JsonObject said, String key, String otherwise) {
     Long nanos = GoDuration.parse(said.string(key, otherwise));
     if (nanos == null || nanos <= 0) {
-      throw wrong("leaderElection." + key, "it must be a duration as " + otherwise);
+      throw wrong("leaderElection." + key, "must be a positive duration such as " + otherwise);
     }
     return Duration.ofNanos(nanos);
   }
@@ -152,7 +151,7 @@ public record SchedulerFile(
   private static Duration seconds(JsonObject file, String key, long otherwise) {
     long seconds = file.integer(key, otherwise);
     if (seconds < 1 || seconds > Duration.ofDays(1).toSeconds()) {
-      throw wrong(key, "it must be between 1 and a day's seconds");
+      throw wrong(key, "must be between 1 and 86400");
     }
     return Duration.ofSeconds(seconds);
   }
@@ -160,7 +159,7 @@ public record SchedulerFile(
   private static int percentage(JsonObject object, String at) {
     long percentage = object.integer("percentageOfNodesToScore", 0);
     if (percentage < 0 || percentage > 100) {
-      throw wrong(at + "percentageOfNodesToScore", "it must be between 0 and 100");
+      throw wrong(at + "percentageOfNodesToScore", "must be between 0 and 100");
     }
     return (int) percentage;
   }
@@ -184,7 +183,7 @@ public record SchedulerFile(
   static void onlyKnows(JsonObject object, String at, List<String> keys) {
     for (String key : object.keys()) {
       if (!keys.contains(key)) {
-        throw wrong((at.isEmpty() ? "" : at + ".") + key, "this scheduler does not know that");
+        throw wrong((at.isEmpty() ? "" : at + ".") + key, "unknown or unsupported field");
       }
     }
   }

@@ -1,3 +1,3 @@
-/** What an operator chooses for each scheduler's name: plug-ins, weights, settings. */
+/** Scheduler configuration: profiles with their plugins, weights and arguments. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.scheduler.profile;
