@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** An object as read from the server, with its resource. */
 record ApiObject(Discovery.Resource resource, JsonObject json) {
 
-  /** Reads one object of the session's namespace. */
+  /** Gets one object in the session's namespace. */
   static ApiObject get(Session session, Discovery.Resource resource, String name) {
     return new ApiObject(resource, session.get(resource.path(session.namespace(), name)));
   }
@@ -23,7 +23,7 @@ record ApiObject(Discovery.Resource resource, JsonObject json) {
         .toList();
   }
 
-  /** Reads what {@code TYPE [NAME...]} or {@code TYPE/NAME...} refers to. */
+  /** Gets the objects specified by {@code TYPE [NAME...]} or {@code TYPE/NAME...}. */
   static List<ApiObject> find(Session session, List<String> words, @Nullable String selector) {
     List<ApiObject> found = new ArrayList<>();
     for (Target target : Target.parse(session.discovery(), words)) {
@@ -46,7 +46,7 @@ record ApiObject(Discovery.Resource resource, JsonObject json) {
     return Documents.name(json);
   }
 
-  /** Empty for a cluster-scoped object. */
+  /** Returns an empty string for a cluster-scoped object. */
   String namespace() {
     return string("metadata", "namespace");
   }
@@ -55,27 +55,27 @@ record ApiObject(Discovery.Resource resource, JsonObject json) {
     return resource.path(namespace(), name());
   }
 
-  /** False for a later object of the same name. */
+  /** Returns false if the object was deleted and recreated with the same name. */
   boolean hasSameUid(ApiObject other) {
     return string("metadata", "uid").equals(other.string("metadata", "uid"));
   }
 
-  /** A string field; empty if it is not set. */
+  /** Returns a string field, or an empty string if it is not set. */
   String string(String... path) {
     return Objects.requireNonNullElse(json.stringAt(path), "");
   }
 
-  /** An integer field; 0 if it is not set. */
+  /** Returns an integer field, or 0 if it is not set. */
   long number(String... path) {
     return Objects.requireNonNullElse(json.integerAt(path), 0L);
   }
 
-  /** An object field; empty if it is not set. */
+  /** Returns an object field, or an empty object if it is not set. */
   JsonObject object(String... path) {
     return Objects.requireNonNullElseGet(json.objectAt(path), JsonObject::new);
   }
 
-  /** The status condition of a type, ignoring case; empty if there is none. */
+  /** Returns the status condition of a type, ignoring case, or an empty object. */
   JsonObject condition(String type) {
     return object("status").objects("conditions").stream()
         .filter(condition -> type.equalsIgnoreCase(condition.string("type")))
@@ -84,9 +84,9 @@ record ApiObject(Discovery.Resource resource, JsonObject json) {
   }
 
   /**
-   * The label selector of a workload or Service, as the value of {@code -l}.
+   * Returns the label selector of a workload or Service, in the syntax of {@code -l}.
    *
-   * @throws IllegalArgumentException when the object selects no pods
+   * @throws IllegalArgumentException if the object has no pod selector
    */
   String selector() {
     JsonObject selector = object("spec", "selector");

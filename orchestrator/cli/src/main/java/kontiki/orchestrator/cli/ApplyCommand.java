@@ -13,14 +13,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code kontiki ctl apply}: makes objects be as files say, by server-side apply (KEP-555), so that
- * fields which others own are left alone and a conflict is told.
+ * {@code kontiki ctl apply}: applies manifests with server-side apply (KEP-555), which preserves
+ * fields owned by other managers and reports conflicts.
  */
 @Command(
     name = "apply",
     mixinStandardHelpOptions = true,
     preprocessor = VerbPreprocessor.class,
-    description = "Make objects be as files say (server-side apply).",
+    description = "Create or update objects from manifests (server-side apply).",
     footer = {
       "",
       "Examples:",
@@ -33,13 +33,15 @@ final class ApplyCommand implements Callable<Integer> {
   @Mixin private final FileOptions files = new FileOptions();
   @Mixin private final WriteOptions write = new WriteOptions();
 
-  @Option(names = "--force-conflicts", description = "Take fields over that another manager owns.")
+  @Option(
+      names = "--force-conflicts",
+      description = "Take ownership of fields that another manager owns.")
   private boolean force;
 
   @Option(
       names = "--field-manager",
       paramLabel = "NAME",
-      description = "The name under which fields are owned (default: kontiki).")
+      description = "The field manager name (default: kontiki).")
   private String manager = "kontiki";
 
   @Override
@@ -60,7 +62,7 @@ final class ApplyCommand implements Callable<Integer> {
     String namespace = Documents.namespace(session, document, resource, cluster.namesNamespace());
     String name = Documents.name(document);
     if (name.isEmpty()) {
-      throw new IllegalArgumentException("an object that is applied must have metadata.name");
+      throw new IllegalArgumentException("metadata.name is required to apply an object");
     }
     String path = resource.path(namespace, name);
     JsonObject before = existing(session, path);
@@ -78,7 +80,7 @@ final class ApplyCommand implements Callable<Integer> {
     return after;
   }
 
-  /** A dry run keeps the resource version, so there the content is compared. */
+  /** A dry run does not change the resourceVersion, so it compares the content instead. */
   private boolean isSame(JsonObject before, JsonObject after) {
     return write.isDryRun()
         ? before.equals(after)
@@ -87,7 +89,7 @@ final class ApplyCommand implements Callable<Integer> {
             after.stringAt("metadata", "resourceVersion"));
   }
 
-  /** The object before the change; null if there is none. */
+  /** Returns the live object, or null if it does not exist. */
   private static @Nullable JsonObject existing(Session session, String path) {
     try {
       return session.get(path);

@@ -16,8 +16,8 @@ final class Arguments {
   private Arguments() {}
 
   /**
-   * The words after {@code --}, exactly as typed. Picocli would replace a word such as {@code
-   * @body.json} with the content of that file.
+   * Returns the arguments after {@code --}, exactly as typed. Picocli would replace an argument
+   * such as {@code @body.json} with the content of that file.
    *
    * @param positional all positional arguments of the command
    * @param names how many of them must come before {@code --}
@@ -36,7 +36,7 @@ final class Arguments {
     return dashes < 0 ? List.of() : words.subList(dashes + 1, words.size());
   }
 
-  /** Splits {@code KEY=VALUE}. The error leaves the text out, because it may be a secret. */
+  /** Splits {@code KEY=VALUE}. The error omits the text, because it may be a secret. */
   static Map.Entry<String, String> pair(String flag, String text) {
     int equals = text.indexOf('=');
     if (equals < 1) {

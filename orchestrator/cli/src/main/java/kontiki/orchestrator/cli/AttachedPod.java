@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 
-/** Follows the first container of a new pod from its start to its exit, for {@code run}. */
+/** Attaches to the first container of a new pod and waits for it to exit, for {@code run}. */
 final class AttachedPod {
   /** How long the kubelet may take to report that a container has exited. */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);

@@ -13,22 +13,22 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is different between two versions of an object, field by field. Items of lists are told
- * apart by their names, where all have one. What a Secret holds is not shown. Pure.
+ * Computes the field-level differences between two versions of an object. List items are matched by
+ * name if all of them have one. Secret values are redacted. Pure.
  */
 final class Changes {
-  /** The server keeps these; they tell of every write alike. */
+  /** Server-managed fields that change on most writes. */
   private static final Set<String> ITS_OWN =
       Set.of("metadata.managedFields", "metadata.resourceVersion", "metadata.generation");
 
   private static final List<String> NAMES = List.of("name", "type", "key", "ip");
 
   /**
-   * One field.
+   * A change to one field.
    *
-   * @param path as {@code spec.template.spec.containers[web].image}
-   * @param before null where it was not there
-   * @param now null where it is gone
+   * @param path for example {@code spec.template.spec.containers[web].image}
+   * @param before null if the field was added
+   * @param now null if the field was removed
    */
   record Change(String path, @Nullable Object before, @Nullable Object now) {
     @Override
@@ -63,7 +63,7 @@ final class Changes {
     return list;
   }
 
-  /** An annotation can hold all of a Secret: what was applied. */
+  /** Also redacts annotations, because last-applied-configuration can contain the whole Secret. */
   private static Change hidden(Change change) {
     boolean tells =
         change.path().startsWith("data")
@@ -113,7 +113,7 @@ final class Changes {
     }
   }
 
-  /** The items by their names; fewer than there are where some have none. */
+  /** Indexes the items by name, omitting those without one. */
   private static Map<String, Object> named(JsonArray list) {
     Map<String, Object> out = new LinkedHashMap<>();
     for (Object item : list) {

@@ -15,10 +15,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Claims with who uses them, where they are, and what room is left: a table as servers make them.
- * Pure.
- */
+/** Builds a meta.k8s.io Table of PVCs with their pods, nodes and free space. Pure. */
 final class ClaimTable {
   private static final String NONE = "<none>";
   private static final String[] UNITS = {"", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"};
@@ -29,8 +26,8 @@ final class ClaimTable {
   private final Map<String, JsonObject> figures = new HashMap<>();
 
   /**
-   * @param volumes all PersistentVolumes that are known
-   * @param pods of the claims' namespaces
+   * @param volumes all known PVs
+   * @param pods the pods in the namespaces of the PVCs
    */
   ClaimTable(Collection<JsonObject> volumes, Collection<JsonObject> pods) {
     volumes.forEach(volume -> this.volumes.put(name(volume), volume));
@@ -49,7 +46,7 @@ final class ClaimTable {
     return key(claim.stringAt("metadata", "namespace"), name(claim));
   }
 
-  /** Whoever is over has given its volumes back. */
+  /** Completed pods no longer use their volumes. */
   private static boolean isActive(JsonObject pod) {
     String phase = pod.stringAt("status", "phase");
     return !"Succeeded".equals(phase) && !"Failed".equals(phase);
@@ -72,14 +69,14 @@ final class ClaimTable {
     }
   }
 
-  /** The nodes on which claims are in use: these know what room is left. */
+  /** Returns the nodes on which PVCs are in use, whose kubelets report the free space. */
   SortedSet<String> nodes() {
     return nodes.values().stream()
         .flatMap(Collection::stream)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Adds what a node says of its pods (Kubernetes' summary API v1alpha1). */
+  /** Adds the volume stats from a kubelet's Summary API (v1alpha1) response. */
   void addFigures(JsonObject summary) {
     for (JsonObject pod : summary.objects("pods")) {
       for (JsonObject volume : pod.objects("volume")) {
@@ -91,7 +88,7 @@ final class ClaimTable {
     }
   }
 
-  /** The table, for {@link TableText}. */
+  /** Returns the table, to be printed by {@link TableText}. */
   JsonObject of(List<JsonObject> claims) {
     JsonArray rows = new JsonArray();
     for (JsonObject claim : claims) {
@@ -135,7 +132,7 @@ final class ClaimTable {
     return bytes == null ? "-" : bytes(bytes);
   }
 
-  /** Where a volume that nobody uses can be used, if not everywhere. */
+  /** Returns the nodes or zones in the PV's node affinity, shown for a PVC that no pod uses. */
   private List<String> places(JsonObject claim) {
     JsonObject volume = volumes.get(String.valueOf(claim.stringAt("spec", "volumeName")));
     JsonObject required =
@@ -151,7 +148,7 @@ final class ClaimTable {
     return places;
   }
 
-  /** As a quantity that people read: {@code 812Mi}, {@code 1.4Gi}. */
+  /** Formats a size as a readable quantity, such as {@code 812Mi} or {@code 1.4Gi}. */
   static String bytes(long bytes) {
     double left = bytes;
     int unit = 0;

@@ -12,11 +12,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl claims}: where data is, who uses it, and how much room is left for it. */
+/** {@code kontiki ctl claims}: lists PVCs with their pods, nodes and free space. */
 @Command(
     name = "claims",
     mixinStandardHelpOptions = true,
-    description = "Show claims with their pods and nodes, and the room left on their volumes.",
+    description = "List PVCs with their pods, nodes and free space.",
     footer = {"", "Examples:", "  kontiki ctl claims", "  kontiki ctl claims -A"})
 final class ClaimsCommand implements Callable<Integer> {
   private static final String JSON = "application/json";
@@ -26,7 +26,7 @@ final class ClaimsCommand implements Callable<Integer> {
 
   @Option(
       names = {"-A", "--all-namespaces"},
-      description = "In all namespaces.")
+      description = "List PVCs in all namespaces.")
   private boolean allNamespaces;
 
   @Override
@@ -40,7 +40,7 @@ final class ClaimsCommand implements Callable<Integer> {
       PrintWriter err = spec.commandLine().getErr();
       if (claims.isEmpty()) {
         err.println(
-            "No claims found" + (allNamespaces ? "" : " in " + session.namespace() + " namespace"));
+            "No PVCs found" + (allNamespaces ? "" : " in " + session.namespace() + " namespace"));
         return 0;
       }
       ClaimTable table = new ClaimTable(volumes(session, err), list(session, root + "pods"));
@@ -49,7 +49,7 @@ final class ClaimsCommand implements Callable<Integer> {
           String path = "/api/v1/nodes/" + Session.escaped(node) + "/proxy/stats/summary";
           table.addFigures(session.get(path, JSON));
         } catch (ApiException silent) {
-          err.println("not known what room volumes on " + node + " have: " + silent.getMessage());
+          err.println("cannot get the volume stats of node " + node + ": " + silent.getMessage());
         }
       }
       PrintWriter out = spec.commandLine().getOut();
@@ -65,7 +65,7 @@ final class ClaimsCommand implements Callable<Integer> {
     return session.get(path, JSON).objects("items");
   }
 
-  /** They belong to no namespace, so that not everybody may see them. */
+  /** Lists the PVs. They are cluster-scoped, so the user may not be allowed to list them. */
   private static List<JsonObject> volumes(Session session, PrintWriter err) {
     try {
       return list(session, "/api/v1/persistentvolumes");
@@ -73,7 +73,8 @@ final class ClaimsCommand implements Callable<Integer> {
       if (!refused.isForbidden()) {
         throw refused;
       }
-      err.println("not known where volumes without pods are: " + refused.getMessage());
+      err.println(
+          "cannot list PVs, so the nodes of unused PVCs are unknown: " + refused.getMessage());
       return List.of();
     }
   }

@@ -7,40 +7,39 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that say which cluster a command talks to, as whom, and in which namespace. */
+/** The options that select the cluster, the user and the namespace of a command. */
 public final class ClusterOptions {
   @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
 
   @Option(
       names = {"-n", "--namespace"},
       paramLabel = "NAME",
-      description = "The namespace (default: the context's).")
+      description = "The namespace (default: that of the current context).")
   private @Nullable String namespace;
 
-  /** Filled by the command line. */
+  /** Creates the options, which picocli populates. */
   public ClusterOptions() {}
 
   /**
-   * Reads the kubeconfig.
+   * Loads the kubeconfig.
    *
-   * @throws IOException when there is none, or none that can be used; the message says which file
-   *     was looked at
+   * @throws IOException if it is missing or invalid; the message names the file
    */
   public KubeConfig load() throws IOException {
     return kubeconfig.load();
   }
 
-  /** The namespace of what names none itself. */
+  /** Returns the namespace for objects that do not specify one. */
   public String namespace(KubeConfig config) {
     return namespace == null ? config.connection().namespace() : namespace;
   }
 
-  /** Whether the user named a namespace, as opposed to taking the context's. */
+  /** Returns whether the namespace was given by a flag rather than by the context. */
   boolean namesNamespace() {
     return namespace != null;
   }
 
-  /** Writes the namespace into a new object if the user named one, as kubectl does. */
+  /** Sets the namespace of a new object if the flag was given, as kubectl does. */
   void setNamespace(JsonObject object) {
     if (namespace != null) {
       object.ensureObject("metadata").put("namespace", namespace);
@@ -48,10 +47,9 @@ public final class ClusterOptions {
   }
 
   /**
-   * Connects; the caller closes the session.
+   * Opens a session, which the caller must close.
    *
-   * @throws IOException when there is no kubeconfig, or none that can be used; the message says
-   *     which file was looked at
+   * @throws IOException if the kubeconfig is missing or invalid; the message names the file
    */
   Session open() throws IOException {
     KubeConfig config = load();

@@ -7,7 +7,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code kontiki ctl create}: creates the objects of files, or one object from flags. */
+/** {@code kontiki ctl create}: creates objects from manifests, or one object from flags. */
 @Command(
     name = "create",
     mixinStandardHelpOptions = true,

@@ -87,10 +87,16 @@ final class CreateSecretCommand {
     @Option(names = "--docker-server", paramLabel = "HOST", description = "Default: Docker Hub.")
     private String server = "https://index.docker.io/v1/";
 
-    @Option(names = "--docker-username", paramLabel = "NAME", description = "The user.")
+    @Option(
+        names = "--docker-username",
+        paramLabel = "NAME",
+        description = "The registry user name.")
     private String username = "";
 
-    @Option(names = "--docker-password", paramLabel = "TEXT", description = "Password or token.")
+    @Option(
+        names = "--docker-password",
+        paramLabel = "TEXT",
+        description = "The registry password or token.")
     private String password = "";
 
     @Option(names = "--docker-email", paramLabel = "ADDRESS", description = "Optional.")
@@ -132,10 +138,18 @@ final class CreateSecretCommand {
         "  kontiki ctl create secret tls web --cert web.crt --key web.key"
       })
   static final class Tls extends AbstractSubcommand {
-    @Option(names = "--cert", required = true, paramLabel = "FILE", description = "In PEM.")
+    @Option(
+        names = "--cert",
+        required = true,
+        paramLabel = "FILE",
+        description = "The PEM certificate.")
     private String certificateFile = "";
 
-    @Option(names = "--key", required = true, paramLabel = "FILE", description = "In PEM.")
+    @Option(
+        names = "--key",
+        required = true,
+        paramLabel = "FILE",
+        description = "The PEM private key.")
     private String keyFile = "";
 
     @Override

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl}: works with the objects of a cluster, as kubectl does. */
+/** {@code kontiki ctl}: manages the objects of a cluster, like kubectl. */
 @Command(
     name = "ctl",
     mixinStandardHelpOptions = true,
@@ -64,16 +64,16 @@ public final class CtlCommand implements Runnable {
   private final List<Verb> verbs;
   private CommandSpec spec = CommandSpec.create();
 
-  /** The command with all its verbs. */
+  /** Creates the command with all subcommands. */
   public CtlCommand() {
     this(List.of());
   }
 
   /**
-   * The command for one command line. If that names a verb, the others are left out, because
-   * reading their annotations would slow down every start.
+   * Creates the command for one command line. If it names a subcommand, the others are not loaded,
+   * because reading their annotations would slow down startup.
    *
-   * @param arguments of the executable, including the word {@code ctl}
+   * @param arguments the process arguments, including {@code ctl}
    */
   public CtlCommand(List<String> arguments) {
     List<String> words = arguments.subList(arguments.indexOf("ctl") + 1, arguments.size());

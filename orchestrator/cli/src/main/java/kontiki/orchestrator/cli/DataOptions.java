@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Json;
 import picocli.CommandLine.Option;
 
-/** The options that give a ConfigMap or Secret its data. Errors never contain a value. */
+/** The options that supply the data of a ConfigMap or Secret. Errors never contain a value. */
 final class DataOptions {
   /** The API server's limit for the data of one object. */
   private static final int MAX_FILE_BYTES = 1 << 20;
@@ -37,7 +37,7 @@ final class DataOptions {
       description = "A file with one KEY=VALUE per line.")
   private List<String> envFiles = List.of();
 
-  /** The values by key. */
+  /** Returns the values by key. */
   SortedMap<String, byte[]> read() throws IOException {
     SortedMap<String, byte[]> data = new TreeMap<>();
     for (String literal : literals) {
@@ -71,7 +71,7 @@ final class DataOptions {
     }
   }
 
-  /** Reads a file or pipe that must fit into an object. */
+  /** Reads a file or pipe, up to the size limit of an object. */
   static byte[] content(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       throw new IOException("\"" + file + "\" is a directory; specify a file");

@@ -41,27 +41,27 @@ final class DeleteCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..*",
       paramLabel = "TYPE NAME... | TYPE/NAME",
-      description = "What to delete.")
+      description = "The objects to delete.")
   private List<String> words = List.of();
 
   @Option(
       names = {"-l", "--selector"},
       paramLabel = "LABELS",
-      description = "Delete the objects with these labels.")
+      description = "Delete the objects that match this label selector.")
   private @Nullable String selector;
 
-  @Option(names = "--all", description = "Delete all objects of the kind in the namespace.")
+  @Option(names = "--all", description = "Delete all objects of the type in the namespace.")
   private boolean all;
 
   @Option(
       names = "--grace-period",
       paramLabel = "SECONDS",
-      description = "How long the object may take to end (default: its own wish).")
+      description = "The time allowed for graceful termination (default: the object's own).")
   private @Nullable Integer gracePeriodSeconds;
 
   @Option(
       names = "--force",
-      description = "Remove the object at once, without waiting for its containers to stop.")
+      description = "Remove the object immediately, without waiting for its containers to stop.")
   private boolean force;
 
   @Option(
@@ -72,7 +72,7 @@ final class DeleteCommand implements Callable<Integer> {
       description = "Wait until the objects are gone (default: true).")
   private boolean wait;
 
-  @Option(names = "--ignore-not-found", description = "An object that is not there is no failure.")
+  @Option(names = "--ignore-not-found", description = "Treat a missing object as success.")
   private boolean ignoreNotFound;
 
   /** One object to delete. */
@@ -151,7 +151,8 @@ final class DeleteCommand implements Callable<Integer> {
     }
     if (words.isEmpty()) {
       if (out.isEmpty()) {
-        throw new IllegalArgumentException("name what to delete: TYPE NAME, TYPE/NAME or -f FILE");
+        throw new IllegalArgumentException(
+            "specify what to delete: TYPE NAME, TYPE/NAME or -f FILE");
       }
       return out;
     }
@@ -162,7 +163,7 @@ final class DeleteCommand implements Callable<Integer> {
         out.addAll(selected(session, target.resource()));
       } else {
         throw new IllegalArgumentException(
-            "name the objects to delete, or select them with -l LABELS or --all");
+            "specify the names of the objects to delete, or select them with -l LABELS or --all");
       }
     }
     return out;

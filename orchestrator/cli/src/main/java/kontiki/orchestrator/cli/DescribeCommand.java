@@ -13,11 +13,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl describe}: an object, told in full, with what happened to it. */
+/** {@code kontiki ctl describe}: shows the details and events of objects. */
 @Command(
     name = "describe",
     mixinStandardHelpOptions = true,
-    description = "Tell an object in full, with its events.",
+    description = "Show the details of an object, with its events.",
     footer = {
       "",
       "Examples:",

@@ -10,9 +10,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object as indented text: what identifies it first, then its fields in their own order with
- * readable names, then its events, oldest first. Bookkeeping (managedFields) and the values of a
- * Secret are left out. Pure.
+ * Formats an object as indented text: name, namespace, labels and annotations, then the other
+ * fields in order with readable titles, then its events, oldest first. Omits managedFields and
+ * Secret values. Pure.
  */
 final class Description {
   private static final int WIDTH = 18;
@@ -113,7 +113,7 @@ final class Description {
         .append('\n');
   }
 
-  /** {@code restartPolicy} as {@code Restart Policy}. */
+  /** Converts a field name to a title: {@code restartPolicy} becomes {@code Restart Policy}. */
   static String title(String field) {
     if (field.isEmpty() || field.indexOf('.') >= 0 || field.indexOf('/') >= 0) {
       return field;

@@ -9,8 +9,8 @@ import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * The kinds that a server serves, read from its aggregated discovery (KEP-3352), best version of a
- * group first, as the server lists them.
+ * The resources that the API server serves, read from aggregated discovery (KEP-3352). They are
+ * kept in the server's order, with the preferred version of each group first.
  */
 final class Discovery {
   private static final String AGGREGATED =
@@ -25,9 +25,9 @@ final class Discovery {
   static final Resource DEPLOYMENTS = builtIn("apps", "Deployment");
 
   /**
-   * One kind.
+   * An API resource.
    *
-   * @param group its group; empty for the core group
+   * @param group empty for the core group
    */
   record Resource(
       String group,
@@ -44,13 +44,13 @@ final class Discovery {
       return group.isEmpty() ? version : group + "/" + version;
     }
 
-    /** {@code deployments.apps}, as commands print it before a name. */
+    /** Returns the type as printed before a name, such as {@code deployment.apps}. */
     String qualified() {
       String name = singular.isEmpty() ? kind.toLowerCase(Locale.ROOT) : singular;
       return group.isEmpty() ? name : name + "." + group;
     }
 
-    /** The path of the collection: in one namespace, or in all of them with an empty one. */
+    /** Returns the collection path. An empty namespace means all namespaces. */
     String path(String namespace) {
       String root = group.isEmpty() ? "/api/" + version : "/apis/" + group + "/" + version;
       return namespaced && !namespace.isEmpty()
@@ -62,7 +62,7 @@ final class Discovery {
       return path(namespace) + "/" + Session.escaped(name);
     }
 
-    /** A new object of this kind with only a name. */
+    /** Returns a new object of this kind with only a name. */
     JsonObject newObject(String name) {
       return typed(JsonObject.of("metadata", JsonObject.of("name", name)));
     }
@@ -126,10 +126,10 @@ final class Discovery {
   }
 
   /**
-   * The kinds that a word names: a plural, singular, kind or short name, with {@code .group} where
-   * several groups have it; or a category such as {@code all}.
+   * Resolves a plural, singular, kind or short name with an optional {@code .group} suffix, or a
+   * category such as {@code all}.
    *
-   * @throws IllegalArgumentException when the server has nothing of that name
+   * @throws IllegalArgumentException if the server has no such resource type
    */
   List<Resource> named(String word) {
     String lower = word.toLowerCase(Locale.ROOT);
@@ -150,7 +150,7 @@ final class Discovery {
     return category;
   }
 
-  /** Every kind whose objects can be listed, each in its best version. */
+  /** Returns every resource that supports list, in its preferred version. */
   List<Resource> listed() {
     Set<String> seen = new HashSet<>();
     return resources.stream()
@@ -160,9 +160,9 @@ final class Discovery {
   }
 
   /**
-   * The kind of an object in a file.
+   * Returns the resource for an apiVersion and kind.
    *
-   * @throws IllegalArgumentException when the server does not serve it
+   * @throws IllegalArgumentException if the server does not serve it
    */
   Resource kind(String apiVersion, String kind) {
     for (Resource one : resources) {

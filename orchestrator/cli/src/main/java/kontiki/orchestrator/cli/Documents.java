@@ -15,17 +15,17 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.pki.ca.TextFiles;
 
-/** The objects in the files that a user names: YAML or JSON, several in one file, or a List. */
+/** Reads objects from YAML or JSON manifests, including multi-document files and Lists. */
 final class Documents {
   private static final JsonLimits LIMITS = new JsonLimits(500, 64L << 20, 10_000_000);
 
   private Documents() {}
 
   /**
-   * Reads files, folders (their .yaml, .yml and .json files in order of name) and {@code -} for
+   * Reads files, directories (their .yaml, .yml and .json files, sorted by name) and {@code -} for
    * standard input.
    *
-   * @throws IOException when one cannot be read or is no YAML; the message names it
+   * @throws IOException if a file cannot be read or parsed; the message names it
    */
   static List<JsonObject> read(List<String> names, boolean recursive) throws IOException {
     List<JsonObject> out = new ArrayList<>();
@@ -92,31 +92,34 @@ final class Documents {
     }
   }
 
-  /** The name that an object gives itself; empty for none. */
+  /** Returns {@code metadata.name}, or an empty string. */
   static String name(JsonObject document) {
     String name = document.stringAt("metadata", "name");
     return name == null ? "" : name;
   }
 
   /**
-   * The kind of an object.
+   * Returns the resource of an object.
    *
-   * @throws IllegalArgumentException when it has none, or the server does not serve it
+   * @throws IllegalArgumentException if apiVersion or kind is missing, or the server does not serve
+   *     it
    */
   static Discovery.Resource resource(Session session, JsonObject document) {
     String apiVersion = document.string("apiVersion", "");
     String kind = document.string("kind", "");
     if (apiVersion.isEmpty() || kind.isEmpty()) {
       throw new IllegalArgumentException(
-          "an object must have apiVersion and kind; \"" + name(document) + "\" has not");
+          "apiVersion and kind are required, but object \""
+              + name(document)
+              + "\" does not set both");
     }
     return session.discovery().kind(apiVersion, kind);
   }
 
   /**
-   * The namespace that an object goes to: its own, or the session's.
+   * Returns the object's namespace, or the session's if it has none.
    *
-   * @throws IllegalArgumentException when the user named another than the object does
+   * @throws IllegalArgumentException if it conflicts with the {@code --namespace} flag
    */
   static String namespace(
       Session session, JsonObject document, Discovery.Resource resource, boolean named) {
@@ -140,7 +143,7 @@ final class Documents {
     return own;
   }
 
-  /** An object as YAML. */
+  /** Formats an object as YAML. */
   static String yaml(JsonObject document) {
     return Yaml.write(document);
   }

@@ -47,7 +47,7 @@ final class ExecCommand implements Callable<Integer> {
 
   @Option(
       names = {"-t", "--tty"},
-      description = "With -i: give the command a terminal.")
+      description = "With -i: allocate a terminal.")
   private boolean tty;
 
   @Option(

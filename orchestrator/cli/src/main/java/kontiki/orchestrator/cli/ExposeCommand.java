@@ -175,7 +175,7 @@ final class ExposeCommand implements Callable<Integer> {
     return ports;
   }
 
-  /** The object's port numbers in their order, each with its protocols. */
+  /** Returns the object's port numbers in order, each with its protocols. */
   private static Map<Long, Set<String>> declaredPorts(ApiObject source) {
     JsonObject spec = source.object("spec");
     List<JsonObject> ports = new ArrayList<>(spec.objects("ports"));

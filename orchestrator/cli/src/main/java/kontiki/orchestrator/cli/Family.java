@@ -11,20 +11,22 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
-/** The objects of one namespace, or those without one, by who owns whom. Immutable once read. */
+/**
+ * The ownerReference graph of one namespace, or of the cluster-scoped objects. Immutable once read.
+ */
 final class Family {
   private static final String TABLE =
       "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
-  /** The columns that say how an object is. */
+  /** The table columns that summarize an object's status. */
   private static final Set<String> TELLING = Set.of("Ready", "Status", "Completions", "Desired");
 
-  /** Events come and go by themselves, and belong to nobody. */
+  /** Events are skipped, because they are short-lived and have no owners. */
   private static final String EVENTS = "events";
 
   /**
-   * @param title as {@code pod/web-0}
-   * @param state what a table of its kind says; may be empty
+   * @param title the type and name, such as {@code pod/web-0}
+   * @param state the values of its status columns; may be empty
    */
   record Member(String uid, String title, String state, List<String> owners) {}
 
@@ -32,7 +34,7 @@ final class Family {
 
   private Family() {}
 
-  /** Reads every kind that can be listed; what the user may not see is left out. */
+  /** Lists all listable resources, skipping those that the user is not allowed to list. */
   static Family read(Session session, String namespace) {
     Family family = new Family();
     for (Discovery.Resource resource : session.discovery().listed()) {
@@ -73,17 +75,18 @@ final class Family {
     }
     String desired = said.remove("Desired");
     if (desired != null) {
-      // As the tables of other kinds have it in one column.
+      // Combine the two as ready/desired, like the Ready column of other kinds.
       said.computeIfPresent("Ready", (column, ready) -> ready + "/" + desired);
     }
     return String.join(" ", said.values());
   }
 
-  /** The owner of the owner, and so on; the object itself where it has none. */
+  /** Follows ownerReferences to the top. Returns the object itself if it has no owner. */
   Member eldest(String uid) {
     Member member = members.get(uid);
     if (member == null) {
-      throw new IllegalArgumentException("the object is gone, or of a kind that cannot be listed");
+      throw new IllegalArgumentException(
+          "the object was deleted, or its resource type cannot be listed");
     }
     Set<String> seen = new HashSet<>();
     while (seen.add(member.uid())) {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that name manifest files. */
+/** The options that specify manifest files. */
 final class FileOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
@@ -30,7 +30,7 @@ final class FileOptions {
       hidden = true)
   private @Nullable String kustomization;
 
-  /** The objects in the files; none without {@code -f}. */
+  /** Returns the objects in the files, or an empty list without {@code -f}. */
   List<JsonObject> read() throws IOException {
     if (kustomization != null) {
       throw VerbPreprocessor.kubectlOnly(spec, spec.name() + " -k");
@@ -43,7 +43,7 @@ final class FileOptions {
     return objects;
   }
 
-  /** The objects in the files, for a command that needs {@code -f}. */
+  /** Returns the objects in the files, for a command that requires {@code -f}. */
   List<JsonObject> readRequired() throws IOException {
     if (files.isEmpty() && kustomization == null) {
       throw new ParameterException(

@@ -23,11 +23,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl get}: shows objects, once or as they change. */
+/** {@code kontiki ctl get}: lists or watches objects. */
 @Command(
     name = "get",
     mixinStandardHelpOptions = true,
-    description = "Show objects.",
+    description = "Display one or more objects.",
     footer = {
       "",
       "Examples:",
@@ -49,7 +49,7 @@ final class GetCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..*",
       paramLabel = "TYPE [NAME...] | TYPE/NAME",
-      description = "Kinds by name, short name or category (all), and names.")
+      description = "Resource types by name, short name or category (all), and object names.")
   private List<String> words = List.of();
 
   @Option(
@@ -66,30 +66,30 @@ final class GetCommand implements Callable<Integer> {
 
   @Option(
       names = {"-A", "--all-namespaces"},
-      description = "In all namespaces.")
+      description = "List objects in all namespaces.")
   private boolean allNamespaces;
 
   @Option(
       names = {"-l", "--selector"},
       paramLabel = "LABELS",
-      description = "Only objects with these labels, for example app=web,tier!=test.")
+      description = "Filter by label, for example app=web,tier!=test.")
   private @Nullable String selector;
 
   @Option(
       names = "--field-selector",
       paramLabel = "FIELDS",
-      description = "Only objects with these fields, for example spec.nodeName=kn1.")
+      description = "Filter by field, for example spec.nodeName=kn1.")
   private @Nullable String fieldSelector;
 
   @Option(names = "--show-labels", description = "Show labels in the last column.")
   private boolean showLabels;
 
-  @Option(names = "--no-headers", description = "Leave the headings out.")
+  @Option(names = "--no-headers", description = "Do not print headers.")
   private boolean noHeaders;
 
   @Option(
       names = {"-w", "--watch"},
-      description = "Go on showing objects as they change, until interrupted.")
+      description = "After listing, watch for changes until interrupted.")
   private boolean watch;
 
   /** Keeps the column widths from the first rows to those of the watch. */
@@ -110,7 +110,8 @@ final class GetCommand implements Callable<Integer> {
       }
       List<Target> targets = Target.parse(session.discovery(), words);
       if (watch && targets.size() != 1) {
-        throw new IllegalArgumentException("watch one kind or object at a time");
+        throw new IllegalArgumentException(
+            "--watch supports only one resource type or object at a time");
       }
       Shown shown =
           printer == null ? tables(session, targets) : documents(session, targets, printer);
@@ -124,10 +125,10 @@ final class GetCommand implements Callable<Integer> {
   }
 
   /**
-   * What there was at first.
+   * The result of the initial list.
    *
-   * @param found whether anything was
-   * @param version of the last answer: what comes after it has not been shown
+   * @param found whether any object was found
+   * @param version the resourceVersion of the last response, from which a watch continues
    */
   private record Shown(boolean found, String version) {}
 
@@ -230,10 +231,10 @@ final class GetCommand implements Callable<Integer> {
           continue;
         }
         if ("ERROR".equals(event.string("type"))) {
-          throw new IOException("the watch ended: " + object.string("message", ""));
+          throw new IOException("the watch failed: " + object.string("message", ""));
         }
         if (printer == null) {
-          // Kubernetes says only once what the columns are.
+          // Kubernetes sends the column definitions only in the first event.
           List<JsonObject> told = object.objects("columnDefinitions");
           columns = told.isEmpty() ? columns : told;
           object.put("columnDefinitions", JsonArray.copyOf(columns));

@@ -5,7 +5,7 @@ import kontiki.orchestrator.api.value.GoDuration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a duration flag as kubectl does: {@code 0}, {@code 1.5s}, {@code 5m}, {@code -1s}. */
+/** Parses a duration flag as kubectl does: {@code 0}, {@code 1.5s}, {@code 5m}, {@code -1s}. */
 final class GoDurationConverter implements ITypeConverter<Duration> {
   @Override
   public Duration convert(String text) {

@@ -19,13 +19,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl history}: what changed in an object, when, and by whom. */
+/** {@code kontiki ctl history}: shows an object's changes, with their time and field manager. */
 @Command(
     name = "history",
     mixinStandardHelpOptions = true,
     description = {
-      "Show what changed in an object, when, and by whom; also after it was deleted.",
-      "The newest change comes first. 'kontiki ctl undo' brings a revision back."
+      "Show an object's changes, with time and field manager, even after deletion.",
+      "The newest change comes first. 'kontiki ctl undo' restores a revision."
     },
     footer = {
       "",
@@ -41,14 +41,14 @@ final class HistoryCommand implements Callable<Integer> {
   @Parameters(arity = "1..2", paramLabel = "TYPE/NAME")
   private List<String> words = List.of();
 
-  @Option(names = "--status", description = "Changes of the status too, which controllers write.")
+  @Option(names = "--status", description = "Include status changes.")
   private boolean status;
 
   @Option(
       names = "--limit",
       defaultValue = "20",
       paramLabel = "N",
-      description = "How many changes to show at most (default: 20).")
+      description = "The maximum number of changes to show (default: 20).")
   private int limit = 20;
 
   @Option(
@@ -58,9 +58,9 @@ final class HistoryCommand implements Callable<Integer> {
   private @Nullable String output;
 
   /**
-   * One write.
+   * One write to the object.
    *
-   * @param by the manager of the fields; empty where nobody is named
+   * @param by the field manager, or an empty string if unknown
    */
   record Entry(long revision, String time, String by, List<Changes.Change> changes) {}
 
@@ -86,7 +86,7 @@ final class HistoryCommand implements Callable<Integer> {
     }
   }
 
-  /** Goes back version by version; tells why it ends. */
+  /** Collects entries, newest first. Returns a line that says why the history stops. */
   private String read(Versions versions, List<Entry> entries) {
     Optional<JsonObject> present = versions.present();
     JsonObject now =
@@ -94,8 +94,7 @@ final class HistoryCommand implements Callable<Integer> {
             .or(versions::last)
             .orElseThrow(() ->
                 new IllegalArgumentException(
-                    versions.title()
-                        + " is not there, and was not since the oldest revision kept"));
+                    versions.title() + " not found, now or in any retained revision"));
     if (present.isEmpty()) {
       entries.add(
           new Entry(
@@ -110,7 +109,7 @@ final class HistoryCommand implements Callable<Integer> {
         before = versions.at(Versions.revision(now) - 1);
       } catch (ApiException e) {
         if (e.isGone()) {
-          return "What happened before revision " + Versions.revision(now) + " is no longer kept.";
+          return "The history before revision " + Versions.revision(now) + " has been compacted.";
         }
         throw e;
       }
@@ -119,11 +118,11 @@ final class HistoryCommand implements Callable<Integer> {
         entries.add(entry);
       }
       if (before.isEmpty()) {
-        return "Revision " + Versions.revision(now) + " made it.";
+        return "Created at revision " + Versions.revision(now) + ".";
       }
       now = before.get();
     }
-    return "There is more: see --limit.";
+    return "Use --limit to show older changes.";
   }
 
   private Entry entry(JsonObject before, JsonObject now) {
@@ -142,8 +141,8 @@ final class HistoryCommand implements Callable<Integer> {
   }
 
   /**
-   * Of those who own fields, the one whose part is new; of several the latest. Times are whole
-   * seconds, and who only loses a field keeps his.
+   * Returns the most recent managedFields entry that differs from the previous version. Timestamps
+   * have a resolution of one second, and a manager that only loses a field keeps its timestamp.
    */
   static Optional<JsonObject> writer(JsonObject before, JsonObject now) {
     List<JsonObject> old = managers(before);

@@ -53,9 +53,9 @@ final class JsonPathExpression {
   }
 
   /**
-   * Parses what stands between braces.
+   * Parses the text between braces.
    *
-   * @throws IllegalArgumentException when it is malformed
+   * @throws IllegalArgumentException if it is malformed
    */
   static JsonPathExpression parse(String text) {
     return new JsonPathExpression(text, 0);
@@ -74,9 +74,9 @@ final class JsonPathExpression {
   }
 
   /**
-   * The selected values, including JSON nulls.
+   * Returns the selected values, including JSON nulls.
    *
-   * @throws IllegalArgumentException when an index is out of bounds or applied to a non-array
+   * @throws IllegalArgumentException if an index is out of bounds or applied to a non-array
    */
   JsonArray find(@Nullable Object root) {
     JsonArray found = new JsonArray();
@@ -151,7 +151,7 @@ final class JsonPathExpression {
     return end;
   }
 
-  /** The position of a character outside quotes and brackets; -1 if there is none. */
+  /** Returns the position of a character outside quotes and brackets, or -1. */
   static int indexOf(char wanted, String text, int start) {
     int depth = 0;
     char quote = 0;

@@ -82,9 +82,9 @@ final class JsonPathTemplate {
   }
 
   /**
-   * The output for an object.
+   * Returns the output for an object.
    *
-   * @throws IllegalArgumentException when an expression does not fit the object
+   * @throws IllegalArgumentException if an expression cannot be applied to the object
    */
   String execute(JsonObject object) {
     StringBuilder out = new StringBuilder();
@@ -97,7 +97,7 @@ final class JsonPathTemplate {
     return out.toString();
   }
 
-  /** Values as kubectl prints them: strings as they are, the rest as JSON with sorted keys. */
+  /** Formats values as kubectl does: strings unquoted, other values as JSON with sorted keys. */
   static String join(String separator, JsonArray values) {
     return values.stream()
         .map(value -> value instanceof String text ? text : Json.writeText(sorted(value)))

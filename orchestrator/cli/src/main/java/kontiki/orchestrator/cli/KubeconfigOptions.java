@@ -7,7 +7,7 @@ import kontiki.orchestrator.client.KubeConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say which cluster a command talks to, and as whom. */
+/** The options that select the kubeconfig file and context. */
 public final class KubeconfigOptions {
   @Option(
       names = "--kubeconfig",
@@ -15,25 +15,25 @@ public final class KubeconfigOptions {
       description = "The kubeconfig to use (default: $KUBECONFIG, then ~/.kube/config).")
   private @Nullable Path kubeconfig;
 
-  @Option(names = "--context", paramLabel = "NAME", description = "A context of the kubeconfig.")
+  @Option(names = "--context", paramLabel = "NAME", description = "The kubeconfig context to use.")
   private @Nullable String context;
 
-  /** Filled by the command line. */
+  /** Creates the options, which picocli populates. */
   public KubeconfigOptions() {}
 
   /**
-   * Reads the kubeconfig.
+   * Loads the kubeconfig.
    *
-   * @throws IOException when there is none, or none that can be used; the message says which file
-   *     was looked at
+   * @throws IOException if it is missing or invalid; the message names the file
    */
   public KubeConfig load() throws IOException {
     Path file = file();
     if (!Files.exists(file)) {
       throw new IOException(
-          "there is no kubeconfig "
+          "kubeconfig "
               + file
-              + ": start a cluster with 'kontiki up', or name a file with --kubeconfig");
+              + " not found: start a cluster with 'kontiki up', or specify a file with"
+              + " --kubeconfig");
     }
     KubeConfig config = KubeConfig.load(file);
     return context == null ? config : config.withCurrentContext(context);

@@ -10,13 +10,16 @@ import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The terminal on standard input, in raw mode until it is closed or the process exits. Linux. */
+/**
+ * The terminal on standard input. Raw mode lasts until it is closed or the process exits. Linux
+ * only.
+ */
 final class LocalTerminal implements AutoCloseable {
   private static final int STDIN = 0;
   private static final int TCSANOW = 0;
   private static final long TIOCGWINSZ = 0x5413;
 
-  /** More than {@code struct termios} takes on any architecture. */
+  /** Larger than {@code struct termios} on any architecture. */
   private static final int TERMIOS_BYTES = 256;
 
   private static final ValueLayout INT = ValueLayout.JAVA_INT;
@@ -38,13 +41,15 @@ final class LocalTerminal implements AutoCloseable {
 
   private LocalTerminal() {}
 
-  /** The terminal, still in its normal mode; null if standard input is not one. */
+  /**
+   * Returns the terminal, still in its normal mode, or null if standard input is not a terminal.
+   */
   static @Nullable LocalTerminal find() {
     LocalTerminal terminal = new LocalTerminal();
     return Objects.equals(call(TCGETATTR, STDIN, terminal.original), 0) ? terminal : null;
   }
 
-  /** Passes every key on unchanged, including Ctrl-C, and turns the local echo off. */
+  /** Passes all keys through unchanged, including Ctrl-C, and disables local echo. */
   void enterRawMode() {
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     MemorySegment raw = Arena.ofAuto().allocate(TERMIOS_BYTES, Long.BYTES).copyFrom(original);
@@ -52,7 +57,7 @@ final class LocalTerminal implements AutoCloseable {
     call(TCSETATTR, STDIN, TCSANOW, raw);
   }
 
-  /** The size, as a message of the resize stream. For one thread. */
+  /** Returns the window size as a message for the resize stream. Not thread-safe. */
   JsonObject size() {
     call(IOCTL, STDIN, TIOCGWINSZ, window);
     return JsonObject.of(

@@ -24,11 +24,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl logs}: prints what a container wrote. */
+/** {@code kontiki ctl logs}: prints container logs. */
 @Command(
     name = "logs",
     mixinStandardHelpOptions = true,
-    description = "Print what a pod's container wrote.",
+    description = "Print the logs of a container in a pod.",
     footer = {
       "",
       "Examples:",
@@ -51,10 +51,10 @@ final class LogsCommand implements Callable<Integer> {
   @Option(
       names = {"-l", "--selector"},
       paramLabel = "LABELS",
-      description = "All pods with these labels; by default the last 10 lines of each.")
+      description = "Select pods by label; by default prints the last 10 lines of each.")
   private @Nullable String selector;
 
-  @Option(names = "--all-containers", description = "All containers of the pod.")
+  @Option(names = "--all-containers", description = "Print the logs of all containers in the pod.")
   private boolean allContainers;
 
   @Option(names = "--prefix", description = "Start each line with its pod and container.")
@@ -67,13 +67,16 @@ final class LogsCommand implements Callable<Integer> {
       description = "Only lines newer than this, for example 5m.")
   private Duration since = Duration.ZERO;
 
-  @Option(names = "--since-time", paramLabel = "TIME", description = "The same, in RFC 3339.")
+  @Option(
+      names = "--since-time",
+      paramLabel = "TIME",
+      description = "Only lines after this RFC 3339 time.")
   private @Nullable String sinceTime;
 
   @Option(
       names = "--max-log-requests",
       paramLabel = "N",
-      description = "The most logs to follow at once (default: 5).")
+      description = "The maximum number of logs to follow at once (default: 5).")
   private int maxRequests = 5;
 
   @Option(
@@ -84,15 +87,15 @@ final class LogsCommand implements Callable<Integer> {
 
   @Option(
       names = {"-f", "--follow"},
-      description = "Go on printing as it writes.")
+      description = "Stream new log lines.")
   private boolean follow;
 
   @Option(
       names = {"-p", "--previous"},
-      description = "The container's run before this one.")
+      description = "Print the logs of the previous container instance.")
   private boolean previous;
 
-  @Option(names = "--timestamps", description = "With the time of each line.")
+  @Option(names = "--timestamps", description = "Include a timestamp on each line.")
   private boolean timestamps;
 
   @Option(names = "--tail", paramLabel = "N", description = "Only the last N lines.")
@@ -127,7 +130,7 @@ final class LogsCommand implements Callable<Integer> {
   }
 
   private List<Source> sources(Session session) throws InterruptedException {
-    // With a pod and a container, the permission for pods/log is enough.
+    // If both pod and container are named, do not get the pod: pods/log permission is enough.
     if (word != null && container != null && word.matches("(pod/)?[^/]+")) {
       return List.of(source(session, word.substring(word.indexOf('/') + 1), container));
     }

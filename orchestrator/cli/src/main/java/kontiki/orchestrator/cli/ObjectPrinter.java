@@ -12,7 +12,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.pki.ca.TerminalWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Prints objects in a format of {@code -o}, other than the server's tables. For one thread. */
+/** Prints objects in an {@code -o} format other than server-side tables. Not thread-safe. */
 final class ObjectPrinter {
   static final String FORMATS = "json, yaml, name, jsonpath=TEMPLATE, jsonpath-file=FILE";
 
@@ -65,18 +65,18 @@ final class ObjectPrinter {
     columnPaths.add(JsonPathExpression.relaxed(parts[1]));
   }
 
-  /** The text of one object. */
+  /** Formats one object. */
   String text(JsonObject object) {
     return text(object, List.of(object));
   }
 
-  /** The text of several objects, as a List. */
+  /** Formats several objects as a List. */
   String text(List<JsonObject> items) {
     JsonObject list = JsonObject.of("apiVersion", "v1", "items", items, "kind", "List");
     return text(list.put("metadata", JsonObject.of("resourceVersion", "")), items);
   }
 
-  /** Where to print the text: data formats are not escaped, as in kubectl. */
+  /** Returns the writer to print to. As in kubectl, data formats are not escaped. */
   PrintWriter destination(PrintWriter out) {
     return format.equals("name") || format.equals("custom-columns") ? out : TerminalWriter.raw(out);
   }
@@ -110,7 +110,7 @@ final class ObjectPrinter {
     return table.aligned(lines);
   }
 
-  /** An object's kind and name, such as {@code deployment.apps/web}. */
+  /** Returns an object's kind and name, such as {@code deployment.apps/web}. */
   static String name(JsonObject object) {
     String apiVersion = object.string("apiVersion", "");
     int slash = apiVersion.indexOf('/');

@@ -15,7 +15,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiTransport;
 
-/** Waits for a state of one object, by list and watch. Outlasts a restart of the API server. */
+/** Waits for an object to reach a state, using list and watch. Survives API server restarts. */
 record ObjectWatch(Session session, Discovery.Resource resource, String namespace, String name) {
   /** A timeout that is never reached. */
   static final Duration FOREVER = Duration.ofDays(36_500);
@@ -27,10 +27,11 @@ record ObjectWatch(Session session, Discovery.Resource resource, String namespac
   }
 
   /**
-   * Tests the current state, however short the timeout, and then each change.
+   * Tests the current state, even with a zero timeout, and then each change.
    *
-   * @param done gets the object, or nothing while it does not exist; what it throws is passed on
-   * @return false if the timeout came first
+   * @param done receives the object, or empty while it does not exist; its exceptions are
+   *     propagated
+   * @return false on timeout
    */
   boolean until(Duration timeout, Predicate<Optional<ApiObject>> done) throws InterruptedException {
     JsonObject list = session.get(path());
@@ -79,7 +80,7 @@ record ObjectWatch(Session session, Discovery.Resource resource, String namespac
     }
   }
 
-  /** Returns false when the watch is over and the object must be listed again. */
+  /** Returns false if the watch closed and the object must be listed again. */
   private boolean watch(JsonObject list, Predicate<Optional<ApiObject>> done) {
     String from = "&watch=1&resourceVersion=" + list.stringAt("metadata", "resourceVersion");
     try (ApiTransport.Answer response = session.stream(path() + from, Session.JSON);

@@ -9,14 +9,14 @@ import java.util.function.Consumer;
 
 /** Chooses the pod and container that {@code POD} or {@code TYPE/NAME} refers to. */
 final class PodFinder {
-  /** How long a workload may take to get its first pod. */
+  /** How long to wait for a workload's first pod. */
   private static final Duration POD_TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration POLL = Duration.ofMillis(250);
 
   private PodFinder() {}
 
-  /** Reads the object itself; a plain name is that of a pod. */
+  /** Gets the named object. A name without a type refers to a pod. */
   static ApiObject object(Session session, String word) {
     String[] parts = word.split("/", 2);
     return parts.length == 1
@@ -24,7 +24,9 @@ final class PodFinder {
         : ApiObject.get(session, session.discovery().named(parts[0]).getFirst(), parts[1]);
   }
 
-  /** The pod itself, or the best pod of a workload or Service: ready if possible, and newest. */
+  /**
+   * Returns the object if it is a pod, or else one of its pods, preferring ready and newer ones.
+   */
   static ApiObject pod(Session session, ApiObject object) throws InterruptedException {
     if (object.kind().equals("Pod")) {
       return object;
@@ -55,12 +57,14 @@ final class PodFinder {
     return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
   }
 
-  /** The names in one of a pod's lists of containers, such as {@code initContainers}. */
+  /** Returns the names in one of a pod's container lists, such as {@code initContainers}. */
   static List<String> containers(ApiObject pod, String list) {
     return pod.object("spec").objects(list).stream().map(one -> one.string("name", "")).toList();
   }
 
-  /** The annotated default container, or else the first; reports a choice among several. */
+  /**
+   * Returns the annotated default container, or else the first, with a notice if there are several.
+   */
   static String defaultContainer(ApiObject pod, Consumer<String> notices) {
     List<String> names = containers(pod, "containers");
     String annotated =

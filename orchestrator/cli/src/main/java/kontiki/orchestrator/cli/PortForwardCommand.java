@@ -45,7 +45,7 @@ final class PortForwardCommand implements Callable<Integer> {
       index = "1..*",
       arity = "1..*",
       paramLabel = "[LOCAL:]PORT",
-      description = "A port by number or name; :PORT takes any free local port.")
+      description = "A port number or name; :PORT uses any free local port.")
   private List<String> ports = List.of();
 
   @Option(

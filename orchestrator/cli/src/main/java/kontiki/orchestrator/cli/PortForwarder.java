@@ -50,7 +50,7 @@ final class PortForwarder implements Closeable {
     this.err = err;
   }
 
-  /** Fails now, and not at the first connection, if the pod cannot be reached. */
+  /** Fails early, before the first connection, if the pod is unreachable. */
   void check() throws IOException {
     connect().close();
   }
@@ -60,7 +60,7 @@ final class PortForwarder implements Closeable {
   }
 
   /**
-   * Starts to listen.
+   * Starts listening.
    *
    * @param localPort 0 for any free port
    * @return the local port
@@ -152,7 +152,7 @@ final class PortForwarder implements Closeable {
     }
   }
 
-  /** Copies to the pod, and closes that direction when the client is done or gone. */
+  /** Copies data to the pod, and half-closes the stream when the client finishes or disconnects. */
   private static void send(Socket client, SpdyConnection pod, int data) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try {

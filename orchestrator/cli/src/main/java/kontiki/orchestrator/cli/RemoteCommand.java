@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects the standard streams to a process in a container, for exec and attach (protocol
- * v4.channel.k8s.io over SPDY). Nothing is queued: a slow reader slows the writer. Used once.
+ * v4.channel.k8s.io over SPDY). There is no buffering, so a slow reader slows the writer. Single
+ * use.
  */
 final class RemoteCommand {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteCommand.class);
@@ -34,8 +35,8 @@ final class RemoteCommand {
   private boolean printed;
 
   /**
-   * @param tty whether to use a terminal; this needs stdin, and one on standard input
-   * @param notices gets a line if the terminal cannot be used
+   * @param tty whether to allocate a TTY; requires stdin, and standard input must be a terminal
+   * @param notices receives a warning if a TTY cannot be used
    */
   RemoteCommand(boolean stdin, boolean tty, Consumer<String> notices) {
     this.stdin = stdin;
@@ -45,7 +46,7 @@ final class RemoteCommand {
     }
   }
 
-  /** Whether the process has written anything. */
+  /** Returns whether the process has produced any output. */
   boolean hasPrinted() {
     return printed;
   }
@@ -53,8 +54,8 @@ final class RemoteCommand {
   /**
    * Runs until the process exits, and returns its exit code.
    *
-   * @param path of {@code exec} or {@code attach}, with a query that names the container
-   * @throws IOException when the process cannot be started or the connection is lost
+   * @param path the {@code exec} or {@code attach} path, with a query that names the container
+   * @throws IOException if the process cannot be started or the connection is lost
    */
   int run(Session session, String path) throws IOException {
     boolean tty = terminal != null;

@@ -11,13 +11,13 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * One revision of a workload: a ReplicaSet of a Deployment, or a ControllerRevision of a
  * StatefulSet or DaemonSet.
  *
- * @param template the pod template, without what the controller adds
+ * @param template the pod template, without the fields that the controller adds
  */
 record Revision(long number, JsonObject template, JsonObject annotations) {
   static final String CHANGE_CAUSE = "kubernetes.io/change-cause";
   private static final String DEPLOYMENT_ANNOTATIONS = "deployment.kubernetes.io/";
 
-  /** The revisions of a workload, oldest first. */
+  /** Returns the revisions of a workload, oldest first. */
   static List<Revision> of(Session session, ApiObject workload) {
     boolean deployment = workload.kind().equals("Deployment");
     Discovery.Resource kind =
@@ -45,7 +45,7 @@ record Revision(long number, JsonObject template, JsonObject annotations) {
         revision.number("revision"), template, revision.object("metadata", "annotations"));
   }
 
-  /** The revision number of a Deployment or ReplicaSet; 0 if it has none. */
+  /** Returns the revision number of a Deployment or ReplicaSet, or 0 if it has none. */
   static long deploymentRevision(ApiObject object) {
     String number = object.string("metadata", "annotations", DEPLOYMENT_ANNOTATIONS + "revision");
     return number.matches("\\d{1,18}") ? Long.parseLong(number) : 0;
@@ -61,7 +61,10 @@ record Revision(long number, JsonObject template, JsonObject annotations) {
                 "unable to find specified revision " + number + " in history"));
   }
 
-  /** The merge patch that rolls a workload back to this revision; empty if it is there already. */
+  /**
+   * Returns the merge patch that rolls a workload back to this revision; empty if it already
+   * matches.
+   */
   JsonObject rollback(ApiObject workload) {
     JsonObject changes = difference(workload.object("spec", "template"), template);
     if (changes.isEmpty()) {

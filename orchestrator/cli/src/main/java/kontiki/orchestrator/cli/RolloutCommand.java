@@ -41,7 +41,7 @@ final class RolloutCommand {
 
   private RolloutCommand() {}
 
-  /** A subcommand that does something for each workload. */
+  /** Base class of the subcommands, which run once for each selected workload. */
   abstract static class AbstractSubcommand implements Callable<Integer> {
     @Spec CommandSpec spec = CommandSpec.create();
     @Mixin private final ClusterOptions cluster = new ClusterOptions();
@@ -52,7 +52,7 @@ final class RolloutCommand {
     @Option(
         names = {"-l", "--selector"},
         paramLabel = "LABELS",
-        description = "Only objects with these labels.")
+        description = "Filter by label.")
     private @Nullable String selector;
 
     abstract void run(Session session, ApiObject workload) throws InterruptedException;
@@ -69,7 +69,10 @@ final class RolloutCommand {
         for (ApiObject workload : workloads) {
           if (!KINDS.contains(workload.kind())) {
             throw new IllegalArgumentException(
-                "a " + workload.kind() + " has no rollout; use " + String.join(", ", KINDS));
+                "rollout is not supported for kind "
+                    + workload.kind()
+                    + "; supported kinds: "
+                    + String.join(", ", KINDS));
           }
           run(session, workload);
         }

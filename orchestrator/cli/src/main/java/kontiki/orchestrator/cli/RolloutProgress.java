@@ -2,7 +2,7 @@ package kontiki.orchestrator.cli;
 
 import java.util.Locale;
 
-/** How far a rollout has come, with the message that {@code kubectl rollout status} prints. */
+/** The status of a rollout, with the message that {@code kubectl rollout status} prints. */
 record RolloutProgress(boolean done, String message) {
 
   /**

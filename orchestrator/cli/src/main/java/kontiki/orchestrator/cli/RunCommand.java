@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl run}: creates a pod from flags, and attaches to it if asked. */
+/** {@code kontiki ctl run}: creates a pod from flags, and optionally attaches to it. */
 @Command(
     name = "run",
     mixinStandardHelpOptions = true,
@@ -72,7 +72,9 @@ final class RunCommand implements Callable<Integer> {
       description = "Always (default), OnFailure or Never.")
   private Restart restart = Restart.Always;
 
-  @Option(names = "--command", description = "The words after -- replace the image's entrypoint.")
+  @Option(
+      names = "--command",
+      description = "Use the arguments after -- as the command, replacing the entrypoint.")
   private boolean command;
 
   @Option(names = "--privileged", description = "Run a privileged container.")
@@ -88,7 +90,7 @@ final class RunCommand implements Callable<Integer> {
 
   @Option(
       names = {"-t", "--tty"},
-      description = "With -i: give the container a terminal.")
+      description = "With -i: allocate a terminal.")
   private boolean tty;
 
   @Option(names = "--attach", description = "Print the container's output (default: with -i).")

@@ -12,11 +12,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kontiki ctl scale}: sets how many replicas an object has, through its scale. */
+/** {@code kontiki ctl scale}: sets the replica count through the scale subresource. */
 @Command(
     name = "scale",
     mixinStandardHelpOptions = true,
-    description = "Set how many replicas an object has.",
+    description = "Set the number of replicas of a workload.",
     footer = {
       "",
       "Examples:",
@@ -30,13 +30,17 @@ final class ScaleCommand implements Callable<Integer> {
   @Parameters(arity = "1..*", paramLabel = "TYPE NAME... | TYPE/NAME")
   private List<String> words = List.of();
 
-  @Option(names = "--replicas", required = true, paramLabel = "N", description = "How many.")
+  @Option(
+      names = "--replicas",
+      required = true,
+      paramLabel = "N",
+      description = "The new number of replicas.")
   private int replicas;
 
   @Option(
       names = "--current-replicas",
       paramLabel = "N",
-      description = "Only if it has this many now.")
+      description = "Scale only if this is the current number of replicas.")
   private @Nullable Integer currentReplicas;
 
   @Override
@@ -47,7 +51,10 @@ final class ScaleCommand implements Callable<Integer> {
     try (Session session = cluster.open()) {
       for (Target target : Target.parse(session.discovery(), words)) {
         String name =
-            target.name().orElseThrow(() -> new IllegalArgumentException("name what to scale"));
+            target
+                .name()
+                .orElseThrow(
+                    () -> new IllegalArgumentException("specify the name of the object to scale"));
         String path = target.resource().path(session.namespace(), name) + "/scale";
         if (currentReplicas != null) {
           checkCurrent(session, path);

@@ -8,7 +8,7 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 
-/** Keeps the values of a Secret out of output that did not ask for them. Pure. */
+/** Redacts Secret values in describe output and error messages. Pure. */
 final class SecretValues {
   private static final String HIDDEN = "***";
 
@@ -21,7 +21,9 @@ final class SecretValues {
     return "Secret".equals(object.string("kind"));
   }
 
-  /** A copy of a Secret with sizes in place of values, and without annotations that repeat them. */
+  /**
+   * Returns a copy of a Secret with sizes in place of values, and with its annotations redacted.
+   */
   static JsonObject summary(JsonObject secret) {
     JsonObject copy = secret.deepCopy();
     JsonObject data = copy.ensureObject("data");
@@ -38,7 +40,7 @@ final class SecretValues {
     return copy;
   }
 
-  /** The server's refusal of an object, without the values that it quotes from a Secret. */
+  /** Redacts the values of the submitted Secret in an API error message. */
   static ApiException hiddenIn(ApiException refused, JsonObject sent) {
     String message = String.valueOf(refused.getMessage());
     String hidden = isSecret(sent) ? hide(message, values(sent)) : message;
@@ -51,7 +53,7 @@ final class SecretValues {
     return values.stream().reduce(text, (rest, value) -> rest.replace(value, HIDDEN));
   }
 
-  /** Each value as it is written and as it decodes, the longest first. */
+  /** Returns each value in raw and base64-decoded form, longest first. */
   private static List<String> values(JsonObject secret) {
     List<String> values = new ArrayList<>();
     for (String field : List.of("data", "stringData")) {

@@ -23,8 +23,8 @@ import kontiki.pki.transport.streams.SpdyConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command's connection to a cluster: requests by path, answers as trees. Any thread may send
- * requests; only one uses discovery.
+ * A command's connection to the API server. Sends requests by path and parses responses as JSON.
+ * Any thread may send requests; only one may use discovery.
  */
 final class Session implements AutoCloseable {
   static final String JSON = "application/json";
@@ -50,12 +50,12 @@ final class Session implements AutoCloseable {
         namespace == null ? connection.namespace() : namespace);
   }
 
-  /** The namespace of what names none itself. */
+  /** Returns the namespace for objects that do not specify one. */
   String namespace() {
     return namespace;
   }
 
-  /** What the server serves; asked for once. */
+  /** Returns the server's resources, which are fetched once and cached. */
   Discovery discovery() {
     Discovery known = discovery;
     if (known == null) {
@@ -66,23 +66,23 @@ final class Session implements AutoCloseable {
   }
 
   /**
-   * Reads a path.
+   * Sends a GET request.
    *
-   * @throws ApiException when the server refuses
+   * @throws ApiException if the request fails
    */
   JsonObject get(String path, String accept) {
     return send(ApiRequest.get(path).withHeader("Accept", accept));
   }
 
-  /** Reads a path as JSON. */
+  /** Sends a GET request that accepts JSON. */
   JsonObject get(String path) {
     return get(path, JSON);
   }
 
   /**
-   * Sends a JSON body of the given content type.
+   * Sends a JSON body with the given content type.
    *
-   * @throws ApiException when the server refuses
+   * @throws ApiException if the request fails
    */
   JsonObject send(String method, String path, String contentType, JsonObject body) {
     try {
@@ -105,14 +105,14 @@ final class Session implements AutoCloseable {
       }
       return Json.parseObject(bytes, JsonLimits.TRUSTED);
     } catch (IOException broken) {
-      throw new ApiException(0, ApiException.UNREACHABLE, "the answer broke off: " + broken);
+      throw new ApiException(0, ApiException.UNREACHABLE, "error reading the response: " + broken);
     }
   }
 
   /**
-   * Opens a stream: a watch, or the lines of a log. Closing the answer cancels it.
+   * Opens a watch or log stream. Closing the response cancels it.
    *
-   * @throws ApiException when the server refuses
+   * @throws ApiException if the request fails
    */
   ApiTransport.Answer stream(String path, String accept) {
     ApiTransport.Answer answer = client.raw(ApiRequest.get(path).withHeader("Accept", accept));
@@ -154,7 +154,7 @@ final class Session implements AutoCloseable {
   /**
    * Opens a SPDY connection to a pod's exec, attach or portforward subresource.
    *
-   * @throws ApiException when the server refuses
+   * @throws ApiException if the server rejects the upgrade
    */
   SpdyConnection upgrade(String path, String protocol) throws IOException {
     Headers.Builder headers =
@@ -186,12 +186,12 @@ final class Session implements AutoCloseable {
     return upgrades;
   }
 
-  /** A query parameter's value, escaped. */
+  /** URL-encodes a query parameter or path segment. */
   static String escaped(String value) {
     return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /** One JSON document of a watch's line. */
+  /** Parses one line of a watch stream. */
   static JsonObject event(String line) {
     return Json.parseObject(line.getBytes(StandardCharsets.UTF_8), JsonLimits.TRUSTED);
   }

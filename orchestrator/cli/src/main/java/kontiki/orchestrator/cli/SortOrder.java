@@ -9,15 +9,15 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
-/** The order of {@code --sort-by}: numbers and quantities by value, other values as text. */
+/** Implements {@code --sort-by}: numbers and quantities sort by value, other values as text. */
 final class SortOrder {
   private SortOrder() {}
 
   /**
-   * Sorts items by a field. Those without the field come first.
+   * Sorts items by a field. Items without the field come first.
    *
-   * @param object gives the API object of an item
-   * @throws IllegalArgumentException when no item has the field
+   * @param object extracts the API object from an item
+   * @throws IllegalArgumentException if no item has the field
    */
   static List<JsonObject> sort(
       List<JsonObject> items, String field, UnaryOperator<JsonObject> object) {

@@ -9,17 +9,17 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints the tables that a server makes (meta.k8s.io/v1 Table) as kubectl does: columns three
- * spaces apart, upper-case headings, columns of low priority only where asked for.
+ * Formats server-side tables (meta.k8s.io/v1 Table) as kubectl does: three spaces between columns,
+ * upper-case headers, and low-priority columns only in wide output.
  */
 final class TableText {
   /**
-   * What to show beside the server's columns.
+   * The table print options.
    *
-   * @param wide columns of low priority too
-   * @param namespaces a first column with the namespace
-   * @param labels a last column with the labels
-   * @param headings the first line
+   * @param wide whether to include low-priority columns
+   * @param namespaces whether to add a first column with the namespace
+   * @param labels whether to add a last column with the labels
+   * @param headings whether to print the header line
    * @param prefix written before each name, for example {@code pod/}; may be empty
    */
   record Style(boolean wide, boolean namespaces, boolean labels, boolean headings, String prefix) {
@@ -31,15 +31,15 @@ final class TableText {
   private static final int GAP = 3;
   private static final int MIN_WIDTH = 3;
 
-  /** The column widths so far. They only grow, so the rows of a watch stay under the headings. */
+  /** The column widths so far. They only grow, so that watch rows stay aligned with the headers. */
   private int[] widths = new int[0];
 
-  /** The lines of a table, each ending in a newline. */
+  /** Formats a table, with a newline after each line. */
   static String of(JsonObject table, Style style) {
     return new TableText().next(table, style);
   }
 
-  /** The lines of a table, aligned with those that this instance has returned before. */
+  /** Formats a table, aligned with this instance's earlier output. */
   String next(JsonObject table, Style style) {
     List<JsonObject> columns = table.objects("columnDefinitions");
     List<List<String>> lines = new ArrayList<>();
@@ -88,7 +88,7 @@ final class TableText {
     return out;
   }
 
-  /** Labels as {@code key=value,key=value}, or {@code <none>}. */
+  /** Formats labels as {@code key=value,key=value}, or {@code <none>}. */
   static String labels(@Nullable JsonObject labels) {
     if (labels == null || labels.isEmpty()) {
       return "<none>";
@@ -112,7 +112,7 @@ final class TableText {
     return new String(characters);
   }
 
-  /** Rows of cells as lines, aligned with those that this instance has returned before. */
+  /** Formats rows of cells, aligned with this instance's earlier output. */
   String aligned(List<List<String>> lines) {
     widths =
         Arrays.copyOf(widths, lines.stream().mapToInt(List::size).reduce(widths.length, Math::max));

@@ -5,18 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the words of a command name: {@code pods}, {@code pod NAME...}, {@code pod/NAME...}.
+ * A resource type and optional name from the command line: {@code pods}, {@code pod NAME...} or
+ * {@code pod/NAME...}.
  *
- * @param resource the kind
- * @param name one object's name; empty for all of the kind
+ * @param name the object's name; empty for all objects of the type
  */
 record Target(Discovery.Resource resource, Optional<String> name) {
 
   /**
-   * Reads the words.
+   * Parses the arguments.
    *
-   * @throws IllegalArgumentException when a word is no kind of the server, or the two forms are
-   *     mixed
+   * @throws IllegalArgumentException if a resource type is unknown, or the two forms are mixed
    */
   static List<Target> parse(Discovery discovery, List<String> words) {
     List<Target> targets = new ArrayList<>();
@@ -25,7 +24,7 @@ record Target(Discovery.Resource resource, Optional<String> name) {
         int slash = word.indexOf('/');
         if (slash < 0) {
           throw new IllegalArgumentException(
-              "there is no name after \"" + word + "\": write TYPE/NAME for every object");
+              "missing name after \"" + word + "\": use TYPE/NAME for every object");
         }
         targets.add(
             new Target(

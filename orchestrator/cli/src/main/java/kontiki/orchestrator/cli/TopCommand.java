@@ -75,16 +75,19 @@ final class TopCommand {
     @Option(
         names = {"-l", "--selector"},
         paramLabel = "LABELS",
-        description = "Only objects with these labels.")
+        description = "Filter by label.")
     @Nullable String selector;
 
-    @Option(names = "--sort-by", paramLabel = "cpu|memory", description = "Highest usage first.")
+    @Option(
+        names = "--sort-by",
+        paramLabel = "cpu|memory",
+        description = "Sort by usage, highest first.")
     private @Nullable SortBy sortBy;
 
-    @Option(names = "--no-headers", description = "Leave the headings out.")
+    @Option(names = "--no-headers", description = "Do not print headers.")
     private boolean noHeaders;
 
-    /** The items of a collection that NAME or the selector chooses. */
+    /** Returns the items of a collection that match NAME or the selector. */
     List<JsonObject> read(Session session, String collection) {
       if (name != null) {
         return List.of(session.get(collection + "/" + Session.escaped(name)));
@@ -122,7 +125,7 @@ final class TopCommand {
       name = "node",
       aliases = {"nodes", "no"},
       mixinStandardHelpOptions = true,
-      description = "Show the usage of nodes, also as a share of what is allocatable.",
+      description = "Show the usage of nodes, also as a percentage of allocatable.",
       footer = {"", "Examples:", "  kontiki ctl top nodes --sort-by memory"})
   static final class Nodes extends AbstractSubcommand implements Callable<Integer> {
     @Override
@@ -169,10 +172,10 @@ final class TopCommand {
   static final class Pods extends AbstractSubcommand implements Callable<Integer> {
     @Option(
         names = {"-A", "--all-namespaces"},
-        description = "In all namespaces.")
+        description = "List pods in all namespaces.")
     private boolean allNamespaces;
 
-    @Option(names = "--containers", description = "One line for each container.")
+    @Option(names = "--containers", description = "Print the usage of each container.")
     private boolean containers;
 
     @Override

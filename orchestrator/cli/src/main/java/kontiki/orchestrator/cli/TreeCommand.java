@@ -15,11 +15,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl tree}: who owns an object, and what it owns. */
+/** {@code kontiki ctl tree}: shows the ownership tree that contains an object. */
 @Command(
     name = "tree",
     mixinStandardHelpOptions = true,
-    description = "Show what belongs together: the owners of an object, and all that these own.",
+    description = "Show the owners of an object and all their dependents, as a tree.",
     footer = {
       "",
       "Examples:",
@@ -50,7 +50,7 @@ final class TreeCommand implements Callable<Integer> {
           target
               .name()
               .orElseThrow(
-                  () -> new IllegalArgumentException("name one object, as deployment/web"));
+                  () -> new IllegalArgumentException("specify one object, such as deployment/web"));
       JsonObject object =
           session.get(target.resource().path(session.namespace(), name), "application/json");
       String namespace = object.stringAt("metadata", "namespace");
@@ -68,8 +68,8 @@ final class TreeCommand implements Callable<Integer> {
   }
 
   /**
-   * @param first what stands before the member itself
-   * @param next what stands before those below it
+   * @param first the prefix of this object's line
+   * @param next the prefix of its dependents' lines
    */
   private static void print(
       PrintWriter out, Family family, Family.Member member, String first, String next) {

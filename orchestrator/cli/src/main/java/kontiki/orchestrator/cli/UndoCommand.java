@@ -15,13 +15,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl undo}: gives an object the content that it had at an earlier revision. */
+/** {@code kontiki ctl undo}: restores an object to an earlier revision. */
 @Command(
     name = "undo",
     mixinStandardHelpOptions = true,
     description = {
-      "Give an object the content that it had at an earlier revision; make it anew if it is gone.",
-      "Its status stays what it is. 'kontiki ctl history' shows the revisions."
+      "Restore an object to an earlier revision, recreating it if it was deleted.",
+      "The status is not restored. 'kontiki ctl history' lists the revisions."
     },
     footer = {
       "",
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl undo deployment/web --to=1234 --dry-run -o json"
     })
 final class UndoCommand implements Callable<Integer> {
-  /** The server gives an object these. */
+  /** The metadata fields that the API server sets. */
   private static final List<String> ITS_OWN =
       List.of(
           "creationTimestamp",
@@ -51,7 +51,7 @@ final class UndoCommand implements Callable<Integer> {
       names = "--to",
       required = true,
       paramLabel = "REVISION",
-      description = "The revision, as 'kontiki ctl history' shows it.")
+      description = "The revision to restore, from 'kontiki ctl history'.")
   private long revision;
 
   @Option(names = "--dry-run", description = "Only show what would change.")
@@ -97,11 +97,11 @@ final class UndoCommand implements Callable<Integer> {
               .at(revision)
               .orElseThrow(() ->
                   new IllegalArgumentException(
-                      versions.title() + " was not there at revision " + revision));
+                      versions.title() + " did not exist at revision " + revision));
     } catch (ApiException e) {
       if (e.isGone()) {
         throw new IllegalArgumentException(
-            "revision " + revision + " is no longer kept: see 'kontiki ctl history'", e);
+            "revision " + revision + " has been compacted: see 'kontiki ctl history'", e);
       }
       throw e;
     }
@@ -115,7 +115,7 @@ final class UndoCommand implements Callable<Integer> {
     var out = spec.commandLine().getOut();
     List<Changes.Change> changes = before.isEmpty() ? List.of() : Changes.between(before, now);
     if (output == null) {
-      String how = before.isEmpty() ? " made again" : " is as it was at revision " + revision;
+      String how = before.isEmpty() ? " recreated" : " restored to revision " + revision;
       out.println(versions.title() + how + (dryRun ? " (dry run)" : ""));
       changes.forEach(change -> out.println("  " + change));
     } else {

@@ -52,7 +52,7 @@ public final class VerbPreprocessor implements IParameterPreprocessor {
     return false;
   }
 
-  /** The position after the leading common flags; it may be past the end. */
+  /** Returns the index after the leading common flags, which may be past the end. */
   static int verbIndex(List<String> words) {
     int at = 0;
     while (at < words.size() && isMovable(words.get(at))) {
@@ -66,7 +66,7 @@ public final class VerbPreprocessor implements IParameterPreprocessor {
         || FLAGS_WITH_VALUE.contains(word.split("=", 2)[0]);
   }
 
-  /** The error for a command line that needs kubectl, such as {@code apply -k}. */
+  /** Returns the error for a command line that needs kubectl, such as {@code apply -k}. */
   static ParameterException kubectlOnly(CommandSpec command, String what) {
     return new ParameterException(
         command.commandLine(),

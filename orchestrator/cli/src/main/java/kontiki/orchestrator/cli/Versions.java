@@ -12,9 +12,9 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiTransport;
 
 /**
- * The versions of one object that the cluster still has, read through the API as anybody may who
- * can list: the collection at a revision of the past. How far it goes back, the API server's flag
- * {@code --etcd-compaction-interval} says. One thread.
+ * Reads past versions of an object by listing at an exact resourceVersion, which any user with list
+ * permission can do. The API server's {@code --etcd-compaction-interval} determines how much
+ * history is available. Not thread-safe.
  */
 final class Versions {
   private final Session session;
@@ -27,14 +27,15 @@ final class Versions {
     this.name =
         target
             .name()
-            .orElseThrow(() -> new IllegalArgumentException("name one object, as deployment/web"));
+            .orElseThrow(
+                () -> new IllegalArgumentException("specify one object, such as deployment/web"));
   }
 
   String path() {
     return resource.path(session.namespace(), name);
   }
 
-  /** What it is called in messages. */
+  /** Returns the object's type and name, for messages. */
   String title() {
     return resource.qualified() + "/" + name;
   }
@@ -43,7 +44,7 @@ final class Versions {
     return "&fieldSelector=" + Session.escaped("metadata.name=" + name);
   }
 
-  /** The object now; empty where it is deleted. */
+  /** Returns the current object, or empty if it does not exist. */
   Optional<JsonObject> present() {
     try {
       return Optional.of(session.get(path(), "application/json"));
@@ -56,9 +57,9 @@ final class Versions {
   }
 
   /**
-   * The object at a moment of the past; empty where it was not there.
+   * Returns the object at a past revision, or empty if it did not exist then.
    *
-   * @throws ApiException which {@link ApiException#isGone} when nobody knows any more
+   * @throws ApiException with {@link ApiException#isGone} if the revision has been compacted
    */
   Optional<JsonObject> at(long revision) {
     String query = "?resourceVersionMatch=Exact&resourceVersion=" + revision + selector();
@@ -71,14 +72,14 @@ final class Versions {
     return items.stream().findFirst();
   }
 
-  /** The last version of an object that is deleted; empty where nobody knows of it any more. */
+  /** Returns the last version of a deleted object, or empty if it has been compacted. */
   Optional<JsonObject> last() {
     long now =
         revision(session.get(resource.path(session.namespace()) + "?limit=1", "application/json"));
     return lastWatched(now).or(() -> lastListed(now));
   }
 
-  /** From the changes that the API server still holds: it tells of every deletion among them. */
+  /** Searches the watch events that the API server still retains, which include every deletion. */
   private Optional<JsonObject> lastWatched(long now) {
     for (long back = Long.highestOneBit(now); back > 0; back /= 2) {
       Optional<Long> deleted;
@@ -97,7 +98,7 @@ final class Versions {
 
   /**
    * @return the revision of the last deletion
-   * @throws ApiException which {@link ApiException#isGone} when not all changes since are held
+   * @throws ApiException with {@link ApiException#isGone} if the revision is too old to watch from
    */
   private Optional<Long> deletedSince(long revision) {
     String query = "?watch=true&timeoutSeconds=1&resourceVersion=" + revision + selector();
@@ -117,17 +118,17 @@ final class Versions {
                   object.string("reason", ""),
                   object.string("message", ""));
           default -> {
-            // It was still there.
+            // The object still existed.
           }
         }
       }
     } catch (IOException broken) {
-      throw new ApiException(0, ApiException.UNREACHABLE, "the answer broke off: " + broken);
+      throw new ApiException(0, ApiException.UNREACHABLE, "error reading the response: " + broken);
     }
     return found;
   }
 
-  /** Between a moment at which it was there and now, by halves; misses what lived shortly. */
+  /** Finds a revision at which the object existed, then bisects. May miss a short-lived object. */
   private Optional<JsonObject> lastListed(long now) {
     long without = now;
     for (long back = 1; now - back > 0; back *= 2) {

@@ -50,16 +50,16 @@ final class WaitCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "DURATION",
       converter = GoDurationConverter.class,
-      description = "For all objects together; 0 checks once, -1s has no limit (default: 30s).")
+      description = "The total timeout; 0 checks once, -1s waits forever (default: 30s).")
   private Duration timeout = Duration.ofSeconds(30);
 
   @Option(
       names = {"-l", "--selector"},
       paramLabel = "LABELS",
-      description = "The objects with these labels.")
+      description = "Select objects by label.")
   private @Nullable String selector;
 
-  @Option(names = "--all", description = "All objects of the type.")
+  @Option(names = "--all", description = "Select all objects of the type.")
   private boolean all;
 
   @Option(

@@ -4,7 +4,7 @@ import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** The values of {@code wait --for} that test an existing object. */
+/** Parses the {@code wait --for} conditions that apply to an existing object. */
 final class WaitCondition {
   private WaitCondition() {}
 
@@ -30,7 +30,7 @@ final class WaitCondition {
             + "\": use create, delete, condition=TYPE[=STATUS] or jsonpath=PATH[=VALUE]");
   }
 
-  /** A condition counts only if it was computed for the current generation. */
+  /** Ignores a condition that was not observed at the current generation. */
   private static boolean hasCondition(ApiObject object, String type, String status) {
     JsonObject condition = object.condition(type);
     long generation = object.number("metadata", "generation");

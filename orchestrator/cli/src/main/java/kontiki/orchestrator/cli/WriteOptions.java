@@ -29,7 +29,7 @@ final class WriteOptions {
       arity = "0..1",
       fallbackValue = "client",
       paramLabel = "client|server",
-      description = "Change nothing: only print the object, or let the server check it too.")
+      description = "Do not persist changes; 'server' also validates them on the server.")
   private DryRun dryRun = DryRun.none;
 
   private @Nullable ObjectPrinter printer;
@@ -58,7 +58,7 @@ final class WriteOptions {
     return printer != null;
   }
 
-  /** The query of a write request. */
+  /** Returns the query string of a write request. */
   String query(String fieldManager) {
     return "?fieldManager=" + Session.escaped(fieldManager) + (isDryRun() ? "&dryRun=All" : "");
   }
@@ -117,7 +117,7 @@ final class WriteOptions {
     }
   }
 
-  /** What follows the outcome in a dry run. */
+  /** Returns the suffix that marks an outcome as a dry run. */
   String suffix() {
     return switch (dryRun) {
       case none -> "";

@@ -1,2 +1,4 @@
-/** The orchestrator commands: {@code kontiki ctl}. They are ordinary clients of the API. */
+/**
+ * The {@code kontiki ctl} command and its shared options. Its subcommands are ordinary API clients.
+ */
 package kontiki.orchestrator.cli;

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Only the verb that a command line names is loaded. */
+/** Only the subcommand named on the command line is loaded. */
 class CtlCommandTest {
   @Test
   void aNamedVerbIsTheOnlySubcommand() {

@@ -13,7 +13,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A benchmark as a command: from flags to rounds, from these to the output and the exit code. */
+/**
+ * Base class of the benchmark commands: runs a workload, prints the report and sets the exit code.
+ */
 @Command(mixinStandardHelpOptions = true)
 abstract class AbstractBench implements Callable<Integer> {
   private static final int REFUSED = 2;
@@ -23,10 +25,10 @@ abstract class AbstractBench implements Callable<Integer> {
   @Mixin private BenchOptions bench = new BenchOptions();
   @Mixin ObjectOptions objects = new ObjectOptions();
 
-  /** What the flags ask for. */
+  /** Creates the workload from the flags. */
   abstract Workload workload();
 
-  /** Adds what all workloads have in common to a workload's settings. */
+  /** Adds the settings that all workloads share. */
   final void settings(SequencedMap<String, String> settings) {
     settings.put("kind", objects.kind.name());
     settings.put("size", Integer.toString(objects.size));
@@ -45,7 +47,7 @@ abstract class AbstractBench implements Callable<Integer> {
           .println(
               "error: this writes to "
                   + config.connection().server()
-                  + ", into a namespace of its own that it deletes afterwards: say --yes");
+                  + ", in a temporary namespace that is deleted afterwards: confirm with --yes");
       return REFUSED;
     }
     List<Server> servers = new ArrayList<>();

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import picocli.CommandLine.Option;
 
-/** A benchmark of requests. */
+/** Base class of the benchmarks in which concurrent clients send requests. */
 abstract class AbstractRequestBench extends AbstractBench {
   static final int MOST_OBJECTS = 1_000_000;
   private static final int MOST_CLIENTS = 10_000;
@@ -14,11 +14,11 @@ abstract class AbstractRequestBench extends AbstractBench {
       paramLabel = "N",
       defaultValue = "16",
       description =
-          "Each sends when its last request was answered; they share the connections (default:"
-              + " ${DEFAULT-VALUE}).")
+          "Concurrent clients, each with one request in flight; they share the connections"
+              + " (default: ${DEFAULT-VALUE}).")
   private int clients;
 
-  /** A workload of this command's flags. */
+  /** Creates a workload from this command's flags. */
   final Workload workload(
       String name, long loaded, SequencedMap<String, String> more, RequestWorkload.Choice choice) {
     BenchOptions.check("--clients", clients, 1, MOST_CLIENTS);

@@ -4,11 +4,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl bench}: a word that groups the benchmarks. */
+/** {@code kontiki ctl bench}: the parent command of the API server benchmarks. */
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,
-    description = "Measure any server of the Kubernetes API, alone or against another.",
+    description = "Benchmark any Kubernetes API server, or compare two.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       CreateBench.class,
@@ -23,22 +23,22 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "The cluster of the kubeconfig:",
+      "Benchmark the cluster in the kubeconfig:",
       "  kontiki ctl bench create --clients 64 --yes",
       "  kontiki ctl bench list --kind pod --objects 10000 --yes",
       "  kontiki ctl bench watch --watchers 1000 --rate 100 --yes",
       "  kontiki ctl bench connect --connections 9000 --time 120 --rounds 1 --warm-up 0 --yes",
       "  kontiki ctl bench run --pods 110 --rate 10 --yes",
       "  kontiki ctl bench outage --watchers 1000 --time 60 --yes",
-      "Two servers by turns (A B B A A B ...), with medians and ratios:",
+      "Compare two servers, interleaved (A B B A A B ...), with medians and ratios:",
       "  kontiki ctl bench get --against other.kubeconfig --names new,old --yes",
-      "It works in a namespace of its own, kontiki-bench-..., and deletes it in the end.",
-      "A server that tells its processor time in /metrics is asked for it around each round.",
+      "It uses a temporary namespace, kontiki-bench-..., and deletes it afterwards.",
+      "If the server reports CPU time in /metrics, it is read before and after each round.",
     })
 public final class BenchCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Without a command: the help. */
+  /** Prints the help if no subcommand is given. */
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags of every benchmark. */
+/** The flags shared by all benchmarks. */
 final class BenchOptions {
   static final int MOST_ROUNDS = 1_000;
   static final int MOST_CONNECTIONS = 1_000;
@@ -14,7 +14,7 @@ final class BenchOptions {
   @Option(
       names = "--against",
       paramLabel = "FILE",
-      description = "The kubeconfig of another server, measured by turns with the first.")
+      description = "The kubeconfig of a second server to compare with, in interleaved rounds.")
   @Nullable Path against;
 
   @Option(
@@ -22,50 +22,50 @@ final class BenchOptions {
       split = ",",
       paramLabel = "NAME",
       defaultValue = "A,B",
-      description = "What the report calls the two (default: ${DEFAULT-VALUE}).")
+      description = "The names of the two servers in the report (default: ${DEFAULT-VALUE}).")
   List<String> names = List.of();
 
   @Option(
       names = "--conns",
       paramLabel = "N",
       defaultValue = "2",
-      description = "Connections to each server, HTTP/2 (default: ${DEFAULT-VALUE}).")
+      description = "HTTP/2 connections to each server (default: ${DEFAULT-VALUE}).")
   int connections;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "5",
-      description = "Rounds of each server (default: ${DEFAULT-VALUE}).")
+      description = "Rounds per server (default: ${DEFAULT-VALUE}).")
   int rounds;
 
   @Option(
       names = "--time",
       paramLabel = "SECONDS",
       defaultValue = "10",
-      description = "How long a round lasts (default: ${DEFAULT-VALUE}).")
+      description = "The duration of a round (default: ${DEFAULT-VALUE}).")
   int seconds;
 
   @Option(
       names = "--total",
       paramLabel = "N",
       defaultValue = "20000",
-      description = "A round ends after so many requests, too (default: ${DEFAULT-VALUE}).")
+      description = "The maximum number of requests per round (default: ${DEFAULT-VALUE}).")
   long total;
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
       defaultValue = "5",
-      description = "Load before the first round, not measured (default: ${DEFAULT-VALUE}).")
+      description = "Unmeasured load before the first round (default: ${DEFAULT-VALUE}).")
   int warmUp;
 
   @Option(
       names = "--yes",
-      description = "Needed: a benchmark writes, though only into a namespace of its own.")
+      description = "Required: confirms that the benchmark may write to a temporary namespace.")
   boolean yes;
 
-  /** Refuses what makes no sense. */
+  /** Validates the flags. */
   void check() {
     if (names.size() != 2) {
       throw new IllegalArgumentException("--names takes two names, for example --names new,old");

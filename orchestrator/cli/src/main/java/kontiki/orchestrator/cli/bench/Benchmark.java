@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Measures servers by turns: makes a namespace in each, prepares and warms it up, runs the rounds,
- * and deletes the namespace, also after an interruption or a failure.
+ * Runs a workload against one or two servers: creates a namespace on each, prepares and warms it
+ * up, runs interleaved rounds, and deletes the namespace, even after an interrupt or a failure.
  */
 final class Benchmark {
   private final Workload workload;
@@ -38,7 +38,7 @@ final class Benchmark {
       measure(servers, rounds);
     } finally {
       for (Server server : prepared) {
-        progress.begin("deleting " + server.namespace() + " of " + server.name());
+        progress.begin("deleting " + server.namespace() + " on " + server.name());
         cleanUp(server);
       }
     }
@@ -53,7 +53,7 @@ final class Benchmark {
     return new Workload.Limits(seconds, options.total);
   }
 
-  /** Forth and back (A B B A A B), so that what drifts meets each as often first as last. */
+  /** Alternates the order (A B B A A B), so that drift affects both servers equally. */
   private void measure(List<Server> servers, List<List<Round>> rounds)
       throws IOException, InterruptedException {
     for (int round = 0; round < options.rounds; round++) {

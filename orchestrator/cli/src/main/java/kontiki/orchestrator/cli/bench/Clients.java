@@ -7,28 +7,28 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Clients that each send the next request when the last one was answered. */
+/** Runs concurrent clients that each send the next request after the previous response. */
 final class Clients {
   private static final long TICK_MILLIS = 100;
 
-  /** A client whose request failed waits so long: a server that refuses is not hammered. */
+  /** The pause after a failed request, to avoid hammering a server that rejects requests. */
   private static final long ERROR_PAUSE_MILLIS = 10;
 
   private Clients() {}
 
-  /** What a client does. */
+  /** The request that a client sends repeatedly. */
   interface Request {
     /**
-     * Sends a request and waits for its answer.
+     * Sends a request and waits for the response.
      *
-     * @param client its number, from 0
-     * @param number of the request, from 0 in each round, of all clients together
-     * @return the size of the answer
+     * @param client the client's index, from 0
+     * @param number the request's sequence number across all clients, from 0 in each round
+     * @return the response size in bytes
      */
     long send(int client, long number) throws IOException, InterruptedException;
   }
 
-  /** Runs a round; what is under way at its end is waited for and counts. */
+  /** Runs one round. Requests still in flight at the deadline are awaited and counted. */
   static Round run(
       Server server, int clients, Workload.Limits limits, Request request, Progress progress)
       throws InterruptedException {

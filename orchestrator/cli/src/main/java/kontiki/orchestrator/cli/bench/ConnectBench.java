@@ -7,8 +7,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "connect",
     description = {
-      "Connections that send one request and then nothing, all kept until the round ends: how soon",
-      "each is answered, and what the server's process grows by.",
+      "Open connections that send one request and stay idle until the round is over.",
+      "Measures response latency and the server's memory growth.",
     },
     footerHeading = "%nExample:%n",
     footer =
@@ -20,7 +20,7 @@ final class ConnectBench extends AbstractBench {
       names = "--connections",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Connections that each round opens, HTTP/1.1 (default: ${DEFAULT-VALUE}).")
+      description = "HTTP/1.1 connections to open in each round (default: ${DEFAULT-VALUE}).")
   private int connections;
 
   @Override

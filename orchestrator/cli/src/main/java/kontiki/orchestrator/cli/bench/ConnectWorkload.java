@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.SequencedMap;
 import kontiki.pki.transport.UpgradedConnection;
 
-/** Connections that are opened one after the other and kept without a request. */
+/** A workload that opens connections and keeps them idle. */
 record ConnectWorkload(SequencedMap<String, String> settings, int connections) implements Workload {
-  /** Handshakes at once. */
   private static final int OPENERS = 32;
 
   @Override
@@ -24,7 +23,7 @@ record ConnectWorkload(SequencedMap<String, String> settings, int connections) i
 
   @Override
   public void prepare(Server server, Progress progress) {
-    // There is nothing that the rounds need.
+    // This workload needs no objects.
   }
 
   @Override

@@ -8,14 +8,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
-/** Shows each piece of a body to somebody, keeps nothing, and counts the bytes. */
+/** Passes each chunk of a response body to a consumer and counts the bytes, without buffering. */
 final class CountingBody implements BodySubscriber<Long> {
   private final Consumer<ByteBuffer> reader;
   private final CompletableFuture<Long> size = new CompletableFuture<>();
   private long bytes;
 
   /**
-   * @param reader gets the pieces in their order, on a thread of the connection
+   * @param reader receives the chunks in order, on a connection thread
    */
   CountingBody(Consumer<ByteBuffer> reader) {
     this.reader = reader;

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "create",
-    description = "Make objects; all of them stay until the end.",
+    description = "Create objects, and keep them until the benchmark finishes.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki ctl bench create --clients 64 --yes",

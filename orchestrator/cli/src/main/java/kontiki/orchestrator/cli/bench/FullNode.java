@@ -21,8 +21,8 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pods on one node, in a namespace of their own, which is gone when this is closed. Used by one
- * thread.
+ * Runs pods on one node and measures their startup latency. Closing it deletes their temporary
+ * namespace. Not thread-safe.
  */
 final class FullNode implements AutoCloseable {
   private static final String NAMESPACES = "/api/v1/namespaces";
@@ -51,9 +51,9 @@ final class FullNode implements AutoCloseable {
   private final Informer<Pod> informer;
 
   /**
-   * Makes the namespace.
+   * Creates the namespace.
    *
-   * @param image should be on the node
+   * @param image should already be present on the node
    */
   FullNode(ApiClient client, String node, String image, Progress progress)
       throws InterruptedException {
@@ -77,7 +77,7 @@ final class FullNode implements AutoCloseable {
     var _ = client.send(ApiRequest.of("POST", path, "application/json", Json.write(object)));
   }
 
-  /** The one that pods need, which a controller may make first. */
+  /** Creates the default ServiceAccount, unless the controller has already done so. */
   private void makeAccount() {
     try {
       send(
@@ -111,9 +111,12 @@ final class FullNode implements AutoCloseable {
     return status.getState() != null && status.getState().getRunning() != null;
   }
 
-  /** Asks for pods at a rate; how long each took until all its containers were said to run. */
+  /**
+   * Creates pods at a fixed rate, and returns the latencies until all containers were reported
+   * running.
+   */
   Histogram fill(int pods, int rate) throws InterruptedException {
-    progress.begin("pods run");
+    progress.begin("starting pods");
     long start = System.nanoTime();
     for (int i = 0; i < pods; i++) {
       String name = "pod-" + i;
@@ -131,7 +134,7 @@ final class FullNode implements AutoCloseable {
       }
       if (System.nanoTime() - start > PATIENCE.toNanos()) {
         throw new IllegalStateException(
-            "%d of %d pods do not run on %s after %d s: is there room for them?"
+            "%d of %d pods are not running on %s after %d s: check the node's capacity"
                 .formatted(pods - latencies.getTotalCount(), pods, node, PATIENCE.toSeconds()));
       }
       progress.show(latencies.getTotalCount(), (System.nanoTime() - start) / 1e9);
@@ -151,14 +154,14 @@ final class FullNode implements AutoCloseable {
     }
   }
 
-  /** What the node's kubelet has used so far. */
+  /** Returns the cumulative resource usage of the node's kubelet. */
   Usage usage() {
     return Usage.parse(client.get("/api/v1/nodes/" + node + "/proxy/metrics"));
   }
 
-  /** Lets time pass. */
+  /** Waits while the pods are idle. */
   void rest(int seconds) throws InterruptedException {
-    progress.begin("pods are left alone");
+    progress.begin("idling");
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     while (System.nanoTime() < end) {
       if (progress.isInterrupted()) {
@@ -168,7 +171,7 @@ final class FullNode implements AutoCloseable {
     }
   }
 
-  /** Returns when the pods are gone. */
+  /** Deletes the namespace and waits for the pods to be deleted. */
   @Override
   public void close() {
     var _ =

@@ -5,7 +5,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "get",
-    description = "Read objects one by one, by turns.",
+    description = "Get single objects, round-robin.",
     footerHeading = "%nExample:%n",
     footer = "  kontiki ctl bench get --clients 64 --protobuf --yes")
 final class GetBench extends AbstractRequestBench {

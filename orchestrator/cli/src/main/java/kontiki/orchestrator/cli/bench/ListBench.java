@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "list",
-    description = "Read all objects of the namespace in one answer.",
+    description = "List all objects in the namespace in one request.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki ctl bench list --kind pod --objects 10000 --clients 1 --yes",
@@ -19,15 +19,15 @@ final class ListBench extends AbstractRequestBench {
       names = "--limit",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Only the first N objects (default: ${DEFAULT-VALUE}, which is all).")
+      description = "List only the first N objects (default: ${DEFAULT-VALUE}, meaning all).")
   private int limit;
 
-  @Option(names = "--gzip", description = "Ask for a compressed answer, as kubectl does.")
+  @Option(names = "--gzip", description = "Request a compressed response, as kubectl does.")
   private boolean gzip;
 
   @Option(
       names = "--cached",
-      description = "Ask for resourceVersion=0: what the server has, however old, as informers do.")
+      description = "List with resourceVersion=0, which allows stale data, as informers do.")
   private boolean cached;
 
   @Override

@@ -4,13 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import picocli.CommandLine.Option;
 
-/** How many objects are there before the first round. */
+/** The number of objects to create before the first round. */
 final class LoadedOption {
   @Option(
       names = "--objects",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Objects that are loaded first (default: ${DEFAULT-VALUE}).")
+      description = "The number of objects to preload (default: ${DEFAULT-VALUE}).")
   private int count;
 
   int count() {

@@ -7,8 +7,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "mixed",
     description = {
-      "Of 20 requests 12 read an object, 5 replace one, 2 make one,",
-      "and one lists the first 500.",
+      "Send a mix of requests. Of every 20, 12 are gets, 5 updates, 2 creates,",
+      "and one lists the first 500 objects.",
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki ctl bench mixed --clients 32 --time 60 --rounds 1 --yes")

@@ -2,7 +2,7 @@ package kontiki.orchestrator.cli.bench;
 
 import picocli.CommandLine.Option;
 
-/** What the objects of a benchmark are. */
+/** The flags that set the kind, size and encoding of the benchmark's objects. */
 final class ObjectOptions {
   private static final int MOST_TEXT = 1 << 20;
 
@@ -11,20 +11,17 @@ final class ObjectOptions {
       paramLabel = "KIND",
       defaultValue = "configmap",
       description =
-          "${COMPLETION-CANDIDATES}: pods of no scheduler, so that none of them runs (default:"
-              + " ${DEFAULT-VALUE}).")
+          "${COMPLETION-CANDIDATES}; the pods are never scheduled (default: ${DEFAULT-VALUE}).")
   Objects.Kind kind = Objects.Kind.configmap;
 
   @Option(
       names = "--size",
       paramLabel = "BYTES",
       defaultValue = "100",
-      description = "Text in each object, beside what it has anyway (default: ${DEFAULT-VALUE}).")
+      description = "Extra payload in each object (default: ${DEFAULT-VALUE}).")
   int size;
 
-  @Option(
-      names = "--protobuf",
-      description = "Speak protobuf, as clients in Go do, instead of JSON.")
+  @Option(names = "--protobuf", description = "Use protobuf instead of JSON, as Go clients do.")
   boolean protobuf;
 
   Objects objects() {

@@ -6,14 +6,12 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 
 /**
- * Makes the objects that a benchmark writes.
+ * Generates the objects that a benchmark writes.
  *
- * @param size bytes of text in each
+ * @param size the payload of each object, in bytes
  */
 record Objects(Kind kind, int size, boolean protobuf) {
-  /**
-   * Says which of {@link #PARTS} an object belongs to, so that they can be deleted side by side.
-   */
+  /** Assigns each object to one of {@link #PARTS} partitions, which are deleted in parallel. */
   static final String PART_LABEL = "kontiki-bench-part";
 
   static final int PARTS = 8;
@@ -21,7 +19,7 @@ record Objects(Kind kind, int size, boolean protobuf) {
   private static final String TEXT_KEY = "text";
   private static final String STAMP_KEY = "stamp";
 
-  /** As flags name them. */
+  /** The values of {@code --kind}. */
   enum Kind {
     configmap("configmaps"),
     pod("pods");
@@ -38,9 +36,9 @@ record Objects(Kind kind, int size, boolean protobuf) {
   }
 
   /**
-   * An object in the form in which it is sent.
+   * Returns an object encoded as a request body.
    *
-   * @param stamp a text that is different in each version
+   * @param stamp a string that differs in each version
    */
   byte[] encode(String name, long number, String stamp) {
     JsonObject text = JsonObject.of(STAMP_KEY, stamp, TEXT_KEY, "x".repeat(size));
@@ -66,7 +64,7 @@ record Objects(Kind kind, int size, boolean protobuf) {
     return protobuf ? KubernetesProtobuf.encode(object) : Json.write(object);
   }
 
-  /** No scheduler has this name: the pod stays where it is. */
+  /** Names a scheduler that does not exist, so that the pod stays pending. */
   private static JsonObject podSpec() {
     JsonObject container = JsonObject.of("name", "main", "image", "kontiki.invalid/never-runs:1");
     return JsonObject.of(

@@ -18,13 +18,13 @@ import kontiki.orchestrator.client.ResourceHandler;
 import org.HdrHistogram.Histogram;
 
 /**
- * One object that is written with rising numbers, and many informers of it. The object's namespace
- * is gone when this is closed. Used by one thread.
+ * Writes increasing numbers to one object that many informers watch. Closing it deletes the
+ * object's namespace. Not thread-safe.
  */
 final class Outage implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** A write that waits longer has met a server that is away. */
+  /** A write that takes longer than this counts as a sign that the server is down. */
   private static final Duration WRITE = Duration.ofSeconds(2);
 
   private static final long TICK_MILLIS = 50;
@@ -39,7 +39,7 @@ final class Outage implements AutoCloseable {
   private final List<Listener> listeners = new ArrayList<>();
   private long number;
 
-  /** What one informer heard: told by its thread, asked by the benchmark's. */
+  /** Tracks one informer's events. Updated on its thread and read on the benchmark's. */
   private static final class Listener {
     private long last;
     private long heard;
@@ -61,7 +61,7 @@ final class Outage implements AutoCloseable {
     }
   }
 
-  /** Makes the namespace and the object. */
+  /** Creates the namespace and the object. */
   Outage(KubeConfig config, int connections, Progress progress)
       throws IOException, InterruptedException {
     this.progress = progress;
@@ -72,13 +72,14 @@ final class Outage implements AutoCloseable {
       clients.add(ApiClient.unlimited(config, "kontiki-bench"));
     }
     if (!write("POST", "")) {
-      throw new IOException(config.connection().server() + " takes no object");
+      throw new IOException(
+          "cannot create the benchmark's ConfigMap on " + config.connection().server());
     }
   }
 
-  /** Starts informers, and waits until all are in step. */
+  /** Starts the informers and waits for them to sync. */
   void follow(int watchers) throws InterruptedException {
-    progress.begin("informers begin");
+    progress.begin("starting informers");
     for (int i = 0; i < watchers; i++) {
       Listener listener = new Listener();
       listeners.add(listener);
@@ -99,16 +100,17 @@ final class Outage implements AutoCloseable {
     for (Informer<ConfigMap> informer : informers) {
       if (!informer.awaitSync(PATIENCE)) {
         throw new IllegalStateException(
-            "not all of %d informers are in step after %d s: see the server's log"
+            "not all %d informers synced within %d s: see the server's log"
                 .formatted(watchers, PATIENCE.toSeconds()));
       }
     }
   }
 
   /**
-   * Writes the object again and again, whether the server is there or not, and then until it is.
+   * Writes the object repeatedly for the given time, ignoring failures, and then until a write
+   * succeeds.
    *
-   * @return the longest time without a success, in seconds
+   * @return the longest time without a successful write, in seconds
    */
   double write(int rate, int seconds) throws InterruptedException {
     progress.begin("writes");
@@ -156,9 +158,9 @@ final class Outage implements AutoCloseable {
     }
   }
 
-  /** Waits for the last write to arrive; the number of informers that do not have it. */
+  /** Waits for the informers to see the last write, and returns how many did not. */
   long behind() throws InterruptedException {
-    progress.begin("the last write arrives");
+    progress.begin("waiting for the last write");
     long end = System.nanoTime() + PATIENCE.toNanos();
     long behind = late();
     while (behind > 0 && System.nanoTime() < end && !progress.isInterrupted()) {
@@ -172,7 +174,7 @@ final class Outage implements AutoCloseable {
     return listeners.stream().filter(listener -> listener.last() < number).count();
   }
 
-  /** The longest time without news of each informer, in milliseconds. */
+  /** Returns each informer's longest gap between events, in milliseconds. */
   Histogram silences() {
     Histogram silences = new Histogram(DIGITS);
     listeners.forEach(listener -> silences.recordValue(listener.silenceMillis()));
@@ -181,7 +183,7 @@ final class Outage implements AutoCloseable {
 
   @Override
   public void close() {
-    progress.begin("the informers end");
+    progress.begin("stopping informers");
     informers.forEach(Informer::close);
     clients.forEach(ApiClient::close);
     writer.close();
@@ -189,7 +191,7 @@ final class Outage implements AutoCloseable {
       server.deleteNamespace();
     } catch (IOException failure) {
       throw new IllegalStateException(
-          "the namespace " + server.namespace() + " is left: " + failure.getMessage(), failure);
+          "cannot delete namespace " + server.namespace() + ": " + failure.getMessage(), failure);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

@@ -13,22 +13,24 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl bench outage}: how soon all who follow a server are in step again. */
+/**
+ * {@code kontiki ctl bench outage}: measures how quickly informers recover from a server restart.
+ */
 @Command(
     name = "outage",
     mixinStandardHelpOptions = true,
     description = {
-      "Informers of an object that is written all the time: how long each was without news at",
-      "most, and whether it has the last of them. End and start the API server meanwhile.",
+      "Run informers on a continuously updated object, and report each one's longest event gap",
+      "and whether it saw the last write. Restart the API server while this runs.",
     },
-    footerHeading = "%nExample, without what each informer says of the outage:%n",
+    footerHeading = "%nExample, with the informers' warnings suppressed:%n",
     footer = "  KONTIKI_LOG=error kontiki ctl bench outage --watchers 1000 --time 60 --yes")
 final class OutageBench implements Callable<Integer> {
   private static final int REFUSED = 2;
   private static final int MOST_WATCHERS = 10_000;
   private static final int MOST_RATE = 100;
 
-  /** Servers allow a hundred requests at once on a connection, and more. */
+  /** Servers allow at least 100 concurrent streams per connection. */
   private static final int MOST_ON_A_CONNECTION = 100;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -45,26 +47,26 @@ final class OutageBench implements Callable<Integer> {
       names = "--conns",
       paramLabel = "N",
       defaultValue = "100",
-      description = "Connections to the server, HTTP/2 (default: ${DEFAULT-VALUE}).")
+      description = "HTTP/2 connections to the server (default: ${DEFAULT-VALUE}).")
   private int connections;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Writes a second (default: ${DEFAULT-VALUE}).")
+      description = "Writes per second (default: ${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
       names = "--time",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "How long the object is written (default: ${DEFAULT-VALUE}).")
+      description = "How long to keep writing (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(
       names = "--yes",
-      description = "Needed: it writes, though only into a namespace of its own.")
+      description = "Required: confirms that the benchmark may write to a temporary namespace.")
   private boolean yes;
 
   @Override
@@ -84,25 +86,25 @@ final class OutageBench implements Callable<Integer> {
           .println(
               "error: this writes to "
                   + config.connection().server()
-                  + ", into a namespace of its own that it deletes afterwards: say --yes");
+                  + ", in a temporary namespace that is deleted afterwards: confirm with --yes");
       return REFUSED;
     }
     try (Progress progress = new Progress(System.err, System.console() != null);
         Outage outage = new Outage(config, connections, progress)) {
       outage.follow(watchers);
-      say("%,d informers are in step", watchers);
+      say("%,d informers synced", watchers);
       double silence = outage.write(rate, seconds);
-      say("the server answered no write for %.1f s at most", silence);
+      say("longest time without a successful write: %.1f s", silence);
       long behind = outage.behind();
       tell(outage.silences());
-      say("%,d informers do not have the last write", behind);
+      say("%,d informers missed the last write", behind);
       return behind == 0 ? 0 : 1;
     }
   }
 
   private void tell(Histogram millis) {
     say(
-        "an informer heard nothing for ms at most: p50 %,d, p99 %,d, greatest %,d",
+        "longest event gap per informer, in ms: p50 %,d, p99 %,d, max %,d",
         millis.getValueAtPercentile(50), millis.getValueAtPercentile(99), millis.getMaxValue());
   }
 

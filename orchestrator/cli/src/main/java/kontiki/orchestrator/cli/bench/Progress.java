@@ -6,10 +6,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One line about what runs, written again and again where standard error is a terminal, and twice a
- * minute elsewhere. And Ctrl-C: it asks the benchmark to end, and the process waits, for a bounded
- * time, until the benchmark has deleted what it made. Any thread may ask whether it was pressed;
- * the rest is the command's thread's.
+ * Prints a progress line to standard error: in place on a terminal, otherwise every 30 seconds.
+ * Also handles Ctrl-C, by asking the benchmark to stop and waiting a bounded time for its cleanup.
+ * Any thread may check for the interrupt; the other methods belong to the command's thread.
  */
 public final class Progress implements AutoCloseable {
   private static final String ERASE = "\r\u001b[K";
@@ -25,7 +24,7 @@ public final class Progress implements AutoCloseable {
   private long loggedNanos = System.nanoTime();
 
   /**
-   * @param shown whether the line is written in place
+   * @param shown whether to overwrite the line in place
    */
   public Progress(PrintStream err, boolean shown) {
     this.err = err;
@@ -37,7 +36,7 @@ public final class Progress implements AutoCloseable {
     return interrupted;
   }
 
-  /** What runs from now on. */
+  /** Starts a new phase. */
   public void begin(String phase) {
     what = phase;
     write(phase);
@@ -69,7 +68,8 @@ public final class Progress implements AutoCloseable {
     try {
       boolean inTime = closed.await(CLEAN_UP_SECONDS, TimeUnit.SECONDS);
       if (!inTime) {
-        err.println("error: the benchmark did not end; its namespace may be left");
+        err.println(
+            "error: the benchmark did not stop in time; its namespace may not have been deleted");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -84,7 +84,7 @@ public final class Progress implements AutoCloseable {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException e) {
-        // The process is ending already.
+        // The process is already shutting down.
         return;
       }
     }

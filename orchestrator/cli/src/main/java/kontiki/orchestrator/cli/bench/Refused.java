@@ -2,7 +2,7 @@ package kontiki.orchestrator.cli.bench;
 
 import java.io.IOException;
 
-/** A request that was answered, but not with what was asked for. */
+/** Thrown when the server responds with an unsuccessful HTTP status. */
 final class Refused extends IOException {
   private static final long serialVersionUID = 1L;
 

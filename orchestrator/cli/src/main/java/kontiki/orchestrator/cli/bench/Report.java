@@ -10,11 +10,11 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * What a benchmark measured, for people: a column a server, medians with the least and the greatest
- * round, and the ratios of two servers.
+ * Formats benchmark results: one column per server with the median, minimum and maximum of its
+ * rounds, and the ratio if there are two servers.
  *
  * @param unit what was counted
- * @param settings the flags that shaped it, in order
+ * @param settings the flags of the workload, in order
  */
 record Report(
     String name, String unit, SequencedMap<String, String> settings, List<Measured> servers) {
@@ -23,7 +23,7 @@ record Report(
   private static final int COLUMN = 30;
   private static final double NANOS_PER_MILLI = 1e6;
 
-  /** A server's complete rounds. */
+  /** The completed rounds of one server. */
   record Measured(String name, List<Round> rounds) {
     double[] figures(ToDoubleFunction<Round> figure) {
       return rounds.stream().mapToDouble(figure).toArray();
@@ -40,7 +40,7 @@ record Report(
     }
   }
 
-  /** A figure of a round. */
+  /** A metric computed from a round. */
   private record Figure(String label, int digits, ToDoubleFunction<Round> of) {}
 
   private List<Figure> figures() {
@@ -61,7 +61,7 @@ record Report(
             "server heap KB/" + each,
             1,
             round -> round.cost().allocatedBytes() / 1e3 / round.operations()),
-        new Figure("server grows by MB", 0, round -> round.cost().residentBytes() / 1e6));
+        new Figure("server RSS growth MB", 0, round -> round.cost().residentBytes() / 1e6));
   }
 
   private static double millis(Round round, double percentile) {
@@ -127,7 +127,7 @@ record Report(
             .collect(Collectors.joining(", "));
   }
 
-  /** What makes the benchmark a failure, in words; empty: nothing does. */
+  /** Returns why the benchmark failed, or an empty string if it succeeded. */
   String problem() {
     for (Measured server : servers) {
       Map<String, Long> errors = server.errors();
@@ -140,7 +140,10 @@ record Report(
       }
       for (String fault : WatchCheck.FAULTS) {
         if (errors.containsKey(fault)) {
-          return server.name() + ": not every event came once and in order (" + codes(errors) + ")";
+          return server.name()
+              + ": watch events were lost, duplicated or reordered ("
+              + codes(errors)
+              + ")";
         }
       }
     }

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.SequencedMap;
 
 /**
- * Clients that send requests, mostly about objects that are loaded first.
+ * A workload in which clients send requests, usually for preloaded objects.
  *
- * @param clients how many
- * @param loaded how many objects
+ * @param clients the number of concurrent clients
+ * @param loaded the number of objects to preload
  */
 record RequestWorkload(
     String name,
@@ -17,15 +17,15 @@ record RequestWorkload(
     long loaded,
     Choice choice)
     implements Workload {
-  /** Clients that load side by side. */
+  /** The number of concurrent clients that preload objects. */
   static final int LOADERS = 32;
 
-  /** Which request comes next. */
+  /** Selects and sends the next request. */
   interface Choice {
     /**
-     * Sends a request and says how large the answer was.
+     * Sends a request and returns the response size.
      *
-     * @param number of the request, from 0 in each round
+     * @param number the request's sequence number, from 0 in each round
      */
     long send(Requests requests, int client, long number) throws IOException, InterruptedException;
   }

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 
-/** The requests of a benchmark's clients to one server. Thread-safe. */
+/** Sends the benchmark's requests to one server. Thread-safe. */
 record Requests(Server server, Objects objects) {
 
-  /** The name of a loaded object. */
+  /** Returns the name of a preloaded object. */
   static String loaded(long number) {
     return "loaded-" + number;
   }
@@ -18,7 +18,7 @@ record Requests(Server server, Objects objects) {
         client, written(server.path(objects)).POST(BodyPublishers.ofByteArray(body)).build());
   }
 
-  /** Replaces a loaded object, whatever its version. */
+  /** Replaces a preloaded object unconditionally. */
   long update(int client, long object, String stamp) throws IOException, InterruptedException {
     String name = loaded(object);
     byte[] body = objects.encode(name, object, stamp);
@@ -34,7 +34,7 @@ record Requests(Server server, Objects objects) {
   /**
    * Lists the objects.
    *
-   * @param query what stands behind the question mark
+   * @param query the query string, without the question mark
    */
   long list(int client, String query, boolean gzip) throws IOException, InterruptedException {
     HttpRequest.Builder request = read(server.path(objects) + "?" + query);
@@ -50,7 +50,7 @@ record Requests(Server server, Objects objects) {
     return read(path).header("Content-Type", objects.contentType());
   }
 
-  /** Makes the objects {@code loaded-0} and so on. */
+  /** Creates the objects {@code loaded-0}, {@code loaded-1} and so on. */
   void load(long count, Progress progress) throws IOException, InterruptedException {
     progress.begin("loading " + count + " objects into " + server.name());
     Round loading =
@@ -61,8 +61,7 @@ record Requests(Server server, Objects objects) {
             (client, number) -> create(client, loaded(number), number),
             progress);
     if (loading.failed() > 0) {
-      throw new IOException(
-          server.name() + ": not every object could be made: " + loading.errors());
+      throw new IOException(server.name() + ": cannot preload all objects: " + loading.errors());
     }
   }
 }

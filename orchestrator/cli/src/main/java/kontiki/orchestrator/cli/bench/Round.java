@@ -4,13 +4,13 @@ import java.util.SortedMap;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one round measured.
+ * The measurements of one benchmark round.
  *
- * @param operations answered, or delivered
- * @param bytes of their bodies
+ * @param operations the completed requests or delivered events
+ * @param bytes the total size of their bodies
  * @param latencies in nanoseconds
- * @param errors how many by code
- * @param cost of the server meanwhile, NaN where it does not say
+ * @param errors the error counts by code
+ * @param cost the server's resource usage during the round, with NaN for unreported values
  */
 record Round(
     long operations,

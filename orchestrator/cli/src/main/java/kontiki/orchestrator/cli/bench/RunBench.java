@@ -14,14 +14,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki ctl bench run}: what a real node makes of real pods. */
+/** {@code kontiki ctl bench run}: measures pod startup latency and kubelet usage on a real node. */
 @Command(
     name = "run",
     mixinStandardHelpOptions = true,
     description = {
-      "Pods that really run, all on one node: how soon each does, from before it is asked for"
-          + " until",
-      "a watch says so, and what the node's kubelet takes then and while nothing happens.",
+      "Run real pods on one node. Measures the latency from the create request until a watch",
+      "reports the pod running, and the kubelet's resource usage during startup and when idle.",
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki ctl bench run --pods 110 --rate 10 --yes")
@@ -37,40 +36,41 @@ final class RunBench implements Callable<Integer> {
       names = "--node",
       paramLabel = "NAME",
       defaultValue = "kn1",
-      description = "Where they run (default: ${DEFAULT-VALUE}).")
+      description = "The node to run the pods on (default: ${DEFAULT-VALUE}).")
   private String node = "";
 
   @Option(
       names = "--pods",
       paramLabel = "N",
       defaultValue = "110",
-      description = "As many as most nodes take (default: ${DEFAULT-VALUE}).")
+      description = "The number of pods (default: ${DEFAULT-VALUE}, the usual node limit).")
   private int pods;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       defaultValue = "10",
-      description = "So many are asked for in a second (default: ${DEFAULT-VALUE}).")
+      description = "Pods created per second (default: ${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
       names = "--idle",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "How long they run and nothing happens (default: ${DEFAULT-VALUE}).")
+      description = "How long to measure the idle kubelet (default: ${DEFAULT-VALUE}).")
   private int idle;
 
   @Option(
       names = "--image",
       paramLabel = "NAME",
       defaultValue = "kontiki/kubia",
-      description = "Pull it before: its way to the node counts (default: ${DEFAULT-VALUE}).")
+      description =
+          "The image; pull it first, or the pull time is included (default: ${DEFAULT-VALUE}).")
   private String image = "";
 
   @Option(
       names = "--yes",
-      description = "Needed: the pods are made, in a namespace of their own, and deleted.")
+      description = "Required: confirms that the benchmark may run pods in a temporary namespace.")
   private boolean yes;
 
   @Override
@@ -83,7 +83,7 @@ final class RunBench implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .println(
-              "error: this lets %d pods run on the node %s, and deletes them: say --yes"
+              "error: this runs %d pods on node %s and then deletes them: confirm with --yes"
                   .formatted(pods, node));
       return REFUSED;
     }
@@ -97,13 +97,13 @@ final class RunBench implements Callable<Integer> {
   }
 
   private void measure(FullNode full) throws InterruptedException {
-    tell("the kubelet before", full.usage(), 0);
+    tell("kubelet before", full.usage(), 0);
     long begun = System.nanoTime();
     Usage before = full.usage();
     Histogram latencies = full.fill(pods, rate);
     double seconds = (System.nanoTime() - begun) / 1e9;
     say(
-        "%d pods run after ms: p50 %.0f, p90 %.0f, p99 %.0f, greatest %.0f; the last after %.1f s",
+        "%d pods running, startup in ms: p50 %.0f, p90 %.0f, p99 %.0f, max %.0f; total %.1f s",
         latencies.getTotalCount(),
         latencies.getValueAtPercentile(50) / 1e6,
         latencies.getValueAtPercentile(90) / 1e6,
@@ -111,15 +111,15 @@ final class RunBench implements Callable<Integer> {
         latencies.getMaxValue() / 1e6,
         seconds);
     Usage filled = full.usage();
-    tell("the kubelet meanwhile", filled, filled.since(before).cpuSeconds() / seconds);
-    // What the start has left to do is no rest yet.
+    tell("kubelet during startup", filled, filled.since(before).cpuSeconds() / seconds);
+    // Let the remaining startup work finish before measuring idle usage.
     full.rest(idle);
     Usage rested = full.usage();
     long resting = System.nanoTime();
     full.rest(idle);
     Usage after = full.usage();
     tell(
-        "the kubelet at rest",
+        "kubelet idle",
         after,
         after.since(rested).cpuSeconds() / ((System.nanoTime() - resting) / 1e9));
   }

@@ -21,12 +21,9 @@ import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.UpgradedConnection;
 
-/**
- * One API server that is measured: some connections to it, and a namespace of the benchmark's own.
- * Thread-safe.
- */
+/** An API server under benchmark, with its connections and a temporary namespace. Thread-safe. */
 final class Server implements AutoCloseable {
-  /** Objects that one request deletes, so that each is answered in time. */
+  /** The number of objects deleted per request, small enough to avoid a timeout. */
   private static final int DELETED_AT_ONCE = 500;
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -54,15 +51,15 @@ final class Server implements AutoCloseable {
     return namespace;
   }
 
-  /** The path of the benchmark's objects of a kind. */
+  /** Returns the collection path of the benchmark's objects. */
   String path(Objects objects) {
     return "/api/v1/namespaces/" + namespace + "/" + objects.kind().plural;
   }
 
   /**
-   * A request by one of the benchmark's clients, to be completed.
+   * Returns a request builder with the timeout and credentials set.
    *
-   * @param path with its query, escaped
+   * @param path the URL-encoded path and query
    */
   HttpRequest.Builder request(String path) throws IOException {
     HttpRequest.Builder builder =
@@ -73,16 +70,16 @@ final class Server implements AutoCloseable {
     return bearer == null ? builder : builder.header("Authorization", "Bearer " + bearer);
   }
 
-  /** The connection of a client: they are spread over all by turns. */
+  /** Returns the connection of a client. Clients are assigned round-robin. */
   HttpsClient client(int index) {
     return clients.get(index % clients.size());
   }
 
   /**
-   * Sends a request and passes over the answer's body.
+   * Sends a request and discards the response body.
    *
-   * @return the body's size
-   * @throws Refused when the status says so
+   * @return the size of the body
+   * @throws Refused if the status is 300 or higher
    */
   long send(int client, HttpRequest request) throws IOException, InterruptedException {
     BodyHandler<Long> counted = _ -> new CountingBody(_ -> {});
@@ -93,7 +90,7 @@ final class Server implements AutoCloseable {
     return answer.body();
   }
 
-  /** Asks whether the server lives, over a connection of its own, which stays open. */
+  /** Requests {@code /livez} on a new connection, and leaves the connection open. */
   UpgradedConnection connect() throws IOException {
     String bearer = connection.bearer();
     Headers headers =
@@ -118,7 +115,7 @@ final class Server implements AutoCloseable {
     return body;
   }
 
-  /** Makes the namespace, and the account that pods need, which a controller may make first. */
+  /** Creates the namespace, and the default ServiceAccount unless the controller already has. */
   void prepare() throws IOException, InterruptedException {
     var _ = ask(post("/api/v1/namespaces", "Namespace", namespace));
     try {
@@ -145,7 +142,7 @@ final class Server implements AutoCloseable {
         .build();
   }
 
-  /** How new the server's state is, for watches that begin now. */
+  /** Returns the current resourceVersion, from which watches can start. */
   String revision(Objects objects) throws IOException, InterruptedException {
     byte[] list = ask(request(path(objects) + "?limit=1").build());
     return Json.parseObject(list, JsonLimits.TRUSTED)
@@ -153,17 +150,17 @@ final class Server implements AutoCloseable {
         .string("resourceVersion", "");
   }
 
-  /** What the server's process has used so far. */
+  /** Returns the cumulative resource usage of the server process. */
   Usage usage() throws InterruptedException {
     try {
       return Usage.parse(ask(request("/metrics").build()));
     } catch (IOException e) {
-      // Servers may keep their metrics to themselves: the benchmark goes without.
+      // The server may deny access to its metrics; continue without them.
       return Usage.UNKNOWN;
     }
   }
 
-  /** Deletes one part of the objects of a kind, some at a time. */
+  /** Deletes one partition of the objects, in batches. */
   void deletePart(Objects objects, int part) throws IOException, InterruptedException {
     String path =
         "%s?limit=%d&gracePeriodSeconds=0&labelSelector=%s%%3D%d"

@@ -2,10 +2,10 @@ package kontiki.orchestrator.cli.bench;
 
 import java.util.Arrays;
 
-/** The median of some figures, and the least and the greatest of them; NaN of none. */
+/** The median, minimum and maximum of some samples; all NaN if there are none. */
 record Spread(double median, double least, double greatest) {
 
-  /** Figures that are no number do not count. */
+  /** Ignores NaN and infinite samples. */
   static Spread of(double... figures) {
     double[] sorted = Arrays.stream(figures).filter(Double::isFinite).sorted().toArray();
     if (sorted.length == 0) {
@@ -16,7 +16,7 @@ record Spread(double median, double least, double greatest) {
     return new Spread(median, sorted[0], sorted[sorted.length - 1]);
   }
 
-  /** The first figures over the second, pair by pair. */
+  /** Summarizes the pairwise ratios of the first samples to the second. */
   static Spread ofRatios(double[] first, double[] second) {
     double[] ratios = new double[Math.min(first.length, second.length)];
     Arrays.setAll(ratios, i -> first[i] / second[i]);

@@ -3,10 +3,9 @@ package kontiki.orchestrator.cli.bench;
 import java.nio.ByteBuffer;
 
 /**
- * What a written object says of its write, as text that stands alike in JSON and in protobuf: a
- * tilde, the writer, the write's number and the time, of {@link #DIGITS} digits together. And the
- * reader that finds it in a stream of bytes without knowing anything else of them. A reader belongs
- * to one watcher.
+ * Formats and detects the marker that identifies a write in a watch stream. It is the same text in
+ * JSON and protobuf: a tilde, then the writer, sequence number and send time, in {@link #DIGITS}
+ * digits. An instance scans the raw bytes of one watch without decoding them.
  */
 final class Stamp {
   static final int MOST_WRITERS = 1_000;
@@ -17,7 +16,7 @@ final class Stamp {
   private static final int TIME_DIGITS = 17;
   private static final long START = System.nanoTime();
 
-  /** Who hears of the stamps that are found. */
+  /** Receives the markers that are found. */
   interface Listener {
     void found(int writer, long number, long sentNanos);
   }
@@ -31,7 +30,7 @@ final class Stamp {
     this.listener = listener;
   }
 
-  /** Nanoseconds since this process began to count. */
+  /** Returns the nanoseconds since this class was initialized. */
   static long now() {
     return System.nanoTime() - START;
   }
@@ -40,7 +39,7 @@ final class Stamp {
     return "%c%03d%012d%017d".formatted(MARK, writer, number, sentNanos);
   }
 
-  /** Reads on; a stamp may begin in one piece and end in the next. */
+  /** Scans the next chunk. A marker may span chunks. */
   void read(ByteBuffer piece) {
     for (int i = piece.position(); i < piece.limit(); i++) {
       byte one = piece.get(i);

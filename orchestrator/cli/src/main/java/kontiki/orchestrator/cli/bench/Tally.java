@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.AtomicHistogram;
 
-/** What the operations of one round come to. Thread-safe. */
+/** Records the latencies, bytes and errors of one round. Thread-safe. */
 final class Tally {
   private static final long LEAST_NANOS = 1_000;
   private static final long MOST_NANOS = Duration.ofMinutes(10).toNanos();
@@ -17,7 +17,7 @@ final class Tally {
   private final LongAdder bytes = new LongAdder();
   private final ConcurrentHashMap<String, LongAdder> errors = new ConcurrentHashMap<>();
 
-  /** Bytes that belong to no operation in particular. */
+  /** Records bytes that do not belong to a single operation. */
   void received(long size) {
     bytes.add(size);
   }

@@ -5,7 +5,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "update",
-    description = "Replace objects by turns.",
+    description = "Update objects, round-robin.",
     footerHeading = "%nExample:%n",
     footer = "  kontiki ctl bench update --clients 64 --objects 10000 --yes")
 final class UpdateBench extends AbstractRequestBench {

@@ -4,10 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * What a server's process has used since it started, as it says in {@code /metrics}; NaN for what
- * it does not say.
+ * The cumulative resource usage of a server process, parsed from {@code /metrics}. Unreported
+ * values are NaN.
  *
- * @param residentBytes its memory now
+ * @param residentBytes the current resident memory
  */
 public record Usage(double cpuSeconds, double allocatedBytes, double residentBytes) {
   static final Usage UNKNOWN = new Usage(Double.NaN, Double.NaN, Double.NaN);
@@ -15,7 +15,7 @@ public record Usage(double cpuSeconds, double allocatedBytes, double residentByt
   private static final String CPU = "process_cpu_seconds_total ";
   private static final String RESIDENT = "process_resident_memory_bytes ";
 
-  /** Of this server, and of those in Go. */
+  /** The allocation counters of JVM and Go servers. */
   private static final List<String> ALLOCATED =
       List.of("jvm_memory_allocated_bytes_total ", "go_memstats_alloc_bytes_total ");
 

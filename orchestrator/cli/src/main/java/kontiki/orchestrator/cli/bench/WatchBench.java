@@ -7,8 +7,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "watch",
     description = {
-      "Watchers of a kind that is written at a rate: whether each gets every event once and in",
-      "order, and how long after the write was sent.",
+      "Watch objects that are updated at a fixed rate. Checks that each watcher receives every",
+      "event once and in order, and measures the latency from write to event.",
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki ctl bench watch --watchers 1000 --rate 100 --conns 4 --yes")
@@ -27,7 +27,7 @@ final class WatchBench extends AbstractBench {
       names = "--rate",
       paramLabel = "N",
       defaultValue = "100",
-      description = "Writes a second (default: ${DEFAULT-VALUE}).")
+      description = "Writes per second (default: ${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
@@ -35,7 +35,7 @@ final class WatchBench extends AbstractBench {
       paramLabel = "N",
       defaultValue = "8",
       description =
-          "Clients that write, each an object of its own, one request at a time (default:"
+          "Writers, each updating its own object, one request at a time (default:"
               + " ${DEFAULT-VALUE}).")
   private int writers;
 

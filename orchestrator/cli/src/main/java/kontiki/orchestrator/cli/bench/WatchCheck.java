@@ -3,14 +3,14 @@ package kontiki.orchestrator.cli.bench;
 import java.util.List;
 
 /**
- * Whether one watcher gets the writes of each writer once and in their order. Told by one thread at
- * a time, asked in the end.
+ * Checks that one watcher receives each writer's writes exactly once and in order. One thread at a
+ * time reports events; the result is read when the round finishes.
  */
 final class WatchCheck implements Stamp.Listener {
   static final String LOST = "LOST";
   static final String REPEATED = "REPEATED";
 
-  /** Errors that mean that a server breaks its word. */
+  /** The errors that mean the server violated its watch guarantees. */
   static final List<String> FAULTS = List.of(LOST, REPEATED);
 
   private final Tally tally;
@@ -35,7 +35,7 @@ final class WatchCheck implements Stamp.Listener {
     tally.done(Stamp.now() - sentNanos, 0);
   }
 
-  /** How many of these many writes of each writer have not come. */
+  /** Returns how many writes have not arrived, given each writer's total. */
   synchronized long missing(long[] written) {
     long missing = 0;
     for (int i = 0; i < written.length; i++) {

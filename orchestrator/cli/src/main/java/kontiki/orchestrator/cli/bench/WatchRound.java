@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One round of watchers and writers: the watches begin, the writers write, and what they wrote is
- * awaited. A lag is the time from before the write was sent until the event is read.
+ * One round of the watch benchmark: starts the watches, runs the writers and waits for the events.
+ * Latency is measured from just before a write is sent until its event is read.
  */
 final class WatchRound implements AutoCloseable {
-  /** How long the last events may take, and the watches to begin. */
+  /** How long to wait for the watches to start, and for the last events. */
   private static final long PATIENCE_SECONDS = 30;
 
   private static final long TICK_MILLIS = 20;
@@ -52,7 +52,7 @@ final class WatchRound implements AutoCloseable {
     return tally.round(seconds, cost);
   }
 
-  /** Begins the watches after a revision, and waits for their first bytes. */
+  /** Starts the watches from a resourceVersion, and waits for their response headers. */
   private void watch(String revision) throws IOException, InterruptedException {
     progress.begin("watching " + server.name());
     CountDownLatch begun = new CountDownLatch(workload.watchers());
@@ -85,7 +85,7 @@ final class WatchRound implements AutoCloseable {
     boolean all = begun.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
     if (!all || refused.get() > 0) {
       throw new IOException(
-          "%s: of %d watches %d were refused and %d did not begin"
+          "%s: of %d watches, %d were rejected and %d did not start"
               .formatted(server.name(), workload.watchers(), refused.get(), begun.getCount()));
     }
   }
@@ -94,7 +94,7 @@ final class WatchRound implements AutoCloseable {
     return workload.objects().protobuf() ? ";stream=watch" : "";
   }
 
-  /** Writes until the round ends; how many writes each writer has done. */
+  /** Writes until the round is over, and returns each writer's number of writes. */
   private long[] write(Workload.Limits limits, long start) throws InterruptedException {
     progress.begin("watch " + server.name());
     int writers = workload.writers();

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.SequencedMap;
 
 /**
- * Watchers of a kind that is written at a rate.
+ * A workload that watches objects while they are updated at a fixed rate.
  *
- * @param writers each replaces an object of its own
- * @param rate writes a second of all writers together
+ * @param writers the number of writers, each of which updates its own object
+ * @param rate the total writes per second
  */
 record WatchWorkload(
     SequencedMap<String, String> settings, Objects objects, int watchers, int writers, int rate)

@@ -3,28 +3,28 @@ package kontiki.orchestrator.cli.bench;
 import java.io.IOException;
 import java.util.SequencedMap;
 
-/** What is done to each server, again and again. */
+/** The load that a benchmark applies to each server in every round. */
 interface Workload {
-  /** As the report calls it. */
+  /** Returns the name shown in the report. */
   String name();
 
-  /** What was counted: {@code requests} or {@code events}. */
+  /** Returns the unit that is counted, such as {@code requests} or {@code events}. */
   String unit();
 
-  /** The flags that shaped it, with their values. */
+  /** Returns the workload's flags and their values. */
   SequencedMap<String, String> settings();
 
-  /** Makes what the rounds need. */
+  /** Creates the objects that the rounds need. */
   void prepare(Server server, Progress progress) throws IOException, InterruptedException;
 
-  /** One round; an interruption of the benchmark ends it early. */
+  /** Runs one round. Returns early if the benchmark is interrupted. */
   Round run(Server server, Limits limits, Progress progress)
       throws IOException, InterruptedException;
 
   /**
-   * When a round ends: after a time or a number of requests, whatever is first.
+   * The limits of a round, which stops at whichever is reached first.
    *
-   * @param total requests
+   * @param total the maximum number of requests
    */
   record Limits(int seconds, long total) {}
 }

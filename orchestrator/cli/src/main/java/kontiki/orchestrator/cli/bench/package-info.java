@@ -1,6 +1,6 @@
 /**
- * {@code kontiki ctl bench}: measures API servers. The requests come from clients that each wait
- * for the last answer, on virtual threads; what a watch brings is read on its connection's threads.
+ * {@code kontiki ctl bench}: API server benchmarks. Closed-loop clients send requests on virtual
+ * threads; watch events are read on the connection threads.
  */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.cli.bench;

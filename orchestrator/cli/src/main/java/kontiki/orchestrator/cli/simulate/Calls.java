@@ -18,8 +18,7 @@ import kontiki.orchestrator.client.ApiRequest;
 import org.HdrHistogram.AtomicHistogram;
 
 /**
- * Requests about one object each: a bounded number at once, and how long each took from its sending
- * to its answer. Any thread.
+ * Sends single-object requests with bounded concurrency and records their latencies. Thread-safe.
  */
 final class Calls {
   private static final int AT_ONCE = 64;
@@ -37,10 +36,10 @@ final class Calls {
   }
 
   /**
-   * Sends a request and reads its answer.
+   * Sends a request and parses the response.
    *
-   * @param what the request is, in the table of latencies
-   * @throws ApiException when the server refuses it, or cannot be reached
+   * @param what the request's label in the latency table
+   * @throws ApiException if the server rejects the request or is unreachable
    */
   JsonObject send(String what, String method, String path, JsonObject body) {
     String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
@@ -59,7 +58,7 @@ final class Calls {
     }
   }
 
-  /** The same where a failure is counted, and the work goes on; empty then. */
+  /** Like {@link #send}, but counts a failure and returns empty instead of throwing. */
   Optional<JsonObject> attempt(String what, String method, String path, JsonObject body) {
     try {
       return Optional.of(send(what, method, path, body));
@@ -69,20 +68,20 @@ final class Calls {
     }
   }
 
-  /** Latencies in microseconds, by what was asked. */
+  /** Returns the latencies in microseconds, by operation. */
   SortedMap<String, AtomicHistogram> latencies() {
     return micros;
   }
 
-  /** How many requests failed, by what was asked and why. */
+  /** Returns the number of failed requests, by operation and reason. */
   Map<String, LongAdder> failures() {
     return failures;
   }
 
   /**
-   * Does the same for each number below a count, side by side.
+   * Runs a task in parallel for each index below the count.
    *
-   * @throws ApiException the first that a task threw; what has not begun by then is left out
+   * @throws ApiException the first failure; tasks that have not started by then are skipped
    */
   static void each(int count, IntConsumer task) throws InterruptedException {
     AtomicReference<ApiException> failed = new AtomicReference<>();

@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the kind of pods from a flag. */
+/** Parses the value of {@code --kind}. */
 final class KindFlag implements ITypeConverter<PodKind> {
   @Override
   public PodKind convert(String word) {
@@ -14,7 +14,7 @@ final class KindFlag implements ITypeConverter<PodKind> {
         .findFirst()
         .orElseThrow(() ->
             new TypeConversionException(
-                "'%s' is none of %s"
+                "'%s' is not one of %s"
                     .formatted(
                         word,
                         Arrays.stream(PodKind.values())

@@ -3,7 +3,7 @@ package kontiki.orchestrator.cli.simulate;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** What the pods of a simulation ask of the scheduler. */
+/** The scheduling constraints of the simulated pods. */
 enum PodKind {
   PLAIN("plain", "{}"),
   NODE_AFFINITY(
@@ -24,7 +24,7 @@ enum PodKind {
       ]}}
       """);
 
-  /** On simulated nodes alone, and of an image that is nowhere. */
+  /** Selects only simulated nodes, and uses an image that does not exist. */
   private static final String TEMPLATE =
       """
       {"metadata": {"labels": {"app": "%1$s", "kontiki.simulated": "true"}},
@@ -39,7 +39,7 @@ enum PodKind {
        }}
       """;
 
-  /** As flags have it. */
+  /** The value of {@code --kind}. */
   final String word;
 
   private final String affinity;
@@ -49,7 +49,7 @@ enum PodKind {
     this.affinity = affinity;
   }
 
-  /** A pod's labels and specification, as a template has them; the caller may change it. */
+  /** Returns a new pod template with labels and spec, which the caller may modify. */
   JsonObject template() {
     return Json.parseObject(TEMPLATE.formatted(word, affinity));
   }

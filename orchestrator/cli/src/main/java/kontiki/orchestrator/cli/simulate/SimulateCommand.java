@@ -12,14 +12,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki simulate}: what a control plane does with more nodes than there are machines. */
+/** {@code kontiki simulate}: load-tests a control plane with simulated nodes and pods. */
 @Command(
     name = "simulate",
     mixinStandardHelpOptions = true,
     description = {
-      "Give a control plane more nodes than there are machines: they send",
-      "heartbeats, and say that the pods bound to them run. API server, controllers",
-      "and scheduler are the cluster's own. What it makes is marked, and deleted.",
+      "Load-test a control plane with simulated nodes, which send heartbeats and",
+      "report their pods as running. The API server, controllers and scheduler",
+      "are real. The simulated objects are labelled, and deleted afterwards.",
     },
     footer = {
       "",
@@ -36,10 +36,12 @@ public final class SimulateCommand implements Callable<Integer> {
   @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
   @Mixin private SimulationOptions options = new SimulationOptions();
 
-  @Option(names = "--yes", description = "Needed: the cluster gets nodes and pods, and load.")
+  @Option(
+      names = "--yes",
+      description = "Required: confirms adding nodes, pods and load to the cluster.")
   private boolean yes;
 
-  /** Made by the executable. */
+  /** Created by the main command. */
   public SimulateCommand() {}
 
   @Override
@@ -50,9 +52,9 @@ public final class SimulateCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .println(
-              "error: this gives "
+              "error: this creates simulated nodes and pods on "
                   + config.connection().server()
-                  + " simulated nodes and pods, and deletes them afterwards: say --yes");
+                  + " and deletes them afterwards: confirm with --yes");
       return REFUSED;
     }
     try (Progress progress = new Progress(System.err, System.console() != null);

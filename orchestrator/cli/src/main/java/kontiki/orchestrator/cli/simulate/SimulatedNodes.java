@@ -14,17 +14,17 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes that register, and renew their leases as kubelets do. One thread beats for all of them, so
- * evenly that the server sees the same rate at any moment.
+ * Simulated nodes that register and renew their leases as kubelets do. One thread schedules all
+ * heartbeats, spread evenly so that the server sees a constant rate.
  */
 final class SimulatedNodes {
   static final String NODES = "/api/v1/nodes";
   static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
 
-  /** The most nodes for which there are ranges of pod addresses. */
+  /** The maximum number of nodes, limited by the available pod CIDRs. */
   static final int MOST = 64 * 256;
 
-  /** As a kubelet renews its lease. */
+  /** The kubelet's lease renewal interval. */
   private static final Duration RENEWAL = Duration.ofSeconds(10);
 
   private static final String NODE =
@@ -61,10 +61,10 @@ final class SimulatedNodes {
   private final int count;
   private final int zones;
 
-  /** The lease of each node as the server last gave it; null for a node that says nothing. */
+  /** The latest lease of each node; null if the node sends no heartbeats. */
   private final AtomicReferenceArray<@Nullable JsonObject> leases;
 
-  /** Nodes whose last renewal has no answer yet: another would only conflict with it. */
+  /** The nodes with a renewal in flight. A second renewal would conflict with it. */
   private final Set<Integer> renewing = ConcurrentHashMap.newKeySet();
 
   SimulatedNodes(Calls calls, InstantSource clock, int count, int zones) {
@@ -79,24 +79,24 @@ final class SimulatedNodes {
     return String.format(Locale.ROOT, "simulated-%05d", number);
   }
 
-  /** Registers a node and makes its lease. Nodes that follow one another are in the same zone. */
+  /** Registers a node and creates its lease. Each zone gets a consecutive range of nodes. */
   void register(int number) {
     String name = name(number);
     String zone = "zone-" + (long) number * zones / count;
     String range = "100." + (64 + number / 256) + "." + number % 256 + ".0/24";
     String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     calls.send(
-        "register a node", "POST", NODES, Json.parseObject(NODE.formatted(name, zone, range, now)));
+        "create node", "POST", NODES, Json.parseObject(NODE.formatted(name, zone, range, now)));
     leases.set(
         number,
         calls.send(
-            "make a lease",
+            "create lease",
             "POST",
             LEASES,
             Json.parseObject(LEASE.formatted(name, micros(clock.instant())))));
   }
 
-  /** Renews the leases by turns until the thread is interrupted. */
+  /** Renews the leases round-robin until the thread is interrupted. */
   void beat(Executor executor) throws InterruptedException {
     long start = System.nanoTime();
     for (long turn = 0; ; turn++) {
@@ -123,23 +123,23 @@ final class SimulatedNodes {
       next.ensureObject("spec").put("renewTime", now);
       JsonObject change = JsonObject.of("spec", JsonObject.of("renewTime", now));
       calls
-          .attempt("renew a lease", "PUT", path, next)
-          // An answer that was lost leaves an old version here, which a patch does without.
-          .or(() -> calls.attempt("renew a lease again", "PATCH", path, change))
+          .attempt("renew lease", "PUT", path, next)
+          // After a lost response the cached resourceVersion is stale; a patch does not need it.
+          .or(() -> calls.attempt("retry lease renewal", "PATCH", path, change))
           .ifPresent(renewed -> leases.updateAndGet(number, old -> old == null ? null : renewed));
     } finally {
       renewing.remove(number);
     }
   }
 
-  /** The first nodes say nothing any more. */
+  /** Stops the heartbeats of the first nodes. */
   void silence(int howMany) {
     for (int number = 0; number < howMany; number++) {
       leases.set(number, null);
     }
   }
 
-  /** As Kubernetes writes times that need it: always six digits. */
+  /** Formats a Kubernetes MicroTime, which always has six fractional digits. */
   private static String micros(Instant time) {
     return String.format(
         Locale.ROOT,

@@ -22,15 +22,15 @@ import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 
 /**
- * Does for the pods of simulated nodes what kubelets do: says that a pod runs as soon as it is
- * bound, and removes it when it is being deleted. Follows all of them by one watch, on the thread
- * that calls {@link #follow}; the counts may be read by any.
+ * Acts as the kubelet for pods on simulated nodes: reports a pod as running as soon as it is bound,
+ * and removes it when it is terminating. A single watch runs on the thread that calls {@link
+ * #follow}; any thread may read the counters.
  */
 final class SimulatedPods {
   private static final String WATCH =
       "/api/v1/pods?watch=true&allowWatchBookmarks=true&labelSelector=kontiki.simulated";
 
-  /** The server sends what there is first, then a bookmark, then what changes. */
+  /** Requests the existing pods first, then a bookmark, then the changes. */
   private static final String FROM_NOTHING =
       "&sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
 
@@ -54,7 +54,7 @@ final class SimulatedPods {
             "state": {"running": {"startedAt": "%2$s"}}}]}}
       """;
 
-  /** How far a pod is. */
+  /** The lifecycle stage of a pod. */
   private enum Stage {
     WAITING,
     BOUND,
@@ -80,27 +80,27 @@ final class SimulatedPods {
     this.clock = clock;
   }
 
-  /** Pods that were ever bound. */
+  /** Returns the total number of pods that have been bound. */
   int bound() {
     return bound.get();
   }
 
-  /** Pods that were ever said to run. */
+  /** Returns the total number of pods that have been reported as running. */
   int running() {
     return running.get();
   }
 
-  /** Pods that began to be deleted. */
+  /** Returns the total number of pods whose deletion has started. */
   int ended() {
     return ended.get();
   }
 
-  /** Pods that are there. */
+  /** Returns the number of pods that currently exist. */
   int present() {
     return stages.size();
   }
 
-  /** Follows the pods until the thread is interrupted. */
+  /** Watches the pods until the thread is interrupted. */
   void follow() throws InterruptedException {
     while (!Thread.interrupted()) {
       try {
@@ -181,7 +181,7 @@ final class SimulatedPods {
         insist(
             uid,
             Stage.BOUND,
-            () -> calls.attempt("say that a pod runs", "PATCH", path + "/status", status));
+            () -> calls.attempt("update pod status", "PATCH", path + "/status", status));
     if (told && stages.replace(uid, Stage.BOUND, Stage.RUNNING)) {
       running.incrementAndGet();
     }
@@ -190,11 +190,12 @@ final class SimulatedPods {
   private void remove(String uid, String path) {
     JsonObject options =
         JsonObject.of("gracePeriodSeconds", 0L, "preconditions", JsonObject.of("uid", uid));
-    var _ = insist(uid, Stage.ENDING, () -> calls.attempt("remove a pod", "DELETE", path, options));
+    var _ = insist(uid, Stage.ENDING, () -> calls.attempt("delete pod", "DELETE", path, options));
   }
 
   /**
-   * As a kubelet whose server is away: asks again while the pod is as it was. Whether it was done.
+   * Retries a request while the pod stays in the stage, as a kubelet would. Returns whether it
+   * succeeded.
    */
   private boolean insist(String uid, Stage stage, Supplier<Optional<JsonObject>> request) {
     try {

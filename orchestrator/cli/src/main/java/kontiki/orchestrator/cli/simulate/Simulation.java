@@ -17,8 +17,8 @@ import kontiki.orchestrator.client.ApiException;
 import org.HdrHistogram.AtomicHistogram;
 
 /**
- * One simulation from its first node to the last object that it deletes. Prints a line for each
- * part as it ends, and the latencies last.
+ * Runs one simulation, from node registration to cleanup. Prints a line after each phase, and the
+ * request latencies at the end.
  */
 final class Simulation implements AutoCloseable {
   static final String NAMESPACE = "kontiki-simulation";
@@ -30,7 +30,7 @@ final class Simulation implements AutoCloseable {
   private static final String MARKED = "?labelSelector=kontiki.simulated";
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** A part of which nothing more happens for so long has failed. */
+  /** A phase fails if it makes no progress for this long. */
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private final SimulationOptions options;
@@ -54,10 +54,10 @@ final class Simulation implements AutoCloseable {
   }
 
   void run() throws InterruptedException {
-    clear("what an earlier simulation left");
+    clear("leftovers of an earlier simulation");
     var _ =
         calls.send(
-            "make the namespace",
+            "create namespace",
             "POST",
             NAMESPACES,
             JsonObject.of(
@@ -82,7 +82,7 @@ final class Simulation implements AutoCloseable {
         follower.cancel(true);
       }
     } finally {
-      clear("the simulation's nodes");
+      clear("the simulated nodes");
     }
     latencies();
   }
@@ -110,10 +110,7 @@ final class Simulation implements AutoCloseable {
                   made.incrementAndGet();
                 }));
     await("nodes", options.nodes, made::get, begun, making);
-    tell(
-        options.nodes + " nodes in " + options.zones + " zones are registered",
-        begun,
-        options.nodes);
+    tell(options.nodes + " nodes registered in " + options.zones + " zones", begun, options.nodes);
   }
 
   private void fill() throws InterruptedException {
@@ -127,17 +124,17 @@ final class Simulation implements AutoCloseable {
             Calls.each(options.pods, number -> makePod(template, number));
           }
         });
-    await("pods are scheduled", options.pods, pods::bound, begun, making);
-    tell(options.pods + " pods are scheduled", begun, options.pods);
-    await("pods run", options.pods, pods::running, begun, making);
-    tell(options.pods + " pods run", begun, options.pods);
+    await("pods scheduled", options.pods, pods::bound, begun, making);
+    tell(options.pods + " pods scheduled", begun, options.pods);
+    await("pods running", options.pods, pods::running, begun, making);
+    tell(options.pods + " pods running", begun, options.pods);
   }
 
   private void makePod(JsonObject template, int number) {
     JsonObject pod = template.deepCopy();
     pod.put("kind", "Pod").put("apiVersion", "v1");
     pod.ensureObject("metadata").put("name", "pod-" + number);
-    var _ = calls.send("make a pod", "POST", PODS, pod);
+    var _ = calls.send("create pod", "POST", PODS, pod);
   }
 
   private void makeDeployment(JsonObject template) {
@@ -158,20 +155,20 @@ final class Simulation implements AutoCloseable {
                 JsonObject.of("matchLabels", labels.deepCopy()),
                 "template",
                 template));
-    var _ = calls.send("make a deployment", "POST", DEPLOYMENTS, deployment);
+    var _ = calls.send("create deployment", "POST", DEPLOYMENTS, deployment);
   }
 
   private void lose() throws InterruptedException {
     int before = pods.ended();
     nodes.silence(options.lost);
-    progress.begin(options.lost + " nodes are silent");
+    progress.begin(options.lost + " nodes are unreachable");
     long begun = System.nanoTime();
     while (seconds(begun) < options.silence && !progress.isInterrupted()) {
       Thread.sleep(TICK);
       progress.begin(
           String.format(
               Locale.ROOT,
-              "%d nodes are silent: %,d pods were taken from nodes in %.0f s",
+              "%d nodes are unreachable: %,d pods evicted in %.0f s",
               options.lost,
               pods.ended() - before,
               seconds(begun)));
@@ -180,7 +177,7 @@ final class Simulation implements AutoCloseable {
     say(
         String.format(
             Locale.ROOT,
-            "%d nodes were silent for %d s: %,d pods were taken from nodes",
+            "%d nodes were unreachable for %d s: %,d pods evicted",
             options.lost,
             options.silence,
             pods.ended() - before));
@@ -193,18 +190,17 @@ final class Simulation implements AutoCloseable {
         begin(() -> {
           if (options.deployment) {
             JsonObject none = JsonObject.of("spec", JsonObject.of("replicas", 0L));
-            var _ =
-                calls.send("scale a deployment", "PATCH", DEPLOYMENTS + "/simulated/scale", none);
+            var _ = calls.send("scale deployment", "PATCH", DEPLOYMENTS + "/simulated/scale", none);
           } else {
             String namespace = NAMESPACES + "/" + NAMESPACE;
-            var _ = calls.send("delete the namespace", "DELETE", namespace, new JsonObject());
+            var _ = calls.send("delete namespace", "DELETE", namespace, new JsonObject());
           }
         });
-    await("pods are gone", there, () -> there - pods.present(), begun, ending);
-    tell(there + " pods are gone", begun, there);
+    await("pods deleted", there, () -> there - pods.present(), begun, ending);
+    tell(there + " pods deleted", begun, there);
   }
 
-  /** Waits until a count is reached; fails with the task, or where nothing moves for long. */
+  /** Waits until a count reaches its target. Fails if the task fails or progress stalls. */
   private void await(String what, int wanted, IntSupplier count, long begun, Future<?> task)
       throws InterruptedException {
     int last = -1;
@@ -225,7 +221,7 @@ final class Simulation implements AutoCloseable {
         throw new IllegalStateException(
             String.format(
                 Locale.ROOT,
-                "%,d of %,d %s, and no more since %d s: see the logs of the control plane",
+                "%,d of %,d %s, and no progress for %d s: see the control plane logs",
                 now,
                 wanted,
                 what,
@@ -236,7 +232,7 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  /** Deletes the namespace and all marked nodes, and waits for the namespace to be gone. */
+  /** Deletes the namespace and all simulated nodes, and waits until the namespace is gone. */
   private void clear(String what) throws InterruptedException {
     progress.begin("removing " + what);
     var _ = calls.attempt("remove", "DELETE", SimulatedNodes.NODES + MARKED, new JsonObject());
@@ -267,7 +263,7 @@ final class Simulation implements AutoCloseable {
     say(
         String.format(
             Locale.ROOT,
-            "%-44s after %6.1f s, %,6.0f/s; the server has %,.0f MB",
+            "%-44s after %6.1f s, %,6.0f/s; server RSS %,.0f MB",
             what,
             seconds,
             count / seconds,
@@ -278,7 +274,7 @@ final class Simulation implements AutoCloseable {
     try {
       return Usage.parse(client.get("/metrics"));
     } catch (ApiException e) {
-      // Servers may keep their metrics to themselves: the simulation goes without.
+      // The server may deny access to its metrics; continue without them.
       return Usage.parse(new byte[0]);
     }
   }
@@ -294,7 +290,7 @@ final class Simulation implements AutoCloseable {
 
   private void latencies() {
     progress.begin("");
-    say("%n%-24s %9s %9s %9s %9s".formatted("milliseconds to", "p50", "p99", "greatest", "calls"));
+    say("%n%-24s %9s %9s %9s %9s".formatted("latency in ms", "p50", "p99", "greatest", "calls"));
     for (var one : calls.latencies().entrySet()) {
       AtomicHistogram micros = one.getValue();
       say(

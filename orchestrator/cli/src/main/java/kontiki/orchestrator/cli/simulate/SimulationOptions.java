@@ -2,7 +2,7 @@ package kontiki.orchestrator.cli.simulate;
 
 import picocli.CommandLine.Option;
 
-/** What is simulated. */
+/** The flags of {@code kontiki simulate}. */
 final class SimulationOptions {
   private static final int MOST_PODS = 1_000_000;
   private static final int MOST_ZONES = 100;
@@ -12,21 +12,21 @@ final class SimulationOptions {
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "100",
-      description = "Nodes that say that they live (default: ${DEFAULT-VALUE}).")
+      description = "The number of simulated nodes (default: ${DEFAULT-VALUE}).")
   int nodes;
 
   @Option(
       names = "--zones",
       paramLabel = "N",
       defaultValue = "5",
-      description = "Zones that they are in (default: ${DEFAULT-VALUE}).")
+      description = "The number of zones (default: ${DEFAULT-VALUE}).")
   int zones;
 
   @Option(
       names = "--pods",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Pods that are scheduled on them (default: ${DEFAULT-VALUE}).")
+      description = "The number of pods to schedule (default: ${DEFAULT-VALUE}).")
   int pods;
 
   @Option(
@@ -35,30 +35,32 @@ final class SimulationOptions {
       defaultValue = "plain",
       converter = KindFlag.class,
       description = {
-        "What the pods ask for: plain is processor and memory,",
-        "node-affinity one of two zones, pod-anti-affinity a node",
-        "without another of them (default: ${DEFAULT-VALUE})."
+        "Pod constraints: plain (CPU and memory requests),",
+        "node-affinity (one of two zones) or pod-anti-affinity",
+        "(one pod per node) (default: ${DEFAULT-VALUE})."
       })
   PodKind kind = PodKind.PLAIN;
 
-  @Option(names = "--deployment", description = "One Deployment makes the pods, and ends them.")
+  @Option(
+      names = "--deployment",
+      description = "Create and delete the pods through one Deployment.")
   boolean deployment;
 
   @Option(
       names = "--lose",
       paramLabel = "N",
       defaultValue = "0",
-      description = "So many nodes fall silent at once when all pods run.")
+      description = "Stop the heartbeats of N nodes once all pods are running.")
   int lost;
 
   @Option(
       names = "--silence",
       paramLabel = "SECONDS",
       defaultValue = "120",
-      description = "How long what follows is watched (default: ${DEFAULT-VALUE}).")
+      description = "How long to observe after --lose (default: ${DEFAULT-VALUE}).")
   int silence;
 
-  /** Refuses what makes no sense. */
+  /** Validates the flags. */
   void check() {
     check("--nodes", nodes, 1, SimulatedNodes.MOST);
     check("--zones", zones, 1, MOST_ZONES);
@@ -67,7 +69,7 @@ final class SimulationOptions {
     check("--silence", silence, 1, MOST_SECONDS);
     if (kind == PodKind.POD_ANTI_AFFINITY && pods > nodes) {
       throw new IllegalArgumentException(
-          "--kind pod-anti-affinity gives each pod a node of its own: there are %d pods and %d nodes"
+          "--kind pod-anti-affinity needs one node per pod: there are %d pods and %d nodes"
               .formatted(pods, nodes));
     }
   }

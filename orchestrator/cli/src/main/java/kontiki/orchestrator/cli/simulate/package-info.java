@@ -1,6 +1,6 @@
 /**
- * {@code kontiki simulate}: nodes that only say that they live, and that the pods bound to them
- * run, so that a control plane can be seen at a size that no machine has.
+ * {@code kontiki simulate}: simulated nodes that send heartbeats and report their pods as running,
+ * for testing a control plane at a scale beyond the available hardware.
  */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.cli.simulate;
