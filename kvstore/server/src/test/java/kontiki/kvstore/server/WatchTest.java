@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watches as a client sees them, on one member with small buffers. */
+/** Tests watches from the client's side, on a single member with small buffers. */
 class WatchTest {
   private static final WatchLimits SMALL =
       new WatchLimits(50, 64 << 10, 256 << 10, 16 << 10, 32 << 10, Duration.ofMinutes(10));
@@ -120,7 +120,7 @@ class WatchTest {
     assertThat(events.get(2).getPrevKv().getValue().toStringUtf8()).isEqualTo("1");
   }
 
-  /** Between the rounds nobody listens, while the writes go on. */
+  /** There are no watchers between rounds, while the writes continue. */
   @Test
   void whoeverComesFirstMissesNothing() throws Exception {
     AtomicLong written = new AtomicLong(put("n", "first"));
@@ -166,7 +166,7 @@ class WatchTest {
     assertThat(later.events(1).getFirst().getKv().getModRevision()).isEqualTo(now + 3);
   }
 
-  /** More than a member keeps of it in memory. */
+  /** The deletion is larger than the member's in-memory event buffer. */
   @Test
   void aLargeDeletionIsToldWithAllPreviousValues() throws InterruptedException {
     int values = 20;
@@ -242,7 +242,7 @@ class WatchTest {
     assertThat(progress.getHeader().getRevision()).isGreaterThanOrEqualTo(revision);
   }
 
-  /** A client that believed it would begin anew behind what it wants to hear. */
+  /** A client that trusted such a notification would resume before the revision it asked for. */
   @Test
   void progressSaysNothingOfARevisionThatIsToCome() throws InterruptedException {
     long now = put("a", "1");
@@ -312,7 +312,7 @@ class WatchTest {
     return ByteString.copyFromUtf8(text);
   }
 
-  /** One watch stream; responses wait in a queue. */
+  /** A watch stream whose responses are queued. */
   private final class Stream implements ClientResponseObserver<WatchRequest, WatchResponse> {
     private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
     private final boolean eager;

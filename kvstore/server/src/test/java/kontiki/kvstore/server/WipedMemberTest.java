@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that has lost its disk has forgotten what it voted for, and what it acknowledged. */
+/** Tests a member that has lost its disk, and with it its votes and acknowledged entries. */
 @Tag("long")
 class WipedMemberTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
@@ -32,7 +32,7 @@ class WipedMemberTest {
       }
       TestCluster.wipe(cluster.dataDirectory(3));
       for (int member = 1; member <= 2; member++) {
-        // As after kill -9: all that it knows is in its log.
+        // As after kill -9, the member's state exists only in its log.
         TestCluster.wipe(cluster.dataDirectory(member).resolve("member/db"));
       }
       cluster.start(3);

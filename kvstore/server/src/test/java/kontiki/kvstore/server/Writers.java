@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import kontiki.kvstore.api.KvClient;
 
-/** Each writer talks to one member; those of a dead member only fail. */
+/** Background writers that each use one member. Writes to a dead member just fail. */
 final class Writers {
   private static final int WRITERS = 8;
 
-  /** Members that start meanwhile need the processors, and every key is compared in the end. */
+  /** Throttles the writers: starting members need CPU, and every key is compared at the end. */
   private static final long PAUSE_MILLIS = 50;
 
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -67,7 +67,7 @@ final class Writers {
     }
   }
 
-  /** When the first write that began after {@code nanos} had been acknowledged, or nearly so. */
+  /** Returns approximately when the first write started after {@code nanos} was acknowledged. */
   long awaitWriteBegunAfter(long nanos) throws InterruptedException {
     TestCluster.await("a write after the kill", () -> lastBegin.get() > nanos);
     return lastEnd.get();

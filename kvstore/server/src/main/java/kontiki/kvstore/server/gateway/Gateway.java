@@ -33,10 +33,10 @@ import kontiki.pki.transport.ResponseBody;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gRPC services as JSON over HTTP. A request goes through the same services and interceptors as
- * one over gRPC, by gRPC's in-process transport; the caller's certificate does not come along, so
- * that users of the gateway are those of their tokens, as in etcd. A stream is one JSON object a
- * line; it is written as fast as its client reads. Safe for many threads.
+ * Serves the gRPC services as JSON over HTTP. Requests use gRPC's in-process transport, so they
+ * pass through the same services and interceptors as gRPC requests. As in etcd, the client
+ * certificate is not passed on, so gateway clients are identified by token only. A stream is
+ * written as one JSON object per line, as fast as the client reads it. Thread-safe.
  */
 public final class Gateway implements AutoCloseable {
   private static final Headers JSON =
@@ -51,8 +51,8 @@ public final class Gateway implements AutoCloseable {
   private final ManagedChannel channel;
 
   /**
-   * @param services all that etcd's gateway leads to
-   * @param maxBodyBytes of one JSON value
+   * @param services all services that etcd's gateway exposes
+   * @param maxBodyBytes the maximum size of one JSON value
    */
   public Gateway(List<ServerServiceDefinition> services, int maxBodyBytes) {
     this.routes = new Routes(services);
@@ -75,7 +75,7 @@ public final class Gateway implements AutoCloseable {
             .build();
   }
 
-  /** Answers; blocks until the call has ended. */
+  /** Handles a request. Blocks until the call completes. */
   public void handle(HttpExchange exchange) throws IOException, InterruptedException {
     Route route = routes.find(exchange.path());
     if (route == null) {
@@ -83,7 +83,8 @@ public final class Gateway implements AutoCloseable {
     } else if (!exchange.method().equals("POST")) {
       exchange.respond(405, "Method Not Allowed\n");
     } else if (exchange.header("origin").isPresent()) {
-      // Browsers send it with every POST. The member serves no pages, so the page is a foreign one.
+      // Browsers send Origin with every POST. The member serves no pages, so the request is
+      // cross-origin.
       String why = "web pages may not use the JSON gateway; send the request without Origin";
       fail(exchange, Status.PERMISSION_DENIED.withDescription(why));
     } else {
@@ -119,7 +120,7 @@ public final class Gateway implements AutoCloseable {
     try {
       stream(exchange, route, call, requests, first);
     } finally {
-      call.cancel("the request has ended", null);
+      call.cancel("the HTTP request has finished", null);
     }
   }
 
@@ -134,7 +135,7 @@ public final class Gateway implements AutoCloseable {
     exchange.respond(200, JSON, GatewayJson.text(response).getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Requests are passed on by a thread of their own: a client may send more while it reads. */
+  /** Forwards requests on a separate thread, because a client may keep sending while it reads. */
   private void stream(
       HttpExchange exchange,
       Route route,
@@ -175,7 +176,7 @@ public final class Gateway implements AutoCloseable {
     } catch (BadJsonException e) {
       call.cancel(e.getMessage(), e);
     } catch (IllegalStateException e) {
-      // The call has ended: its reader knows why.
+      // The call is already closed. The reading thread reports its status.
       return;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -194,7 +195,7 @@ public final class Gateway implements AutoCloseable {
         GatewayJson.error(status).toString().getBytes(StandardCharsets.UTF_8));
   }
 
-  /** As etcd's: the token is the whole of the authorization header. */
+  /** Builds the gRPC metadata. As in etcd, the token is the entire Authorization header. */
   private static Metadata metadata(HttpExchange exchange) {
     Metadata metadata = new Metadata();
     put(metadata, "grpcgateway-accept", exchange.header("accept").orElse("*/*"));

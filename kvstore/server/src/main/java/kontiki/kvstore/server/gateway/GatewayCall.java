@@ -13,9 +13,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One streaming call that one thread reads while another one writes; both block. Holds one message
- * at most. gRPC's own blocking call waits for the server's readiness also where the client sends a
- * single message, and of such a call nobody ever hears that it is ready.
+ * A blocking streaming call that one thread reads while another writes. Buffers at most one
+ * message. gRPC's own blocking call is unsuitable: it waits for readiness even if the client sends
+ * a single message, and such calls never signal readiness.
  */
 final class GatewayCall extends ClientCall.Listener<Message> {
   private final ClientCall<Message, Message> call;
@@ -41,9 +41,9 @@ final class GatewayCall extends ClientCall.Listener<Message> {
   }
 
   /**
-   * Waits for the next message; null where the call ended well.
+   * Waits for the next message. Returns null if the call completed successfully.
    *
-   * @throws StatusException it ended otherwise
+   * @throws StatusException if the call failed
    */
   @Nullable Message read() throws InterruptedException, StatusException {
     lock.lockInterruptibly();
@@ -66,7 +66,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     }
   }
 
-  /** Waits until the server takes the message; false where the call has ended. */
+  /** Sends a message once the server is ready for it. Returns false if the call is closed. */
   boolean write(Message message) throws InterruptedException {
     lock.lockInterruptibly();
     try {
@@ -83,7 +83,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     }
   }
 
-  /** No message follows. */
+  /** Signals that no more messages will be sent. */
   void halfClose() {
     lock.lock();
     try {

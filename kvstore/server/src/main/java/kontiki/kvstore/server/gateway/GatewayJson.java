@@ -14,9 +14,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages as JSON in etcd's way: names as in the proto file, zero fields left out, 64-bit numbers
- * as strings, bytes as base64. In requests both forms of names are taken, unknown ones are ignored,
- * and enums may be numbers. Safe for many threads.
+ * Converts messages to and from JSON as etcd does: proto field names, default values omitted,
+ * 64-bit numbers as strings, bytes as base64. Requests may use proto or camelCase names and numeric
+ * enums; unknown fields are ignored. Thread-safe.
  */
 final class GatewayJson {
   private static final JsonFormat.Printer PRINTER =
@@ -25,7 +25,7 @@ final class GatewayJson {
 
   private GatewayJson() {}
 
-  /** A request that is not JSON, or not of its type. */
+  /** Thrown if a request is not valid JSON or does not match its message type. */
   static final class BadJsonException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -42,14 +42,14 @@ final class GatewayJson {
     }
   }
 
-  /** The JSON values of a body, one after the other. Used by one thread. */
+  /** Reads consecutive JSON values from a request body. Not thread-safe. */
   static final class Requests {
     private final BoundedBody body;
     private final JsonStreamParser values;
     private final Message prototype;
 
     /**
-     * @param limit bytes of one value
+     * @param limit the maximum size of one value, in bytes
      */
     Requests(InputStream body, Message prototype, int limit) {
       this.body = new BoundedBody(body, limit);
@@ -57,7 +57,10 @@ final class GatewayJson {
       this.prototype = prototype;
     }
 
-    /** The next one; null at the end. Waits for what the client has not sent yet. */
+    /**
+     * Returns the next request, or null at the end of the body. Blocks until the client has sent
+     * it.
+     */
     @Nullable Message next() throws BadJsonException {
       try {
         if (!values.hasNext()) {
@@ -81,11 +84,14 @@ final class GatewayJson {
     try {
       return PRINTER.print(message);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a message of ours has no JSON", e);
+      throw new IllegalStateException("cannot convert the message to JSON", e);
     }
   }
 
-  /** What a call ended with: the words twice, for clients of either generation of the gateway. */
+  /**
+   * Returns the error body of a failed call. The text appears twice, for clients of both
+   * grpc-gateway versions.
+   */
   static JsonObject error(Status status) {
     String text = status.getDescription() == null ? "" : status.getDescription();
     JsonObject error = new JsonObject();
@@ -95,7 +101,7 @@ final class GatewayJson {
     return error;
   }
 
-  /** The last line of a stream that failed. */
+  /** Returns the last line of a failed stream. */
   static JsonObject streamError(Status status, int httpStatus) {
     JsonObject error = new JsonObject();
     error.addProperty("grpc_code", status.getCode().value());

@@ -2,7 +2,7 @@ package kontiki.kvstore.server.gateway;
 
 import io.grpc.Status;
 
-/** The HTTP status of a gRPC code, as the gateway of etcd 3.5 and later maps them. */
+/** Maps gRPC status codes to HTTP status codes, like the gateway of etcd 3.5 and later. */
 final class HttpStatus {
   private HttpStatus() {}
 

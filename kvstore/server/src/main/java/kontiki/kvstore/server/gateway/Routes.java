@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Which path is which RPC, as etcd's {@code rpc.proto} says in its http options. Immutable. */
+/** Maps URL paths to RPCs, following the HTTP options in etcd's {@code rpc.proto}. Immutable. */
 final class Routes {
   private static final String KV = "etcdserverpb.KV/";
   private static final String LEASE = "etcdserverpb.Lease/";
@@ -76,7 +76,7 @@ final class Routes {
           Map.entry("/v3/election/resign", ELECTION + "Resign"));
 
   /**
-   * One RPC that a path leads to.
+   * The RPC that serves a path.
    *
    * @param prototype an empty request
    */
@@ -84,7 +84,7 @@ final class Routes {
 
   private final Map<String, Route> routes = new TreeMap<>();
 
-  /** Throws where an RPC of the table is not among the services. */
+  /** Throws if the services lack an RPC from the route table. */
   Routes(Collection<ServerServiceDefinition> services) {
     Map<String, Route> rpcs = new TreeMap<>();
     for (ServerServiceDefinition service : services) {
@@ -95,20 +95,20 @@ final class Routes {
     RPCS.forEach((path, rpc) -> {
       Route route = rpcs.get(rpc);
       if (route == null) {
-        throw new IllegalArgumentException("no service has " + rpc);
+        throw new IllegalArgumentException("no service implements " + rpc);
       }
       routes.put(path, route);
     });
   }
 
-  /** Full names of the RPCs that have a path. */
+  /** Returns the full names of the RPCs that have a path. */
   Set<String> rpcs() {
     Set<String> names = new TreeSet<>();
     routes.values().forEach(route -> names.add(route.method.getFullMethodName()));
     return names;
   }
 
-  /** Null where no RPC has this path. */
+  /** Returns the route for a path, or null if there is none. */
   @Nullable Route find(String path) {
     return routes.get(path);
   }

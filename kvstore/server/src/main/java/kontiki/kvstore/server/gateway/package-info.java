@@ -1,4 +1,4 @@
-/** etcd's JSON gateway: the gRPC services for clients that have only HTTP. */
+/** etcd's JSON gateway, which exposes the gRPC services to plain HTTP clients. */
 @NullMarked
 package kontiki.kvstore.server.gateway;
 

@@ -3,7 +3,7 @@ package kontiki.kvstore.server.lease;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Lease ids as etcd makes its ids: member, time, counter. Safe for many threads. */
+/** Generates lease IDs in etcd's format: member, timestamp, counter. Thread-safe. */
 public final class LeaseIds {
   private final long member;
   private final AtomicLong counter;

@@ -15,17 +15,17 @@ import kontiki.kvstore.mvcc.LeaseTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows when leases run out, while this member leads, and asks for their revocation then. A new
- * leader starts every lease anew with its whole TTL: a change of leaders makes a lease longer,
- * never shorter. Safe for many threads; one thread of its own finds what has run out.
+ * Tracks lease expiry while this member is the leader, and proposes the revocation of expired
+ * leases. A new leader restarts every lease with its full TTL, so a leader change can extend a
+ * lease but never shorten it. Thread-safe; a dedicated thread checks for expiry.
  */
 public final class Lessor implements AutoCloseable {
-  /** At most so many revocations are asked for at once. */
+  /** The maximum number of revocations proposed at once. */
   static final int REVOKE_BATCH = 500;
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** Proposes the revocation of a lease, in the leader's own term only. */
+  /** Proposes the revocation of a lease, only in the given leader term. */
   @FunctionalInterface
   public interface Revoker {
     void revoke(long lease, long term);
@@ -44,7 +44,7 @@ public final class Lessor implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param nanoClock monotonic, as {@link System#nanoTime}
+   * @param nanoClock a monotonic clock, such as {@link System#nanoTime}
    */
   public Lessor(LongSupplier nanoClock, Revoker revoker) {
     this.nanoClock = nanoClock;
@@ -52,7 +52,7 @@ public final class Lessor implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("lessor").daemon().unstarted(this::run);
   }
 
-  /** When a lease runs out; the same object stays while it is renewed. */
+  /** The expiry time of a lease. Renewal updates it in place. */
   private static final class Clock {
     private final long ttlSeconds;
     private long expiresAt;
@@ -63,7 +63,7 @@ public final class Lessor implements AutoCloseable {
     }
   }
 
-  /** A look at a lease at some time; it may have been renewed by then. */
+  /** A scheduled expiry check. The lease may have been renewed by the time it is due. */
   private record Due(long at, long lease) implements Comparable<Due> {
     @Override
     public int compareTo(Due other) {
@@ -75,7 +75,7 @@ public final class Lessor implements AutoCloseable {
     thread.start();
   }
 
-  /** This member leads: all leases live their whole TTL from now on. */
+  /** Called when this member becomes the leader. Restarts all leases with their full TTL. */
   public void promote(long newTerm, List<LeaseTable.Lease> leases) {
     lock.lock();
     try {
@@ -101,7 +101,7 @@ public final class Lessor implements AutoCloseable {
     }
   }
 
-  /** Called on the thread that applies. */
+  /** Called on the apply thread. */
   public void applied(List<Applied.LeaseChange> changes) {
     if (changes.isEmpty()) {
       return;
@@ -123,7 +123,7 @@ public final class Lessor implements AutoCloseable {
     }
   }
 
-  /** Starts the lease anew. Returns its TTL in seconds, 0 where it is unknown or has run out. */
+  /** Renews the lease. Returns its TTL in seconds, or 0 if it is unknown or has expired. */
   public long renew(long lease) {
     lock.lock();
     try {
@@ -140,12 +140,14 @@ public final class Lessor implements AutoCloseable {
     }
   }
 
-  /** How often a lease was kept alive. */
+  /** Returns the number of lease renewals. */
   public long renewedCount() {
     return renewed.sum();
   }
 
-  /** Milliseconds that the lease has left, not negative; -1 where it is unknown. */
+  /**
+   * Returns the remaining time of the lease in milliseconds (at least 0), or -1 if it is unknown.
+   */
   public long remainingMillis(long lease) {
     lock.lock();
     try {
@@ -225,7 +227,7 @@ public final class Lessor implements AutoCloseable {
       if (clock != null && clock.expiresAt - now > 0) {
         due.add(new Due(clock.expiresAt, first.lease));
       } else if (clock != null) {
-        // Looked at again in case the revocation is refused.
+        // Check again later in case the revocation is rejected.
         clock.revoking = true;
         due.add(new Due(now + RETRY_NANOS, first.lease));
         expired.add(first.lease);

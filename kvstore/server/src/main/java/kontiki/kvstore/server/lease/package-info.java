@@ -1,4 +1,4 @@
-/** The leader's clocks of leases. */
+/** Lease expiry tracking on the leader. */
 @NullMarked
 package kontiki.kvstore.server.lease;
 

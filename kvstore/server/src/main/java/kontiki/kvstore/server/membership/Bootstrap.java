@@ -18,26 +18,28 @@ import kontiki.kvstore.server.raft.Newcomer;
 import kontiki.kvstore.server.raft.PeerQuestions;
 
 /**
- * Finds out who a member is before it starts: from its directory, from its flags, or from the
- * cluster that it joins. Refuses a member that has lost its directory: it has forgotten what it
- * voted for.
+ * Determines a member's identity before it starts, from its data directory, its flags or the
+ * cluster it joins. Rejects a member that has lost its data directory, because it has also lost its
+ * votes.
  */
 public final class Bootstrap {
-  /** What a member found that came to a running cluster. */
+  /** Identity file of a member that joined a running cluster. */
   private static final String JOINED = "joined";
 
-  /** What one of the first members began with. */
+  /** Identity file of an initial member. */
   private static final String FOUNDED = "founded";
 
-  /** What a member began with that was etcd's before. */
+  /** Identity file of a member migrated from etcd. */
   private static final String TAKEN_OVER = "taken-over";
 
   private static final Duration JOIN = Duration.ofSeconds(10);
 
-  /** Whoever takes connections has so long; nobody waits for those that do not run yet. */
+  /**
+   * Timeout for peers that accept connections. Peers that are not running yet are not waited for.
+   */
   private static final Duration GLANCE = Duration.ofSeconds(5);
 
-  /** Whoever answers may hear a moment later than others of a member that was just added. */
+  /** How long to wait for the responding peer to learn of a member that was just added. */
   private static final Duration BEHIND = Duration.ofSeconds(2);
 
   private static final Duration AGAIN = Duration.ofMillis(100);
@@ -47,8 +49,8 @@ public final class Bootstrap {
   private final Identity planned;
 
   /**
-   * @param directory of the member, below its data directory
-   * @param planned by the flags
+   * @param directory the member directory inside the data directory
+   * @param planned the identity derived from the flags
    */
   public Bootstrap(PeerQuestions questions, Path directory, Identity planned) {
     this.questions = questions;
@@ -57,8 +59,8 @@ public final class Bootstrap {
   }
 
   /**
-   * @param existing the cluster runs already
-   * @throws StartException this member cannot take part; says why and what to do
+   * @param existing whether the cluster is already running
+   * @throws StartException if this member cannot join; the message says why and what to do
    */
   public Identity identify(boolean existing) throws IOException {
     Path takenOver = directory.resolve(TAKEN_OVER);
@@ -83,7 +85,10 @@ public final class Bootstrap {
     return planned;
   }
 
-  /** Who has no answer yet may start, and takes no part until it has one. */
+  /**
+   * If no peer responds, the member may start, but stays out of Raft until a peer confirms that it
+   * is new.
+   */
   private void refuseReturning() throws IOException {
     Optional<ByteBuffer> heard =
         questions.standing(planned.clusterId(), planned.self().getID(), others(), GLANCE);
@@ -95,8 +100,8 @@ public final class Bootstrap {
   }
 
   /**
-   * Keeps who one of the first members is: from now on its flags do not say it, as in etcd. Its
-   * addresses and those of the others may change.
+   * Stores the identity of an initial member. As in etcd, it overrides the flags from then on,
+   * because the addresses of all members may change.
    */
   public void remember(Identity identity) throws IOException {
     Path founded = directory.resolve(FOUNDED);
@@ -105,7 +110,7 @@ public final class Bootstrap {
     }
   }
 
-  /** Keeps who a member of etcd was: as there, its flags do not say it. */
+  /** Stores the identity of a member migrated from etcd. As in etcd, it overrides the flags. */
   public static void takeOver(Path directory, long clusterId, long memberId, List<Member> members)
       throws IOException {
     write(directory.resolve(TAKEN_OVER), encode(clusterId, memberId, members));
@@ -119,14 +124,14 @@ public final class Bootstrap {
     return new Identity(cluster.getHeader().getClusterId(), self, cluster.getMembersList(), false);
   }
 
-  /** What is said to a member that does not belong to the cluster any more. */
+  /** Returns the error message for a member that was removed from the cluster. */
   static String removed(Member member) {
     return "member "
         + Long.toHexString(member.getID())
         + " ("
         + member.getName()
-        + ") was removed from the cluster, for ever: delete its data directory; to take this"
-        + " machine in again: kontiki kv member add NAME --peer-urls "
+        + ") was removed from the cluster permanently: delete its data directory; to add this host"
+        + " again, run: kontiki kv member add NAME --peer-urls "
         + String.join(",", member.getPeerURLsList())
         + ", and start with --initial-cluster-state existing";
   }
@@ -137,7 +142,8 @@ public final class Bootstrap {
             .cluster(others(), JOIN)
             .orElseThrow(() ->
                 new StartException(
-                    "--initial-cluster-state existing: no member of --initial-cluster answers: "
+                    "--initial-cluster-state existing: no member of --initial-cluster is reachable:"
+                        + " "
                         + others()));
     Standing standing = standing(clusterId);
     long end = System.nanoTime() + BEHIND.toNanos();
@@ -161,7 +167,8 @@ public final class Bootstrap {
         .filter(standing -> standing.cluster().getMembersCount() > 0)
         .orElseThrow(() ->
             new StartException(
-                "the members that answer do not know their cluster yet; start this one later"));
+                "the reachable members do not know the cluster membership yet; start this member"
+                    + " later"));
   }
 
   private boolean isExpected(Standing standing) {
@@ -173,7 +180,7 @@ public final class Bootstrap {
       Thread.sleep(AGAIN);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StartException("interrupted while asking for the cluster's members");
+      throw new StartException("interrupted while fetching the member list");
     }
   }
 
@@ -190,14 +197,16 @@ public final class Bootstrap {
     Directories.write(file, bytes);
   }
 
-  /** The directory knows better than the flags, unless they mean another member or cluster. */
+  /**
+   * Prefers the stored identity to the flags, unless the flags describe another member or cluster.
+   */
   private Identity remembered(byte[] bytes, boolean joined) throws InvalidProtocolBufferException {
     MemberListResponse cluster = MemberListResponse.parseFrom(bytes);
     Member self = self(cluster, cluster.getHeader().getMemberId());
     boolean sameAddress =
         self.getPeerURLsList().stream().anyMatch(planned.self().getPeerURLsList()::contains);
     if (sameAddress && !joined && self.getID() != planned.self().getID()) {
-      // The same URLs give the same id in the same cluster.
+      // In the same cluster, the same URLs always yield the same ID.
       return planned;
     }
     if (!sameAddress
@@ -216,7 +225,11 @@ public final class Bootstrap {
     return cluster.getMembersList().stream()
         .filter(member -> member.getID() == id)
         .findFirst()
-        .orElseThrow(() -> new StartException(directory + " does not say whose it is"));
+        .orElseThrow(() ->
+            new StartException(
+                directory
+                    + " does not identify its member: the member ID is not in the stored member"
+                    + " list"));
   }
 
   private Optional<Member> self(MemberListResponse cluster) {
@@ -230,7 +243,7 @@ public final class Bootstrap {
     return new StartException(
         "the cluster expects no member at "
             + String.join(", ", planned.self().getPeerURLsList())
-            + "; first say: kontiki kv member add "
+            + "; first run: kontiki kv member add "
             + planned.self().getName()
             + " --peer-urls "
             + String.join(",", planned.self().getPeerURLsList()));
@@ -244,12 +257,12 @@ public final class Bootstrap {
     }
   }
 
-  /** What is said to a member that has lost its disk. */
+  /** Returns the error message for a member that has lost its data directory. */
   static String returning(Member member) {
     return "member "
         + member.getName()
-        + " has run in this cluster before, and its data directory is empty: it would have"
-        + " forgotten what it voted for. Say: kontiki kv member remove "
+        + " has run in this cluster before, but its data directory is empty, so its Raft votes are"
+        + " lost. Run: kontiki kv member remove "
         + Long.toHexString(member.getID())
         + "; kontiki kv member add "
         + member.getName()

@@ -8,7 +8,7 @@ import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.mvcc.Command.ChangeMembers;
 import kontiki.kvstore.mvcc.Outcome;
 
-/** A change of members, and its outcome, on their way to the leader and back. */
+/** Encodes the membership changes that are forwarded to the leader, and their results. */
 final class ChangeMessage {
   private ChangeMessage() {}
 
@@ -26,7 +26,7 @@ final class ChangeMessage {
     return new ChangeMembers(kind, members(in).getMembersList());
   }
 
-  /** 0 and the members, or 1 and the number of the error. */
+  /** Encodes 0 followed by the members, or 1 followed by the error's ordinal. */
   static byte[] encode(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Done done -> {
@@ -48,7 +48,7 @@ final class ChangeMessage {
     try {
       return MemberListResponse.parseFrom(ByteString.copyFrom(in));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("not a list of members", e);
+      throw new IllegalArgumentException("malformed member list", e);
     }
   }
 }

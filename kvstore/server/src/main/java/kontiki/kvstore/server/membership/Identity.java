@@ -6,13 +6,13 @@ import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.server.raft.RaftMember;
 
 /**
- * Who a member is, and whom it knows when it starts.
+ * A member's identity and the peers it knows at startup.
  *
- * @param members the first members of the cluster; of one that joined, those it found there
- * @param joined it came to a cluster that ran already
+ * @param members the initial members, or the members at the time this one joined
+ * @param joined whether this member joined a running cluster
  */
 public record Identity(long clusterId, Member self, List<Member> members, boolean joined) {
-  /** Whom raft begins with: those who vote, and this member. */
+  /** Returns the initial Raft group: the voting members and this member. */
   public List<RaftMember> raftGroup() {
     return raftMembers(
         members.stream()

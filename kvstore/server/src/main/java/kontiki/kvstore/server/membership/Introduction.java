@@ -10,7 +10,7 @@ import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.raft.RaftNode;
 
-/** What a member that starts tells the cluster: its name, and where it serves clients. */
+/** Publishes a starting member's name and client URLs to the cluster. */
 public final class Introduction {
   private final RaftNode node;
   private final Identity identity;
@@ -27,24 +27,24 @@ public final class Introduction {
             .build();
   }
 
-  /** Says it where the cluster does not know it yet; gives whether it knows it now. Blocks. */
+  /** Publishes the attributes if needed, and returns whether the cluster now has them. Blocks. */
   public boolean done() throws InterruptedException {
     try {
       return node.newcomer().isProven() && found() && publish();
     } catch (StoreClosedException e) {
-      // For a moment, while another member's state takes its place.
+      // The store is closed briefly while a snapshot is installed.
       return false;
     }
   }
 
-  /** The first members know each other from their flags; the table of members begins with them. */
+  /** Initializes the member table with the initial members, which are known from the flags. */
   private boolean found() throws InterruptedException {
     try (StoreView view = node.store().view()) {
       if (view.isFounded()) {
         return true;
       }
     }
-    // One that joins finds the table in the log.
+    // A joining member receives the table through the log.
     return !identity.joined()
         && done(new Command.ChangeMembers(ChangeMembers.Kind.FOUND, identity.members()));
   }

@@ -16,17 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Promotes a learner that keeps up, where this member leads: at each question it must have applied
- * what was committed at the question before, for {@link #STEADY} without a break. The promotion
- * itself is the one that an operator asks for, with the same checks. {@link #tick} is called
- * regularly by one thread.
+ * Automatically promotes a learner that has caught up, while this member is the leader. At each
+ * probe the learner must have applied what was committed at the previous probe, continuously for
+ * {@link #STEADY}. The promotion passes the same checks as a manual one. One thread calls {@link
+ * #tick} periodically.
  */
 public final class LearnerPromotion {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerPromotion.class);
 
   static final Duration STEADY = Duration.ofSeconds(5);
 
-  /** A learner that does not answer for so long does not keep up. */
+  /** A learner that does not respond within this time counts as lagging. */
   private static final Duration ANSWER = Duration.ofSeconds(1);
 
   private final RaftNode node;
@@ -34,7 +34,7 @@ public final class LearnerPromotion {
   private final LongSupplier nanoTime;
   private CompletableFuture<Void> asking = CompletableFuture.completedFuture(null);
 
-  // Of whoever asks: a question ends before the next one begins.
+  // Needs no lock: each probe completes before the next one starts.
   private long learner;
   private long committed;
   private long sinceNanos;
@@ -64,7 +64,7 @@ public final class LearnerPromotion {
     }
   }
 
-  /** A learner that raft counts already; 0 where there is none. */
+  /** Returns a learner that is already in the Raft configuration, or 0 if there is none. */
   private long candidate() {
     List<Long> learners = node.members().view().learners();
     return membership.members().stream()
@@ -96,11 +96,11 @@ public final class LearnerPromotion {
           String name = Long.toHexString(candidate);
           if (outcome instanceof Outcome.Refused refused) {
             LOG.warn(
-                "learner not promoted, will be repeated member={} reason={}",
+                "learner promotion failed, will retry member={} reason={}",
                 name,
                 refused.error().message());
           } else {
-            LOG.info("learner promoted by itself member={}", name);
+            LOG.info("learner promoted automatically member={}", name);
           }
         });
   }

@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import kontiki.kvstore.api.pb.Member;
 
-/** Ids of members and clusters, computed as etcd computes them. */
+/** Computes member and cluster IDs the same way as etcd. */
 public final class MemberIds {
   private MemberIds() {}
 
   /**
-   * @param salt the cluster's token for its first members, the time for those that come later
+   * @param salt the cluster token for initial members, or the current time for members added later
    */
   public static long member(List<String> peerUrls, String salt) {
     String all = String.join("", peerUrls.stream().sorted().toList()) + salt;

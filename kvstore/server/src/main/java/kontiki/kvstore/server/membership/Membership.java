@@ -27,25 +27,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the members of a running cluster. The table in the store says who they should be; the
- * leader brings raft's configuration to it, one member at a time, and takes in a new one only when
- * that runs and has caught up. Until then nobody counts it: see docs/decisions/0006-membership.md.
- * Safe for many threads; {@link #tick} is called regularly by one.
+ * Changes the membership of a running cluster. The member table in the store is the desired state.
+ * The leader reconciles the Raft configuration with it, one member at a time, and adds a member
+ * only once it is running and has caught up. Until then the member does not count toward the
+ * quorum: see docs/decisions/0006-membership.md. Thread-safe; one thread calls {@link #tick}
+ * periodically.
  */
 public final class Membership {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-  /** A member outside of the group that has not been heard of for so long does not run. */
+  /** A member outside the Raft group counts as down if it has not been seen for this long. */
   private static final long PRESENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** How long a change waits for raft to follow; it goes on afterwards. */
+  /**
+   * How long a request waits for the Raft configuration to change. The change continues afterwards.
+   */
   private static final Duration FOLLOWED = Duration.ofSeconds(1);
 
   private static final Duration LOOK = Duration.ofMillis(10);
 
   private static final Duration HAND_OVER = Duration.ofSeconds(1);
 
-  /** One that was removed stays for so long: whoever asked for it may wait for its answer. */
+  /** How long a removed member keeps running, so that it can respond to the removal request. */
   private static final Duration FAREWELL = Duration.ofSeconds(1);
 
   private final RaftNode node;
@@ -59,9 +62,9 @@ public final class Membership {
   private volatile boolean learner;
 
   /**
-   * @param answer how long the others have to say that they are there
-   * @param settled so long must a leader have led before it takes in a member or lets one go
-   * @param onRemoved told once that this member belongs to the cluster no more
+   * @param answer the timeout for health checks of the other members
+   * @param settled how long a member must have been the leader before it adds or removes members
+   * @param onRemoved called once when this member is no longer part of the cluster
    */
   public Membership(
       RaftNode node,
@@ -76,12 +79,12 @@ public final class Membership {
     this.onRemoved = onRemoved;
   }
 
-  /** This member has no vote: it follows, and may be promoted. */
+  /** Returns whether this member is a learner (a non-voting member). */
   public boolean isLearner() {
     return learner;
   }
 
-  /** By id. */
+  /** Returns the members, sorted by ID. */
   public List<Member> members() {
     try (StoreView view = node.store().view()) {
       return members(view);
@@ -92,7 +95,7 @@ public final class Membership {
     return view.isFounded() ? view.members() : identity.members();
   }
 
-  /** Asks the leader, which may be this member, for a change. Completes always. */
+  /** Sends a change to the leader, which may be this member. The future always completes. */
   public CompletableFuture<Outcome> change(ChangeMembers change) {
     Role role = node.role();
     if (role.leads()) {
@@ -108,19 +111,19 @@ public final class Membership {
                 : new Outcome.Refused(EtcdError.TIMEOUT));
   }
 
-  /** Another member's wish. Blocks. */
+  /** Handles a change forwarded by another member. Blocks. */
   public byte[] answer(PeerMessage.ChangeMembers message) {
     ChangeMembers change = ChangeMessage.decode(message.change());
     return ChangeMessage.encode(
         node.role().leads() ? lead(change) : new Outcome.Refused(EtcdError.NOT_LEADER));
   }
 
-  /** Tells another member how it stands here, and takes note that it runs. */
+  /** Returns another member's membership status, and records that the member is running. */
   public byte[] answer(PeerMessage.Standing message) {
     long id = message.member();
     heardNanos.put(id, System.nanoTime());
     if (!node.hasRecovered()) {
-      throw new IllegalStateException("this member has not applied yet what it had before");
+      throw new IllegalStateException("this member is still replaying its log");
     }
     try (StoreView view = node.store().view()) {
       MemberListResponse.Builder cluster =
@@ -138,7 +141,8 @@ public final class Membership {
     RaftGroupView group = node.members().view();
     for (Member member : view.members()) {
       if (member.getID() == id) {
-        // One without a name was added, and raft takes it in only when it runs.
+        // A member without a name was added later, and enters the Raft group only once it is
+        // running.
         boolean counted = member.getName().isEmpty() && group.all().contains(id);
         return counted || member.getClientURLsCount() > 0
             ? Standing.State.STARTED
@@ -173,7 +177,10 @@ public final class Membership {
     }
   }
 
-  /** The members by id; raft finds them there from now on. One at a time: the newest comes last. */
+  /**
+   * Passes the current member addresses to Raft and returns the members, sorted by ID. Synchronized
+   * so that an older list cannot overwrite a newer one.
+   */
   private synchronized List<Member> know() {
     try (StoreView view = node.store().view()) {
       List<Member> members = members(view);
@@ -209,10 +216,13 @@ public final class Membership {
     }
   }
 
-  /** Why raft has stopped, where the others know: blocks for as long as they may take to answer. */
+  /**
+   * Asks the other members whether Raft stopped because this member was removed, and returns the
+   * error to report. Blocks until they respond or time out.
+   */
   public Throwable explain(Throwable failure) {
     if (!(failure instanceof IllegalStateException)) {
-      // Of the disk: nobody is asked, and nothing waits.
+      // A disk failure: report it immediately.
       return failure;
     }
     for (Member member : identity.members()) {
@@ -230,7 +240,7 @@ public final class Membership {
           return new StartException(Bootstrap.removed(identity.self()));
         }
       } catch (CompletionException e) {
-        LOG.debug("no answer member={}", member.getName());
+        LOG.debug("no response member={}", member.getName());
       }
     }
     return failure;
@@ -256,7 +266,7 @@ public final class Membership {
     switch (plan) {
       case MembershipPlan.Nothing _ -> {}
       case MembershipPlan.HandOver handOver -> {
-        LOG.info("handing over before leaving to={}", Long.toHexString(handOver.to()));
+        LOG.info("transferring leadership before leaving to={}", Long.toHexString(handOver.to()));
         changing = logged(node.members().transferLeadership(handOver.to(), HAND_OVER));
       }
       case MembershipPlan.Configure configure -> {
@@ -276,10 +286,9 @@ public final class Membership {
   private static CompletableFuture<Void> logged(CompletableFuture<Void> change) {
     return change.handle((_, failure) -> {
       if (failure == null) {
-        LOG.info("raft's membership is changed");
+        LOG.info("raft configuration changed");
       } else {
-        LOG.warn(
-            "raft's membership is not changed, will be repeated reason={}", failure.toString());
+        LOG.warn("raft configuration change failed, will retry reason={}", failure.toString());
       }
       return null;
     });
@@ -288,7 +297,7 @@ public final class Membership {
   private Outcome lead(ChangeMembers change) {
     EtcdError refusal = check.refusal(change, know());
     if (refusal != null) {
-      LOG.warn("change of members refused change={} reason={}", change, refusal.message());
+      LOG.warn("membership change rejected change={} reason={}", change, refusal.message());
       return new Outcome.Refused(refusal);
     }
     Outcome outcome = node.proposer().propose(change).join();
@@ -307,7 +316,7 @@ public final class Membership {
     }
   }
 
-  /** False where the thread is to end. */
+  /** Sleeps. Returns false if the thread was interrupted. */
   private static boolean pause(Duration time) {
     try {
       Thread.sleep(time);

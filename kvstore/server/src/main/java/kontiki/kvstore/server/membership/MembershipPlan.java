@@ -7,22 +7,22 @@ import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.server.raft.RaftGroupView;
 
 /**
- * What a leader does next to bring raft's configuration to what the table of members says: one
- * change of one member at a time. Pure.
+ * The leader's next step in reconciling the Raft configuration with the member table. Each step
+ * changes one member. Has no side effects.
  */
 sealed interface MembershipPlan {
-  /** All is as it should be, or a change is under way. */
+  /** The configuration matches the table, or a change is in progress. */
   record Nothing() implements MembershipPlan {}
 
-  /** This member must leave: another one has to lead first. */
+  /** This member was removed and must transfer leadership first. */
   record HandOver(long to) implements MembershipPlan {}
 
-  /** Make these the members of the raft group. */
+  /** Sets the members of the Raft group. */
   record Configure(List<Long> voters, List<Long> learners) implements MembershipPlan {}
 
   /**
-   * @param table the members that there should be
-   * @param present those among them who are not in the group, and have said that they run
+   * @param table the desired members
+   * @param present the desired members that are running but not yet in the Raft group
    */
   static MembershipPlan next(
       RaftGroupView group, List<Member> table, Set<Long> present, long self) {

@@ -18,12 +18,11 @@ import kontiki.kvstore.server.raft.RaftNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses changes that could cost the cluster its majority, by etcd's rules
- * (strict-reconfig-check): enough members must have been started, and enough must answer now.
- * Blocks the caller.
+ * Rejects membership changes that could cause quorum loss, following etcd's strict-reconfig-check:
+ * enough members must have started, and enough must be reachable now. Blocks the caller.
  */
 final class ReconfigurationCheck {
-  /** So much of the leader's log must a learner have to be promoted. */
+  /** The fraction of the leader's log that a learner must have applied to be promoted. */
   private static final double READY = 0.9;
 
   private final RaftNode node;
@@ -38,17 +37,17 @@ final class ReconfigurationCheck {
     this.tenure = tenure;
   }
 
-  /** Null where the change may be proposed. */
+  /** Returns the reason to reject the change, or null if it may be proposed. */
   @Nullable EtcdError refusal(ChangeMembers change, List<Member> members) {
     Member subject = change.members().getFirst();
     Optional<Member> known =
         members.stream().filter(member -> member.getID() == subject.getID()).findFirst();
     List<Member> voters = members.stream().filter(member -> !member.getIsLearner()).toList();
     return switch (change.kind()) {
-      // As etcd, which must be able to mend a wrong address while members are away.
+      // As in etcd, it must be possible to fix a wrong address while members are down.
       case FOUND, UPDATE -> null;
       case ADD -> refusalToAdd(subject, voters, members);
-      // What is not there, or is no learner, is refused when it is applied.
+      // An unknown member, or the promotion of a voter, is rejected when the change is applied.
       case REMOVE ->
           known.isEmpty() || known.get().getIsLearner() ? null : refusalToRemove(subject, voters);
       case PROMOTE ->
@@ -60,7 +59,7 @@ final class ReconfigurationCheck {
       Member added, List<Member> voters, List<Member> members) {
     if (node.members().view().changing()
         || !MemberIds.of(members).containsAll(node.members().view().all())) {
-      // Raft still counts one that was removed, perhaps at the very address of the new one.
+      // A removed member is still in the Raft group, possibly at the new member's address.
       return EtcdError.UNHEALTHY;
     }
     long started = voters.stream().filter(ReconfigurationCheck::isStarted).count();
@@ -69,7 +68,7 @@ final class ReconfigurationCheck {
     if (!added.getIsLearner() && !lone && started < after / 2 + 1) {
       return EtcdError.MEMBER_NOT_ENOUGH_STARTED;
     }
-    // The new one counts as away.
+    // The new member counts as unreachable.
     boolean isWell =
         tenure.isLongEnough(System.nanoTime()) && answering(voters).size() >= after / 2 + 1;
     return voters.size() == 1 || isWell ? null : EtcdError.UNHEALTHY;

@@ -6,19 +6,20 @@ import java.nio.ByteBuffer;
 import kontiki.kvstore.api.pb.MemberListResponse;
 
 /**
- * What one member knows of another.
+ * A member's status, as reported by another member.
  *
- * @param cluster its header names the cluster; the members are empty where they are not known yet
+ * @param cluster the cluster ID (in the header) and the member list, which is empty if not yet
+ *     known
  */
 record Standing(State state, MemberListResponse cluster) {
   enum State {
     /** No such member. */
     UNKNOWN,
-    /** It belongs to the cluster, and has never run. */
+    /** The member belongs to the cluster but has never started. */
     EXPECTED,
-    /** It belongs to the cluster, and has run. */
+    /** The member belongs to the cluster and has started before. */
     STARTED,
-    /** It was removed, and raft does not count it any more. */
+    /** The member was removed and is no longer in the Raft group. */
     REMOVED
   }
 
@@ -32,7 +33,7 @@ record Standing(State state, MemberListResponse cluster) {
     try {
       return new Standing(state, MemberListResponse.parseFrom(ByteString.copyFrom(in)));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("not a standing", e);
+      throw new IllegalArgumentException("malformed membership status", e);
     }
   }
 }

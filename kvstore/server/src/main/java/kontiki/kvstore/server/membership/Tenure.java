@@ -2,14 +2,17 @@ package kontiki.kvstore.server.membership;
 
 import java.time.Duration;
 
-/** Whether this member has led for long enough. {@link #see} is called by one thread. */
+/**
+ * Tracks whether this member has been the leader for long enough. Only one thread calls {@link
+ * #see}.
+ */
 final class Tenure {
   private final Duration enough;
   private volatile long sinceNanos;
   private volatile boolean leads;
 
   /**
-   * @param enough zero: whoever leads, and however short
+   * @param enough the required time as leader; zero disables the check
    */
   Tenure(Duration enough) {
     this.enough = enough;

@@ -1,4 +1,4 @@
-/** Who the members are, and how that changes while they run. */
+/** Cluster bootstrap and runtime membership changes. */
 @NullMarked
 package kontiki.kvstore.server.membership;
 

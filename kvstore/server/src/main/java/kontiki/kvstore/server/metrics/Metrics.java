@@ -15,13 +15,13 @@ import kontiki.kvstore.server.raft.Role;
 import kontiki.kvstore.server.telemetry.MetricsText;
 import kontiki.kvstore.server.watch.WatchHub;
 
-/** Everything that a member shows to Prometheus. Safe for many threads. */
+/** Renders all Prometheus metrics of a member. Thread-safe. */
 public final class Metrics {
   private final Parts parts;
   private final BooleanSupplier learner;
   private final long quotaBytes;
 
-  /** Who knows the numbers. */
+  /** The components that supply the metric values. */
   public record Parts(
       RaftNode node,
       WatchHub hub,
@@ -33,7 +33,7 @@ public final class Metrics {
       PeerProbe peers) {}
 
   /**
-   * @param learner whether this member has no vote
+   * @param learner whether this member is a learner
    */
   public Metrics(Parts parts, BooleanSupplier learner, long quotaBytes) {
     this.parts = parts;
@@ -41,7 +41,7 @@ public final class Metrics {
     this.quotaBytes = quotaBytes;
   }
 
-  /** In the Prometheus text format. */
+  /** Returns the metrics in the Prometheus text format. */
   public String text() {
     MetricsText out = new MetricsText();
     server(out);
@@ -52,7 +52,7 @@ public final class Metrics {
     parts.store.write(out);
     out.counter(
         "etcd_debugging_lease_renewed_total",
-        "Leases kept alive while this member led.",
+        "Number of lease renewals seen as the leader.",
         parts.lessor.renewedCount());
     parts.peers.write(out);
     traffic(out);
@@ -63,12 +63,15 @@ public final class Metrics {
 
   private void server(MetricsText out) {
     Role role = parts.node.role();
-    out.gauge("etcd_server_has_leader", "Whether this member knows one.", role.hasLeader() ? 1 : 0);
-    out.gauge("etcd_server_is_leader", "Whether this member leads.", role.leads() ? 1 : 0);
-    out.gauge("etcd_server_is_learner", "Whether it has no vote.", learner.getAsBoolean() ? 1 : 0);
+    out.gauge("etcd_server_has_leader", "Whether a leader exists.", role.hasLeader() ? 1 : 0);
+    out.gauge("etcd_server_is_leader", "Whether this member is the leader.", role.leads() ? 1 : 0);
+    out.gauge(
+        "etcd_server_is_learner",
+        "Whether this member is a learner.",
+        learner.getAsBoolean() ? 1 : 0);
     out.counter(
         "etcd_server_leader_changes_seen_total",
-        "How often another leader was seen.",
+        "Number of leader changes seen.",
         parts.leaders.changes());
     label(out, "etcd_server_version", "server_version", EtcdVersion.SERVER);
     label(out, "etcd_cluster_version", "cluster_version", EtcdVersion.CLUSTER);
@@ -79,107 +82,126 @@ public final class Metrics {
     RaftNode node = parts.node;
     out.gauge(
         "etcd_server_proposals_committed_total",
-        "The log's last entry that a majority has.",
+        "Index of the last committed log entry.",
         Math.max(0, node.commitIndex()));
     out.gauge(
         "etcd_server_proposals_applied_total",
-        "The log's last entry that is in this member's store.",
+        "Index of the last log entry applied by this member.",
         Math.max(0, node.appliedIndex()));
     out.gauge(
-        "etcd_server_proposals_pending", "Changes that wait.", node.proposer().pendingCount());
+        "etcd_server_proposals_pending",
+        "Number of pending proposals.",
+        node.proposer().pendingCount());
     out.counter(
         "etcd_server_proposals_failed_total",
-        "Changes that were taken and then refused.",
+        "Number of proposals that were accepted but then failed.",
         node.proposer().failedCount());
     out.counter(
         "etcd_server_slow_apply_total",
-        "Entries that took more than 100 ms to apply.",
+        "Number of entries that took more than 100 ms to apply.",
         parts.store.slowApplies());
     out.counter(
         "etcd_server_heartbeat_send_failures_total",
-        "Heartbeats that this member, while it led, sent too late: it is overloaded.",
+        "Number of heartbeats sent late as the leader, which indicates overload.",
         node.traffic().lateHeartbeats().sum());
     out.counter(
         "etcd_server_slow_read_indexes_total",
-        "How often a read found no leader at once.",
+        "Number of read index attempts that the leader did not confirm.",
         node.reads().slowCount());
     out.counter(
         "etcd_server_read_indexes_failed_total",
-        "Reads that were refused for want of a leader.",
+        "Number of reads that failed because no leader confirmed a read index.",
         node.reads().failedCount());
   }
 
   private void disk(MetricsText out) {
     out.histogram(
         "etcd_disk_wal_fsync_duration_seconds",
-        "Syncs of the raft log to the disk.",
+        "Latency of syncing the Raft log to disk.",
         parts.node.logSyncs());
     out.histogram(
         "etcd_disk_backend_commit_duration_seconds",
-        "Writes of applied entries into the engine.",
+        "Latency of writing applied entries to the storage engine.",
         parts.node.engineWrites());
     out.gauge(
         "etcd_disk_wal_write_bytes_total",
-        "Written to the raft log since the start.",
+        "Bytes written to the Raft log since startup.",
         parts.node.writtenBytes());
-    out.gauge("etcd_server_quota_backend_bytes", "How large the data may get.", quotaBytes);
+    out.gauge("etcd_server_quota_backend_bytes", "Storage quota in bytes.", quotaBytes);
   }
 
   private void store(MetricsText out) {
     MvccStore store = parts.node.store();
     StoreState state = store.state();
     long size = store.engine().sizeBytes();
-    out.gauge("etcd_mvcc_db_total_size_in_bytes", "The data, on disk and in buffers.", size);
-    out.gauge("etcd_debugging_mvcc_db_total_size_in_bytes", "The same, by its old name.", size);
+    out.gauge(
+        "etcd_mvcc_db_total_size_in_bytes",
+        "Size of the database in bytes, on disk and in buffers.",
+        size);
+    out.gauge(
+        "etcd_debugging_mvcc_db_total_size_in_bytes",
+        "Deprecated name of etcd_mvcc_db_total_size_in_bytes.",
+        size);
     out.gauge(
         "etcd_mvcc_db_total_size_in_use_in_bytes",
-        "The data without what was overwritten.",
+        "Size of the database in bytes, excluding overwritten data.",
         store.engine().sizeInUseBytes());
-    out.gauge("etcd_debugging_mvcc_keys_total", "Keys that there are.", state.keys());
-    out.gauge("etcd_debugging_mvcc_current_revision", "Of the store.", state.revision());
-    out.gauge("etcd_debugging_auth_revision", "Of users and roles.", store.auth().revision());
+    out.gauge("etcd_debugging_mvcc_keys_total", "Number of keys.", state.keys());
+    out.gauge(
+        "etcd_debugging_mvcc_current_revision", "Current revision of the store.", state.revision());
+    out.gauge(
+        "etcd_debugging_auth_revision",
+        "Current revision of users and roles.",
+        store.auth().revision());
     out.gauge(
         "etcd_debugging_mvcc_compact_revision",
-        "The oldest that can be read; -1: all.",
+        "Revision of the last compaction, or -1 if there was none.",
         state.compactRevision());
     out.counter(
         "etcd_debugging_mvcc_db_compaction_keys_total",
-        "Old versions that compactions removed.",
+        "Number of old key versions removed by compaction.",
         parts.compaction.removedCount());
     out.histogram(
         "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-        "Whole compactions.",
+        "Total duration of a compaction.",
         parts.compaction.durations());
     out.histogram(
         "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-        "Single steps of compactions.",
+        "Duration of a single compaction step.",
         parts.compaction.steps());
   }
 
   private void watches(MetricsText out) {
     WatchHub hub = parts.hub;
-    out.gauge("etcd_debugging_mvcc_watch_stream_total", "Open streams.", hub.streamCount());
-    out.gauge("etcd_debugging_mvcc_watcher_total", "Watchers on them.", hub.watcherCount());
+    out.gauge(
+        "etcd_debugging_mvcc_watch_stream_total",
+        "Number of open watch streams.",
+        hub.streamCount());
+    out.gauge("etcd_debugging_mvcc_watcher_total", "Number of watchers.", hub.watcherCount());
     out.gauge(
         "etcd_debugging_mvcc_slow_watcher_total",
-        "Watchers that are behind.",
+        "Number of watchers that are lagging.",
         hub.slowWatcherCount());
     out.gauge(
         "etcd_debugging_mvcc_pending_events_total",
-        "Changes that watchers were not told yet.",
+        "Number of events not yet sent to watchers.",
         hub.pendingEvents());
-    out.counter("etcd_debugging_mvcc_events_total", "Events sent.", hub.sentEvents());
+    out.counter(
+        "etcd_debugging_mvcc_events_total", "Number of events sent to watchers.", hub.sentEvents());
   }
 
   private void traffic(MetricsText out) {
     Map<Long, PeerTraffic.Bytes> members = new LinkedHashMap<>(parts.node.traffic().members());
     members.remove(parts.node.role().self());
     String sent = "etcd_network_peer_sent_bytes_total";
-    out.family(sent, "counter", "Bytes to other members, without TLS.");
+    out.family(sent, "counter", "Bytes sent to peers, excluding TLS overhead.");
     members.forEach(
         (id, bytes) -> out.sample(sent, "To=\"" + Long.toHexString(id) + '"', bytes.sent().sum()));
     String received = "etcd_network_peer_received_bytes_total";
-    out.family(received, "counter", "Bytes from other members, without TLS; 0: who is not known.");
+    out.family(
+        received,
+        "counter",
+        "Bytes received from peers, excluding TLS overhead. Unknown peers have ID 0.");
     members.forEach((id, bytes) ->
         out.sample(received, "From=\"" + Long.toHexString(id) + '"', bytes.received().sum()));
   }

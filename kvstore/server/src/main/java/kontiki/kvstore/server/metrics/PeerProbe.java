@@ -17,9 +17,9 @@ import kontiki.kvstore.server.telemetry.Histogram;
 import kontiki.kvstore.server.telemetry.MetricsText;
 
 /**
- * Asks every other member something small from time to time, over the connection that members use,
- * and notes how long the answer takes, or that there is none. So each member knows its way to each
- * other one, also while it does not lead. Safe for many threads; {@link #tick} is called by one.
+ * Periodically probes every other member over the peer connection and records the round-trip time
+ * or the failure. Followers probe too, so every member reports its connectivity to every peer.
+ * Thread-safe; only one thread calls {@link #tick}.
  */
 public final class PeerProbe {
   static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -54,9 +54,10 @@ public final class PeerProbe {
   }
 
   /**
-   * @param members all of them, this one too
-   * @param question to the member with that id; completes exceptionally where no answer came
-   * @param nanoTime as {@link System#nanoTime}
+   * @param members all members, including this one
+   * @param question probes the member with the given ID; completes exceptionally if there is no
+   *     response
+   * @param nanoTime a monotonic clock, such as {@link System#nanoTime}
    */
   PeerProbe(
       long self,
@@ -69,7 +70,7 @@ public final class PeerProbe {
     this.nanoTime = nanoTime;
   }
 
-  /** Of the members of this one's group. */
+  /** Creates a prober for the members of the node's Raft group. */
   public static PeerProbe of(RaftNode node) {
     return new PeerProbe(
         node.role().self(),
@@ -78,7 +79,7 @@ public final class PeerProbe {
         System::nanoTime);
   }
 
-  /** Asks again where the last time is long enough ago. */
+  /** Probes the peers if the interval has elapsed. */
   public void tick() {
     long now = nanoTime.getAsLong();
     if (begun && now - lastNanos < INTERVAL_NANOS) {
@@ -109,16 +110,16 @@ public final class PeerProbe {
 
   void write(MetricsText out) {
     String trips = "etcd_network_peer_round_trip_time_seconds";
-    out.family(trips, "histogram", "From a question to another member to its answer.");
+    out.family(trips, "histogram", "Round-trip time of probes to a peer.");
     peers.forEach((id, peer) -> out.samples(trips, to(id), peer.roundTrips));
     String failures = "etcd_network_peer_sent_failures_total";
-    out.family(failures, "counter", "Questions to another member that it did not answer.");
+    out.family(failures, "counter", "Number of probes to a peer that got no response.");
     peers.forEach((id, peer) -> out.sample(failures, to(id), peer.failures.sum()));
     String active = "etcd_network_active_peers";
-    out.family(active, "gauge", "Whether the other member answered the last question.");
+    out.family(active, "gauge", "Whether the peer responded to the last probe.");
     peers.forEach((id, peer) -> out.sample(active, between(id), peer.active.get() ? 1 : 0));
     String lost = "etcd_network_disconnected_peers_total";
-    out.family(lost, "counter", "How often the other member ceased to answer.");
+    out.family(lost, "counter", "Number of times that a peer became unreachable.");
     peers.forEach((id, peer) -> out.sample(lost, between(id), peer.disconnections.sum()));
   }
 

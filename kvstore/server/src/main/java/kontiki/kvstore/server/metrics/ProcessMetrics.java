@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import kontiki.kvstore.server.telemetry.MetricsText;
 
-/** What Prometheus' clients say of every process, and of every Java virtual machine. */
+/** Writes the standard process and JVM metrics of the Prometheus client libraries. */
 final class ProcessMetrics {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final double NANOS = 1e9;
@@ -28,33 +28,42 @@ final class ProcessMetrics {
     collections(out);
     out.gauge(
         "jvm_threads_current",
-        "Threads of the operating system.",
+        "Number of platform threads.",
         ManagementFactory.getThreadMXBean().getThreadCount());
-    out.family("jvm_runtime_info", "gauge", "Which virtual machine this is.");
+    out.family("jvm_runtime_info", "gauge", "JVM version information.");
     Runtime.Version version = Runtime.version();
     out.sample("jvm_runtime_info", "version=\"" + version + '"', 1);
   }
 
   private static void process(MetricsText out) {
-    out.family("process_start_time_seconds", "gauge", "Since 1970.");
+    out.family(
+        "process_start_time_seconds",
+        "gauge",
+        "Start time of the process in seconds since the Unix epoch.");
     double start = ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS;
     out.sample("process_start_time_seconds", "", start);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-      out.family("process_cpu_seconds_total", "counter", "Of all processors together.");
+      out.family("process_cpu_seconds_total", "counter", "Total CPU time in seconds.");
       out.sample("process_cpu_seconds_total", "", unix.getProcessCpuTime() / NANOS);
       long open = unix.getOpenFileDescriptorCount();
       long limit = unix.getMaxFileDescriptorCount();
       out.gauge("process_open_fds", "Open file descriptors.", open);
-      out.gauge("process_max_fds", "How many may be open.", limit);
+      out.gauge("process_max_fds", "Maximum number of open file descriptors.", limit);
       out.gauge("os_fd_used", "Open file descriptors.", open);
-      out.gauge("os_fd_limit", "How many may be open.", limit);
+      out.gauge("os_fd_limit", "Maximum number of open file descriptors.", limit);
     }
     Map<String, Long> sizes = sizes();
-    out.gauge("process_resident_memory_bytes", "In memory.", sizes.getOrDefault("VmRSS", 0L));
-    out.gauge("process_virtual_memory_bytes", "Addresses taken.", sizes.getOrDefault("VmSize", 0L));
+    out.gauge(
+        "process_resident_memory_bytes",
+        "Resident memory size in bytes.",
+        sizes.getOrDefault("VmRSS", 0L));
+    out.gauge(
+        "process_virtual_memory_bytes",
+        "Virtual memory size in bytes.",
+        sizes.getOrDefault("VmSize", 0L));
   }
 
-  /** What the kernel says in kB, in bytes. */
+  /** Returns the sizes in {@code /proc/self/status}, converted from kB to bytes. */
   private static Map<String, Long> sizes() {
     Map<String, Long> sizes = new TreeMap<>();
     try {
@@ -75,13 +84,13 @@ final class ProcessMetrics {
     Map<String, MemoryUsage> areas =
         new TreeMap<>(
             Map.of("heap", memory.getHeapMemoryUsage(), "nonheap", memory.getNonHeapMemoryUsage()));
-    out.family("jvm_memory_used_bytes", "gauge", "In use, garbage included.");
+    out.family("jvm_memory_used_bytes", "gauge", "Used memory in bytes, including garbage.");
     areas.forEach((area, usage) ->
         out.sample("jvm_memory_used_bytes", "area=\"" + area + '"', usage.getUsed()));
-    out.family("jvm_memory_max_bytes", "gauge", "The limit; -1: none.");
+    out.family("jvm_memory_max_bytes", "gauge", "Maximum memory in bytes, or -1 if unlimited.");
     areas.forEach((area, usage) ->
         out.sample("jvm_memory_max_bytes", "area=\"" + area + '"', usage.getMax()));
-    out.family("jvm_buffer_pool_used_bytes", "gauge", "Buffers beside the heap.");
+    out.family("jvm_buffer_pool_used_bytes", "gauge", "Bytes used by off-heap buffer pools.");
     for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
       out.sample(
           "jvm_buffer_pool_used_bytes", "pool=\"" + pool.getName() + '"', pool.getMemoryUsed());
@@ -89,7 +98,7 @@ final class ProcessMetrics {
   }
 
   private static void collections(MetricsText out) {
-    out.family("jvm_gc_collection_seconds", "summary", "Collections of garbage.");
+    out.family("jvm_gc_collection_seconds", "summary", "Time spent in garbage collection.");
     for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
       String labels = "gc=\"" + gc.getName() + '"';
       out.sample("jvm_gc_collection_seconds_count", labels, gc.getCollectionCount());

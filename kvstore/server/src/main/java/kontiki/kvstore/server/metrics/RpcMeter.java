@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.LongAdder;
 import kontiki.kvstore.server.telemetry.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of one RPC. Counting takes no lock and allocates nothing; safe for many threads. */
+/**
+ * The call metrics of one gRPC method. Recording is lock-free and does not allocate. Thread-safe.
+ */
 public final class RpcMeter {
   private static final Status.Code[] CODES = Status.Code.values();
 
@@ -16,7 +18,7 @@ public final class RpcMeter {
   final LongAdder sent = new LongAdder();
   final LongAdder[] handled = new LongAdder[CODES.length];
 
-  /** With the bounds that Prometheus' clients use where none are given. */
+  /** Uses the default buckets of the Prometheus clients. */
   final Histogram handling =
       Histogram.seconds(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10);
 
@@ -24,7 +26,7 @@ public final class RpcMeter {
   private final @Nullable Histogram work;
 
   /**
-   * @param work also hears how long each call took; null where nobody else wants to know
+   * @param work an additional histogram for call durations, or null
    */
   RpcMeter(MethodDescriptor<?, ?> method, @Nullable Histogram work) {
     this.work = work;
@@ -61,7 +63,7 @@ public final class RpcMeter {
     }
   }
 
-  /** The labels of {@code handled[i]}. */
+  /** Returns the labels for {@code handled[i]}. */
   String labels(int i) {
     return "grpc_code=\"" + goName(CODES[i]) + "\"," + labels;
   }
@@ -75,7 +77,7 @@ public final class RpcMeter {
     };
   }
 
-  /** As Go writes a code: {@code InvalidArgument}, and with one l {@code Canceled}. */
+  /** Returns the Go spelling of a code, such as {@code InvalidArgument} or {@code Canceled}. */
   private static String goName(Status.Code code) {
     StringBuilder name = new StringBuilder();
     for (String word : code.name().split("_", -1)) {

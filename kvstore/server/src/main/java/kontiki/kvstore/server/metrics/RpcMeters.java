@@ -14,8 +14,8 @@ import kontiki.kvstore.server.telemetry.Histogram;
 import kontiki.kvstore.server.telemetry.MetricsText;
 
 /**
- * What clients ask over gRPC, and how long it takes. An RPC is there with its zeros before it is
- * first called: otherwise a rate would not see the first failure. Safe for many threads.
+ * Counts and times the gRPC requests of clients. Each method is exported with zero values before
+ * its first call; otherwise a rate query would miss the first failure. Thread-safe.
  */
 public final class RpcMeters {
   private final ConcurrentHashMap<String, RpcMeter> meters = new ConcurrentHashMap<>();
@@ -26,7 +26,7 @@ public final class RpcMeters {
   private final Histogram hash = Histogram.seconds(Histogram.doubling(0.01, 15));
   private final Histogram hashRevision = Histogram.seconds(Histogram.doubling(0.01, 15));
 
-  /** etcd measures some work for operators also by itself; here it is all that the RPC does. */
+  /** etcd has separate histograms for some maintenance operations. Here they time the whole RPC. */
   private final Map<String, Histogram> works =
       Map.of(
           MaintenanceGrpc.getDefragmentMethod().getFullMethodName(), defragmentation,
@@ -34,7 +34,7 @@ public final class RpcMeters {
           MaintenanceGrpc.getHashMethod().getFullMethodName(), hash,
           MaintenanceGrpc.getHashKVMethod().getFullMethodName(), hashRevision);
 
-  /** Shows its RPCs from now on. */
+  /** Starts exporting metrics for the methods of a service. */
   public void add(ServerServiceDefinition service) {
     for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
       var unused = of(method.getMethodDescriptor());
@@ -49,37 +49,52 @@ public final class RpcMeters {
         : meters.computeIfAbsent(name, _ -> new RpcMeter(method, works.get(name)));
   }
 
-  /** Of messages, without what the wire adds. */
+  /** Records received message bytes, excluding transport overhead. */
   public void received(int bytes) {
     receivedBytes.add(bytes);
   }
 
-  /** Of messages, without what the wire adds. */
+  /** Records sent message bytes, excluding transport overhead. */
   public void sent(int bytes) {
     sentBytes.add(bytes);
   }
 
   void write(MetricsText out) {
     Collection<RpcMeter> all = new TreeMap<>(meters).values();
-    count(out, all, "grpc_server_started_total", "RPCs begun.", meter -> meter.started);
-    count(out, all, "grpc_server_msg_received_total", "Messages taken.", meter -> meter.received);
-    count(out, all, "grpc_server_msg_sent_total", "Messages given.", meter -> meter.sent);
-    out.family("grpc_server_handled_total", "counter", "RPCs ended, by how.");
+    count(out, all, "grpc_server_started_total", "Number of RPCs started.", meter -> meter.started);
+    count(
+        out,
+        all,
+        "grpc_server_msg_received_total",
+        "Number of gRPC messages received.",
+        meter -> meter.received);
+    count(
+        out,
+        all,
+        "grpc_server_msg_sent_total",
+        "Number of gRPC messages sent.",
+        meter -> meter.sent);
+    out.family("grpc_server_handled_total", "counter", "Number of RPCs completed, by status code.");
     for (RpcMeter meter : all) {
       for (int i = 0; i < meter.handled.length; i++) {
         out.sample("grpc_server_handled_total", meter.labels(i), meter.handled[i].sum());
       }
     }
-    out.family("grpc_server_handling_seconds", "histogram", "From an RPC's begin to its end.");
+    out.family(
+        "grpc_server_handling_seconds",
+        "histogram",
+        "Time from the start of an RPC to its completion.");
     for (RpcMeter meter : all) {
       out.samples("grpc_server_handling_seconds", meter.labels, meter.handling);
     }
     out.counter(
         "etcd_network_client_grpc_received_bytes_total",
-        "Of messages from clients.",
+        "Message bytes received from gRPC clients.",
         receivedBytes.sum());
     out.counter(
-        "etcd_network_client_grpc_sent_bytes_total", "Of messages to clients.", sentBytes.sum());
+        "etcd_network_client_grpc_sent_bytes_total",
+        "Message bytes sent to gRPC clients.",
+        sentBytes.sum());
     maintenance(out);
   }
 
@@ -91,13 +106,19 @@ public final class RpcMeters {
     }
     out.gauge(
         "etcd_disk_defrag_inflight",
-        "Whether space is being given back now.",
+        "Whether a defragmentation is in progress.",
         defragment.started.sum() > ended ? 1 : 0);
     out.histogram(
-        "etcd_disk_backend_defrag_duration_seconds", "Giving back space.", defragmentation);
-    out.histogram("etcd_disk_backend_snapshot_duration_seconds", "Snapshots sent.", snapshot);
-    out.histogram("etcd_mvcc_hash_duration_seconds", "Hashing the whole store.", hash);
-    out.histogram("etcd_mvcc_hash_rev_duration_seconds", "Hashing the history.", hashRevision);
+        "etcd_disk_backend_defrag_duration_seconds",
+        "Duration of defragmentation.",
+        defragmentation);
+    out.histogram(
+        "etcd_disk_backend_snapshot_duration_seconds", "Duration of sending a snapshot.", snapshot);
+    out.histogram("etcd_mvcc_hash_duration_seconds", "Duration of hashing the whole store.", hash);
+    out.histogram(
+        "etcd_mvcc_hash_rev_duration_seconds",
+        "Duration of hashing the key history.",
+        hashRevision);
   }
 
   private static void count(

@@ -7,12 +7,9 @@ import kontiki.kvstore.mvcc.Operations;
 import kontiki.kvstore.server.telemetry.Histogram;
 import kontiki.kvstore.server.telemetry.MetricsText;
 
-/**
- * What is done with the store at this member: what it applied, and what was read here. Safe for
- * many threads.
- */
+/** Counts the store operations that this member has applied or served as reads. Thread-safe. */
 public final class StoreMeters {
-  /** etcd's: an entry that takes longer is one too many. */
+  /** etcd's threshold for a slow apply. */
   private static final long SLOW_APPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final LongAdder puts = new LongAdder();
@@ -26,7 +23,7 @@ public final class StoreMeters {
   private final LongAdder leasesExpired = new LongAdder();
   private final Histogram leaseTtls = Histogram.numbers(Histogram.doubling(1, 24));
 
-  /** Called on the thread that applies, once an entry. */
+  /** Called on the apply thread, once per entry. */
   public void applied(Applied applied, long nanos) {
     if (nanos > SLOW_APPLY_NANOS) {
       slowApplies.increment();
@@ -48,7 +45,7 @@ public final class StoreMeters {
     }
   }
 
-  /** A client read at this member, which took so many ranges and comparisons. */
+  /** Records a read served by this member, with its number of ranges and comparisons. */
   public void read(int operations) {
     ranges.add(operations);
     if (operations > 1) {
@@ -56,7 +53,7 @@ public final class StoreMeters {
     }
   }
 
-  /** This member leads, and found that a lease has run out. */
+  /** Records that this member, as the leader, found an expired lease. */
   public void leaseExpired() {
     leasesExpired.increment();
   }
@@ -66,22 +63,30 @@ public final class StoreMeters {
   }
 
   void write(MetricsText out) {
-    both(out, "put_total", "Puts, those of transactions too.", puts.sum());
-    both(out, "delete_total", "Deletions, those of transactions too.", deletes.sum());
-    both(out, "range_total", "Ranges and comparisons.", ranges.sum());
-    both(out, "txn_total", "Transactions of more than one operation.", txns.sum());
+    both(out, "put_total", "Number of puts, including those in transactions.", puts.sum());
+    both(out, "delete_total", "Number of deletes, including those in transactions.", deletes.sum());
+    both(out, "range_total", "Number of ranges and comparisons.", ranges.sum());
+    both(out, "txn_total", "Number of transactions with more than one operation.", txns.sum());
     out.gauge(
-        "etcd_debugging_mvcc_total_put_size_in_bytes", "Keys and values put.", putBytes.sum());
-    out.counter("etcd_debugging_lease_granted_total", "Leases granted.", leasesGranted.sum());
-    out.counter("etcd_debugging_lease_revoked_total", "Leases ended.", leasesRevoked.sum());
+        "etcd_debugging_mvcc_total_put_size_in_bytes",
+        "Total size of the keys and values put.",
+        putBytes.sum());
+    out.counter(
+        "etcd_debugging_lease_granted_total", "Number of leases granted.", leasesGranted.sum());
+    out.counter(
+        "etcd_debugging_lease_revoked_total", "Number of leases revoked.", leasesRevoked.sum());
     out.counter(
         "etcd_debugging_server_lease_expired_total",
-        "Leases that ran out while this member led.",
+        "Number of leases that expired while this member was the leader.",
         leasesExpired.sum());
-    out.histogram("etcd_debugging_lease_ttl_total", "Seconds that leases live.", leaseTtls);
+    out.histogram(
+        "etcd_debugging_lease_ttl_total", "TTLs of granted leases in seconds.", leaseTtls);
   }
 
-  /** etcd shows these under an old name too, and so do dashboards. */
+  /**
+   * Writes a counter under both its current name and the legacy name that etcd and dashboards still
+   * use.
+   */
   private static void both(MetricsText out, String name, String help, long value) {
     out.counter("etcd_mvcc_" + name, help, value);
     out.counter("etcd_debugging_mvcc_" + name, help, value);

@@ -1,3 +1,3 @@
-/** The numbers of a member under etcd's names, for Prometheus; docs/metrics.md lists them. */
+/** A member's Prometheus metrics, under etcd's names. They are listed in docs/metrics.md. */
 @org.jspecify.annotations.NullMarked
 package kontiki.kvstore.server.metrics;

@@ -6,11 +6,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * The leader's ways to its followers, which are woken when an entry is committed, and the followers
- * whose own clients wait for that. Thread safe.
+ * Wakes the leader's log appenders when an entry is committed, and tracks which followers have
+ * clients waiting for commits. Thread-safe.
  */
 public final class Commits {
-  /** Whoever has asked is taken to ask again for so long. */
+  /** How long a follower counts as waiting after its last request. */
   private static final long AWAITED_NANOS = 1_000_000_000;
 
   private final Set<LogAppender> appenders = ConcurrentHashMap.newKeySet();
@@ -24,20 +24,20 @@ public final class Commits {
     appenders.remove(appender);
   }
 
-  /** The commit index may have moved. Cheap; does nothing where this member does not lead. */
+  /** Signals that the commit index may have advanced. Cheap, and a no-op on followers. */
   public void moved() {
     for (LogAppender appender : appenders) {
       appender.notifyLogAppender();
     }
   }
 
-  /** A client of that member waits until it knows what is committed. */
+  /** Records that a client of the given member is waiting for the commit index. */
   public void awaitedBy(long member) {
     awaited.put(member, System.nanoTime());
     moved();
   }
 
-  /** Whether a member should hear of a commit at once. */
+  /** Returns whether the member should be notified of commits immediately. */
   boolean isAwaitedBy(long member) {
     Long asked = awaited.get(member);
     return asked != null && System.nanoTime() - asked < AWAITED_NANOS;

@@ -9,20 +9,20 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * The thread of Ratis that waits for a silent leader. When a member gets its vote, Ratis ends that
- * thread and waits for its end, while it holds the lock that the thread takes at every timeout: if
- * that was due just then, the member stands still for ever. So the thread ends here before, as it
- * has nothing to do on a member without a vote.
+ * Stops Ratis's election timer thread on a learner, to avoid a deadlock. When a learner is
+ * promoted, Ratis stops and joins that thread while holding the lock that the thread takes on every
+ * timeout. If a timeout fires at that moment, the member hangs forever. Stopping the thread earlier
+ * is safe, because it does nothing on a non-voting member.
  */
 final class ElectionTimer {
   private static final String NAME = "-FollowerState";
 
-  /** It ends at once, or as soon as it gets the lock. */
+  /** The thread exits immediately, or as soon as it acquires the lock. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private ElectionTimer() {}
 
-  /** To be called before Ratis sees a request, which may give this member its vote. */
+  /** Must be called before Ratis handles a request that may promote this member. */
   static void endBefore(AppendEntriesRequestProto request, RaftServer server) throws IOException {
     if (request.getEntriesList().stream().noneMatch(LogEntryProto::hasConfigurationEntry)) {
       return;
@@ -34,7 +34,7 @@ final class ElectionTimer {
     }
   }
 
-  /** Ends the timer of a member; its name is as Ratis has it. */
+  /** Stops the timer of a member, identified by its Ratis name. */
   static void end(String member) throws IOException {
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       if (thread.getName().equals(member + NAME)) {
@@ -43,7 +43,7 @@ final class ElectionTimer {
           thread.join(PATIENCE);
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
-          throw new InterruptedIOException("interrupted while an election timer was to end");
+          throw new InterruptedIOException("interrupted while stopping the election timer");
         }
       }
     }

@@ -3,8 +3,8 @@ package kontiki.kvstore.server.peer;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Finds out whether a leader is heard of in time by one follower: etcd calls a heartbeat late that
- * comes after twice its interval. Every message is a heartbeat. Used by one thread.
+ * Counts late heartbeats from the leader to one follower. As in etcd, a heartbeat is late after
+ * twice the heartbeat interval. Every message counts as a heartbeat. Not thread-safe.
  */
 final class HeartbeatPace {
   private final long intervalNanos;

@@ -3,33 +3,39 @@ package kontiki.kvstore.server.peer;
 import java.nio.ByteBuffer;
 
 /**
- * What a frame between members is: one byte kind, 8 bytes number, then the body. The side that
- * connected asks, the other one answers under the same number.
+ * The type of a peer frame. A frame is a 1-byte type, an 8-byte request ID and the body. The side
+ * that opened the connection sends requests, and the other side responds with the same ID.
  */
 enum PeerCall {
-  /** AppendEntries; its reply. Handled in the order in which they come. */
+  /** Raft AppendEntries. These frames are handled in arrival order. */
   APPEND(1),
-  /** AppendEntries without entries, for its commit index. Has no answer. */
+  /** An empty AppendEntries that only carries the commit index. Has no response. */
   COMMITTED(8),
-  /** RequestVote; its reply. */
+  /** Raft RequestVote. */
   VOTE(2),
-  /** StartLeaderElection; its reply. */
+  /** Ratis StartLeaderElection. */
   STAND(3),
-  /** InstallSnapshot, which only says that the log begins too late; its reply. */
+  /**
+   * Raft InstallSnapshot. Only notifies the follower that the entries it needs are no longer in the
+   * log.
+   */
   SNAPSHOT(4),
-  /** Ids of the cluster, of who is asked and of who asks (or 0), the question; its answer. */
+  /**
+   * A non-Raft request: the IDs of the cluster, the recipient and the sender (or 0), then the
+   * message.
+   */
   QUESTION(5),
-  /** Which cluster is yours? 8 bytes. */
+  /** Requests the cluster ID. The response is 8 bytes. */
   CLUSTER(6),
-  /** Are you there? Nothing. */
+  /** A liveness check. The response is empty. */
   PING(7),
   ANSWER(64),
-  /** Why there is no answer, as text. */
+  /** An error response. The body is the error text. */
   FAILED(65);
 
   static final int HEADER_BYTES = 1 + Long.BYTES;
 
-  /** The number of what only wants to be heard. */
+  /** The request ID of a one-way frame. */
   static final long NO_ANSWER = 0;
 
   private final byte code;
@@ -42,13 +48,13 @@ enum PeerCall {
     return ByteBuffer.allocate(HEADER_BYTES).put(code).putLong(number).array();
   }
 
-  /** Throws IllegalArgumentException for a kind that this version does not know. */
+  /** Throws IllegalArgumentException for a type that this version does not support. */
   static PeerCall of(byte code) {
     for (PeerCall call : values()) {
       if (call.code == code) {
         return call;
       }
     }
-    throw new IllegalArgumentException("unknown peer frame of kind " + code);
+    throw new IllegalArgumentException("unknown peer frame type " + code);
   }
 }

@@ -17,14 +17,14 @@ import kontiki.pki.transport.FrameHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one other member: connects when there is something to say, again after it was closed.
- * Only the client's event loop touches it.
+ * The connection to one peer. Connects on demand, and reconnects after it was closed. Confined to
+ * the client's event loop.
  */
 final class PeerConnection implements FrameHandler {
-  /** Calls that wait for the connection; one more is refused. */
+  /** The maximum number of calls queued for the connection. Further calls fail. */
   private static final int MAX_WAITING = 1_024;
 
-  /** Between two attempts to connect; calls in between fail at once. */
+  /** The delay between connection attempts. Calls fail immediately during the delay. */
   private static final long RETRY_NANOS = 50_000_000;
 
   private static final byte[] NOTHING = {};
@@ -53,8 +53,9 @@ final class PeerConnection implements FrameHandler {
   }
 
   /**
-   * The next connection goes here, host:port. One that is open stays: its end is the member, which
-   * serves where it was until it is started anew. One that is being opened is given up.
+   * Sets the address (host:port) for the next connection. An open connection is kept, because the
+   * member serves at its old address until it restarts. A connection attempt in progress is
+   * abandoned.
    */
   void moveTo(String newAddress) {
     if (!newAddress.equals(address)) {
@@ -66,7 +67,7 @@ final class PeerConnection implements FrameHandler {
     }
   }
 
-  /** What is unanswered fails now, and what is asked from now on goes over a new connection. */
+  /** Fails all in-flight calls. Later calls use a new connection. */
   void close() {
     FrameConnection old = open;
     if (old != null) {
@@ -79,14 +80,14 @@ final class PeerConnection implements FrameHandler {
     return open != null;
   }
 
-  /** True where more may be sent now. */
+  /** Returns whether more data can be sent now. */
   boolean isWritable() {
     return open != null && open.isWritable();
   }
 
   /**
-   * Completes on the event loop; exceptionally with a {@link ConnectException} where the member
-   * cannot have heard it.
+   * Sends a request. The future completes on the event loop, and fails with a {@link
+   * ConnectException} if the request certainly did not reach the member.
    */
   void call(PeerCall call, byte[] body, CompletableFuture<ByteBuffer> answer) {
     if (open != null) {
@@ -187,8 +188,9 @@ final class PeerConnection implements FrameHandler {
   }
 
   /**
-   * A member that is stopped or cut off closes nothing: asked for a sign of life, then given up.
-   * Calls do not wait for a long handshake; it may serve those that come later.
+   * Enforces timeouts. A frozen or partitioned member does not close its connection, so an idle
+   * connection is pinged and then closed. Queued calls do not wait for a slow handshake, but the
+   * handshake continues for later calls.
    */
   void look() {
     long earliest = System.nanoTime() - limits.connect().toNanos();

@@ -10,8 +10,8 @@ import kontiki.pki.transport.FrameClient;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * The ways to all other members. Safe for many threads: what is asked runs on one event loop, and
- * so do answers, which must not block there.
+ * The connections to all other members. Thread-safe. Requests and response callbacks run on a
+ * single event loop, so callbacks must not block.
  */
 public final class PeerConnections implements AutoCloseable {
   private static final Duration LOOK = Duration.ofMillis(250);
@@ -20,11 +20,11 @@ public final class PeerConnections implements AutoCloseable {
   private final FrameClient client;
   private final PeerLimits limits;
   private final PeerTraffic traffic = new PeerTraffic();
-  // Of the event loop.
+  // Confined to the event loop.
   private final Map<Long, PeerConnection> members = new HashMap<>();
 
   /**
-   * @param self the member that asks; 0 where it is none yet
+   * @param self the ID of this member, or 0 if it has none yet
    */
   public PeerConnections(long self, TlsIdentity identity, PeerLimits limits) {
     this.self = self;
@@ -35,7 +35,7 @@ public final class PeerConnections implements AutoCloseable {
     client.every(LOOK, () -> members.values().forEach(PeerConnection::look));
   }
 
-  /** Where a member is found from now on, host:port. */
+  /** Sets the address (host:port) of a member. */
   public void know(long member, String address) {
     client.execute(() -> {
       PeerConnection known = members.get(member);
@@ -47,7 +47,7 @@ public final class PeerConnections implements AutoCloseable {
     });
   }
 
-  /** Where a member is found, unless that is known already. */
+  /** Sets the address of a member unless it already has one. */
   void meet(long member, String address) {
     client.execute(() -> members.computeIfAbsent(member, _ -> connection(member, address)));
   }
@@ -56,7 +56,7 @@ public final class PeerConnections implements AutoCloseable {
     return new PeerConnection(client, limits, traffic.with(member), address);
   }
 
-  /** What went over these ways, and over those that the others opened. */
+  /** Returns the traffic counters for outgoing and incoming connections. */
   public PeerTraffic traffic() {
     return traffic;
   }
@@ -66,18 +66,21 @@ public final class PeerConnections implements AutoCloseable {
     client.execute(task);
   }
 
-  /** Runs a task on the event loop after a while. */
+  /** Runs a task on the event loop after a delay. */
   void later(Duration wait, Runnable task) {
     client.later(wait, task);
   }
 
-  /** True where more may be sent now. On the event loop. */
+  /** Returns whether more data can be sent now. Must be called on the event loop. */
   boolean isWritable(long member) {
     PeerConnection connection = members.get(member);
     return connection != null && connection.isWritable();
   }
 
-  /** Whether the way to a member is open: then it lives, wherever it is to be found next. */
+  /**
+   * Returns whether the connection to a member is open. If so, the member is alive, even if its
+   * address has changed.
+   */
   public CompletableFuture<Boolean> isOpen(long member) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     client.execute(() -> {
@@ -87,12 +90,15 @@ public final class PeerConnections implements AutoCloseable {
     return answer;
   }
 
-  /** Asks a member a question of its cluster; see {@link PeerConnection#call}. */
+  /** Sends a request to a member of the given cluster. See {@link PeerConnection#call}. */
   public CompletableFuture<ByteBuffer> ask(long cluster, long member, byte[] question) {
     return askAt(member, cluster, member, question);
   }
 
-  /** Asks {@code member}, or whoever it is where that is 0, at the address of {@code known}. */
+  /**
+   * Sends a request to the address of {@code known}. The recipient must be {@code member}, or any
+   * member if that is 0.
+   */
   public CompletableFuture<ByteBuffer> askAt(
       long known, long cluster, long member, byte[] question) {
     byte[] body =
@@ -105,7 +111,7 @@ public final class PeerConnections implements AutoCloseable {
     return call(known, PeerCall.QUESTION, body);
   }
 
-  /** The cluster that a member belongs to. */
+  /** Fetches the ID of the cluster that a member belongs to. */
   public CompletableFuture<Long> clusterOf(long member) {
     return call(member, PeerCall.CLUSTER, new byte[0]).thenApply(ByteBuffer::getLong);
   }
@@ -116,7 +122,7 @@ public final class PeerConnections implements AutoCloseable {
       PeerConnection connection = members.get(member);
       if (connection == null) {
         answer.completeExceptionally(
-            new ConnectException("no address of member " + Long.toHexString(member)));
+            new ConnectException("no address for member " + Long.toHexString(member)));
       } else {
         connection.call(call, body, answer);
       }
@@ -124,7 +130,10 @@ public final class PeerConnections implements AutoCloseable {
     return answer;
   }
 
-  /** Says something that needs no answer; lost where there is no connection. On the event loop. */
+  /**
+   * Sends a one-way frame, which is dropped if there is no connection. Must be called on the event
+   * loop.
+   */
   void tell(long member, PeerCall call, byte[] body) {
     PeerConnection connection = members.get(member);
     if (connection != null) {

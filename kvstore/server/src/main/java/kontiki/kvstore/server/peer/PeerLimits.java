@@ -3,13 +3,14 @@ package kontiki.kvstore.server.peer;
 import java.time.Duration;
 
 /**
- * What members allow each other.
+ * Size limits and timeouts for peer connections.
  *
- * @param maxFrameBytes of one message
- * @param connect time for a connection; a call waits no longer for one
- * @param handshake time for its handshake, which a starved machine needs
- * @param answer time for an answer of raft's
- * @param silence after which a connection that owes an answer is closed
+ * @param maxFrameBytes the maximum size of one message
+ * @param connect the connect timeout, and the longest that a call waits for a connection
+ * @param handshake the TLS handshake timeout, which must allow for an overloaded host
+ * @param answer the timeout for a Raft response
+ * @param silence how long a connection with pending requests may receive nothing before it is
+ *     closed
  */
 public record PeerLimits(
     int maxFrameBytes, Duration connect, Duration handshake, Duration answer, Duration silence) {}

@@ -26,31 +26,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the leader's log to one follower. Sends on the event loop of the connections, as soon as
- * there is an entry, without waiting for the answers to those before; the thread that Ratis gives
- * each appender only keeps the time and looks for followers that need a snapshot.
+ * Replicates the leader's log to one follower. Entries are pipelined: they are sent on the
+ * connections' event loop as soon as they are available, without waiting for earlier responses. The
+ * thread that Ratis gives each appender only drives heartbeats and checks whether the follower
+ * needs a snapshot.
  *
- * <p>A follower is told at once what is committed. It takes a commit index only up to what it has
- * on its disk: so when what it has acknowledged is committed and it does not know, once for each
- * index, and only when no entry is on its way that carries the news.
+ * <p>The follower is notified of commits promptly. It accepts a commit index only up to what it has
+ * on disk, so a notification is sent when entries it has acknowledged become committed. Each index
+ * is sent once, and only if no in-flight append already carries it.
  */
 final class PeerLogAppender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLogAppender.class);
 
-  /** Messages with entries that are on their way. */
+  /** The maximum number of in-flight messages with entries. */
   private static final int MAX_UNANSWERED = 16;
 
-  /** A commit, to a follower that nobody waits at. */
+  /** The delay of a commit notification to a follower that has no waiting clients. */
   private static final Duration TELL_WITHIN = Duration.ofMillis(10);
 
-  /** What Ratis' follower says to the offer of a log that begins earlier than the last one. */
+  /**
+   * The error that a Ratis follower returns if the offered log starts earlier than in the previous
+   * offer.
+   */
   private static final String NOT_ELIGIBLE = "is not eligible, firstAvailableLogIndex";
 
   private static final Duration KNOCK_AGAIN = Duration.ofMillis(100);
   private static final long SNAPSHOT_AGAIN_MILLIS = 100;
 
   /**
-   * @param first index of its entries; -1 where it has none
+   * @param first the index of the first entry, or -1 if the message has no entries
    */
   private record Sent(long first, Timestamp time) {}
 
@@ -59,17 +63,19 @@ final class PeerLogAppender extends LogAppenderBase {
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private volatile boolean needsSnapshot;
 
-  // It takes no entries, because it holds the state of an earlier leader that is not in use yet.
+  // Whether the follower rejects entries because it holds a snapshot from an earlier leader that is
+  // not installed yet.
   private volatile boolean installs;
 
-  // Of the event loop.
+  // Confined to the event loop.
   private final TreeMap<Long, Sent> unanswered = new TreeMap<>();
   private final HeartbeatPace pace;
   private long calls;
   private int entriesOnTheirWay;
-  // Whether the follower has answered since the last failure: until then one message at a time.
+  // Whether the follower has responded since the last failure. Until it has, messages are not
+  // pipelined.
   private boolean answers;
-  // The committed index that the follower was told and could take.
+  // The highest commit index that the follower was sent and could accept.
   private long told = -1;
   private boolean owes;
   private long owesSinceNanos;
@@ -81,7 +87,7 @@ final class PeerLogAppender extends LogAppenderBase {
     super(server, state, follower);
     this.network = network;
     this.member = PeerPort.idOf(follower.getId());
-    // Ratis sends one after half an election timeout without another message.
+    // Ratis sends a heartbeat after half an election timeout without other messages.
     this.pace =
         new HeartbeatPace(
             TimeUnit.MILLISECONDS.toNanos(server.properties().minRpcTimeoutMs() / 2),
@@ -110,7 +116,7 @@ final class PeerLogAppender extends LogAppenderBase {
     return Comparator.naturalOrder();
   }
 
-  /** There may be something to send. Cheap; many calls are one look. */
+  /** Signals that there may be something to send. Cheap; repeated calls are coalesced. */
   @Override
   public void notifyLogAppender() {
     if (scheduled.compareAndSet(false, true)) {
@@ -138,8 +144,9 @@ final class PeerLogAppender extends LogAppenderBase {
   }
 
   /**
-   * Ratis' follower puts a fetched state to use when it is next told of one, and hears that only of
-   * a log that begins no earlier than the one for which it fetched the state.
+   * Returns the position to offer to a follower that is installing a snapshot. A Ratis follower
+   * installs a fetched snapshot at the next notification, and only accepts one for a log that
+   * starts no earlier than the log it fetched the snapshot for.
    */
   private TermIndex applied() {
     return getServer().getStateMachine().getLastAppliedTermIndex();
@@ -155,7 +162,7 @@ final class PeerLogAppender extends LogAppenderBase {
     }
   }
 
-  /** False where there is nothing more to send now. */
+  /** Sends one message. Returns false if there is nothing more to send now. */
   private boolean sendNext() throws RaftLogIOException {
     forgetLate();
     boolean entries = mayHaveEntries();
@@ -167,14 +174,14 @@ final class PeerLogAppender extends LogAppenderBase {
     AppendEntriesRequestProto request = newAppendEntriesRequest(++calls, !entries);
     if (request == null) {
       if (hasAppendEntries()) {
-        // The log begins after what the follower needs.
+        // The entries that the follower needs have been purged from the log.
         getEventAwaitForSignal().signal();
       }
       return false;
     }
     told = Math.max(told, Math.min(knowable, request.getLeaderCommit()));
     owes = false;
-    // Without a connection it is sent as a question, which opens one.
+    // Without a connection, send it as a regular request, which opens one.
     if (isNews && network.connections().isWritable(member)) {
       network.connections().tell(member, PeerCall.COMMITTED, request.toByteArray());
     } else {
@@ -191,8 +198,8 @@ final class PeerLogAppender extends LogAppenderBase {
   }
 
   /**
-   * The log is not read for a follower that is not there. Where it has something to hear, an empty
-   * message asks for the connection, now and then.
+   * Returns whether to send an empty message to trigger a reconnect. This happens periodically
+   * while entries are pending, and avoids reading the log for an unreachable follower.
    */
   private boolean mayKnock() {
     if (!hasAppendEntries()
@@ -211,8 +218,9 @@ final class PeerLogAppender extends LogAppenderBase {
   }
 
   /**
-   * While entries are on their way Ratis' empty append carries no commit index. Where nobody waits
-   * for it at the follower, the next entry has a moment to bring it.
+   * Returns whether to send the commit index now. Ratis's empty append carries no commit index
+   * while entries are in flight. If no client is waiting at the follower, the notification is
+   * delayed briefly so that the next entry can carry it.
    */
   private boolean owesCommit() {
     if (hasAppendEntries() || hasPendingDataRequests() || knowable() <= told) {
@@ -272,14 +280,14 @@ final class PeerLogAppender extends LogAppenderBase {
     }
     try {
       if (answer == null) {
-        LOG.debug("{}: no answer", this, failure);
+        LOG.debug("{}: no response", this, failure);
         sendAgainFrom(sent.first);
         network.connections().later(KNOCK_AGAIN, this::notifyLogAppender);
       } else {
         take(sent, PeerPort.parse(answer, AppendEntriesReplyProto.parser()));
       }
     } catch (IOException e) {
-      LOG.warn("{}: unreadable answer", this, e);
+      LOG.warn("{}: cannot parse the response", this, e);
       sendAgainFrom(sent.first);
     }
   }
@@ -304,7 +312,7 @@ final class PeerLogAppender extends LogAppenderBase {
       }
       case INCONSISTENCY -> {
         if (sent.first >= 0 && reply.getNextIndex() == sent.first) {
-          // It wants just what it has refused.
+          // The follower requests exactly the entries that it has just rejected.
           installs = true;
           needsSnapshot = true;
           getEventAwaitForSignal().signal();
@@ -318,7 +326,10 @@ final class PeerLogAppender extends LogAppenderBase {
     notifyLogAppender();
   }
 
-  /** What was sent after a lost message is refused for the gap: all of it goes once more. */
+  /**
+   * Resends everything from a lost message onward, because the follower rejects entries after a
+   * gap.
+   */
   private void sendAgainFrom(long first) {
     answers = false;
     long from = first;
@@ -346,15 +357,15 @@ final class PeerLogAppender extends LogAppenderBase {
     }
   }
 
-  /** Tells a follower that it must fetch the state; it says how far it is. */
+  /** Notifies the follower that it must fetch a snapshot. The reply reports its progress. */
   private void offerSnapshot(TermIndex firstInLog) {
     FollowerInfo follower = getFollower();
     InstallSnapshotReplyProto reply;
     try {
       reply = getServerRpc().installSnapshot(newInstallSnapshotNotificationRequest(firstInLog));
     } catch (IOException e) {
-      LOG.debug("{}: cannot say that a snapshot is needed", this, e);
-      // It holds one for a log that began later than this one.
+      LOG.debug("{}: cannot send the snapshot notification", this, e);
+      // The follower holds a snapshot fetched for a log that started later than this one.
       installs |= String.valueOf(e.getMessage()).contains(NOT_ELIGIBLE);
       return;
     }
@@ -375,9 +386,9 @@ final class PeerLogAppender extends LogAppenderBase {
         }
       }
       case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-      case IN_PROGRESS -> LOG.debug("{}: is fetching the state", this);
+      case IN_PROGRESS -> LOG.debug("{}: follower is fetching a snapshot", this);
       case CONF_MISMATCH, UNRECOGNIZED ->
-          LOG.error("{}: cannot be given a snapshot: {}", this, reply.getResult());
+          LOG.error("{}: follower cannot install a snapshot: {}", this, reply.getResult());
     }
   }
 }

@@ -10,18 +10,19 @@ import java.util.function.BooleanSupplier;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * What Ratis' side of the wire is made of.
+ * The settings and callbacks of the Ratis peer transport.
  *
- * @param listen where other members are served
- * @param cluster whose questions are answered
- * @param member this one
- * @param connections to the others
- * @param commits are told to followers at once
- * @param questions of other members, with the id of who asks, answered without blocking
- * @param closed is run for each connection of another member that ends
- * @param takesPart in raft; until then it only answers questions, and asks for votes in vain
- * @param voted makes a vote survive a power cut; run before another member hears of it
- * @param background runs what blocks
+ * @param listen the addresses of the peer listener
+ * @param cluster the ID of the cluster whose requests are served
+ * @param member the ID of this member
+ * @param connections the connections to the other members
+ * @param commits notifies followers of commits
+ * @param questions handles non-Raft requests, given the sender's ID; must not block
+ * @param closed called whenever an incoming peer connection closes
+ * @param takesPart whether this member participates in Raft; until then it only serves non-Raft
+ *     requests and cannot win an election
+ * @param voted makes a vote durable; called before the vote is sent to another member
+ * @param background runs blocking work
  */
 public record PeerNetwork(
     List<InetSocketAddress> listen,

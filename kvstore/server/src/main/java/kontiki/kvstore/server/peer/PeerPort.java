@@ -40,9 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's peer port, as Ratis sees it: answers what other members ask, and asks them. Entries
- * are taken on the event loop in the order in which they come; what may block runs elsewhere. Safe
- * for many threads.
+ * Implements Ratis's server RPC over peer frames: serves requests from other members and sends
+ * requests to them. Appends are handled on the event loop in arrival order; anything that may block
+ * runs in the background. Thread-safe.
  */
 final class PeerPort implements RaftServerRpc, FrameHandler {
   private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
@@ -52,9 +52,9 @@ final class PeerPort implements RaftServerRpc, FrameHandler {
   private final RpcType type;
 
   /**
-   * A leader that had no answer asks again, while the first question is still being looked at.
-   * Ratis would then write its configuration twice at once, over the same temporary file: a crash
-   * could leave half of one, or a mixture, to start from.
+   * Serializes InstallSnapshot requests, which a leader may retry while the first is still being
+   * handled. Ratis would otherwise write its configuration twice concurrently through the same
+   * temporary file, and a crash could leave a partial or mixed configuration.
    */
   private final ReentrantLock installing = new ReentrantLock();
 
@@ -101,7 +101,7 @@ final class PeerPort implements RaftServerRpc, FrameHandler {
     }
   }
 
-  /** Connections mend themselves. */
+  /** Does nothing: connections reconnect automatically. */
   @Override
   public void handleException(RaftPeerId member, Exception failure, boolean reconnect) {}
 
@@ -151,15 +151,15 @@ final class PeerPort implements RaftServerRpc, FrameHandler {
           answer);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while asking for " + call);
+      throw new InterruptedIOException("interrupted while waiting for the response to " + call);
     } catch (ExecutionException e) {
       throw new IOException(call + ": " + e.getCause(), e);
     } catch (TimeoutException e) {
-      throw new IOException(call + ": no answer in " + network.limits().answer(), e);
+      throw new IOException(call + ": no response within " + network.limits().answer(), e);
     }
   }
 
-  /** What it holds are views of the bytes, not copies. */
+  /** Parses a message without copying: its fields alias {@code bytes}. */
   static <T> T parse(ByteBuffer bytes, Parser<T> parser) throws IOException {
     var in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
     in.enableAliasing(true);
@@ -188,7 +188,7 @@ final class PeerPort implements RaftServerRpc, FrameHandler {
                 failure instanceof CompletionException && failure.getCause() != null
                     ? failure.getCause()
                     : failure;
-            LOG.debug("cannot answer remote={} kind={}", connection.remote(), code, cause);
+            LOG.debug("peer request failed remote={} kind={}", connection.remote(), code, cause);
             connection.send(
                 PeerCall.FAILED.header(number), cause.toString().getBytes(StandardCharsets.UTF_8));
           }
@@ -245,7 +245,7 @@ final class PeerPort implements RaftServerRpc, FrameHandler {
         long cluster = body.getLong();
         long member = body.getLong();
         if (cluster != network.cluster() || (member != 0 && member != network.member())) {
-          throw new IOException("asked for another member or cluster");
+          throw new IOException("the request is addressed to another member or cluster");
         }
         long asker = body.getLong();
         PeerTraffic.Bytes bytes = traffic(asker, body);
@@ -258,7 +258,8 @@ final class PeerPort implements RaftServerRpc, FrameHandler {
           CompletableFuture.completedFuture(
               ByteBuffer.allocate(Long.BYTES).putLong(network.cluster()).array());
       case PING -> CompletableFuture.completedFuture(new byte[0]);
-      case ANSWER, FAILED -> throw new IOException("an answer to no question");
+      case ANSWER, FAILED ->
+          throw new IOException("received a response frame instead of a request");
     };
   }
 
@@ -280,18 +281,21 @@ final class PeerPort implements RaftServerRpc, FrameHandler {
     return reply.toByteArray();
   }
 
-  /** Who listens where another member did must not speak for it. */
+  /** Prevents a member that reuses another member's address from responding on its behalf. */
   private void checkAddressee(RaftRpcRequestProto header) throws IOException {
     ByteString addressee = header.getReplyId();
     if (idOf(RaftPeerId.valueOf(addressee)) != network.member()) {
-      throw new IOException("asked for member " + addressee.toStringUtf8());
+      throw new IOException("the request is addressed to member " + addressee.toStringUtf8());
     }
   }
 
-  /** A vote waits for it instead: who asks for one would else lose the election. */
+  /**
+   * Rejects requests until this member participates in Raft. Vote requests wait instead, because
+   * the candidate would otherwise lose the election.
+   */
   private void checkTakesPart() throws IOException {
     if (!network.takesPart().getAsBoolean()) {
-      throw new IOException("this member does not know yet whether it is new");
+      throw new IOException("no peer has confirmed yet that this member is new");
     }
   }
 

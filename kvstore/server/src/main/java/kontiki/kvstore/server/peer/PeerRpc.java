@@ -12,8 +12,8 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Makes Ratis talk over our frames. Ratis makes it by its class name, so what it needs comes with
- * the {@link Parameters}.
+ * Plugs the peer frame transport into Ratis. Ratis instantiates this class by name, so its
+ * dependencies are passed through the {@link Parameters}.
  */
 public final class PeerRpc implements RpcType {
   private static final String NETWORK = "kontiki.peer-network";
@@ -36,7 +36,7 @@ public final class PeerRpc implements RpcType {
   public RpcFactory newFactory(Parameters parameters) {
     return new Factory(
         Objects.requireNonNull(
-            parameters.get(NETWORK, PeerNetwork.class), "parameters lack " + NETWORK));
+            parameters.get(NETWORK, PeerNetwork.class), "missing parameter " + NETWORK));
   }
 
   private final class Factory implements ServerFactory {

@@ -5,11 +5,11 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How much goes to and comes from each other member: frames without TLS. Whom this one has no way
- * to counts as the member 0, as with etcd. Safe for many threads.
+ * Counts the frame bytes sent to and received from each peer, excluding TLS overhead. As in etcd,
+ * unknown peers are counted as member 0. Thread-safe.
  */
 public final class PeerTraffic {
-  /** Bytes since the start. */
+  /** Bytes since startup. */
   public record Bytes(LongAdder sent, LongAdder received) {}
 
   private final LongAdder lateHeartbeats = new LongAdder();
@@ -19,18 +19,21 @@ public final class PeerTraffic {
     return members.computeIfAbsent(member, _ -> new Bytes(new LongAdder(), new LongAdder()));
   }
 
-  /** Of a member that says that it is this one. */
+  /**
+   * Returns the counters for the ID that a sender claims, or those of member 0 if the ID is
+   * unknown.
+   */
   Bytes from(long member) {
     Bytes known = members.get(member);
     return known == null ? with(0) : known;
   }
 
-  /** Heartbeats that this member, as the leader, sent too late. */
+  /** Returns the number of heartbeats that this member sent late as the leader. */
   public LongAdder lateHeartbeats() {
     return lateHeartbeats;
   }
 
-  /** By id. */
+  /** Returns the counters by member ID. */
   public Map<Long, Bytes> members() {
     return members;
   }

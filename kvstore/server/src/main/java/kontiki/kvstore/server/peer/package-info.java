@@ -1,6 +1,6 @@
 /**
- * How members talk to each other: raft's calls and our own questions, in frames over mutual TLS,
- * one connection each way.
+ * The peer transport: Raft RPCs and other peer requests, sent as frames over mutual TLS with one
+ * connection in each direction.
  */
 @NullMarked
 package kontiki.kvstore.server.peer;

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** How far this member has applied the log, and who waits for it. Safe for many threads. */
+/** Tracks this member's applied index and lets callers wait for an index. Thread-safe. */
 final class AppliedIndex {
   private static final CompletableFuture<Void> REACHED = CompletableFuture.completedFuture(null);
 
@@ -19,7 +19,10 @@ final class AppliedIndex {
     return applied >= index;
   }
 
-  /** Completes once the entry at {@code index} is applied here; on the thread that applies. */
+  /**
+   * Returns a future that completes, on the apply thread, once the entry at {@code index} is
+   * applied locally.
+   */
   CompletableFuture<Void> reaches(long index) {
     if (applied >= index) {
       return REACHED;

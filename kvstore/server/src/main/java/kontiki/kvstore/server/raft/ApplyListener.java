@@ -3,22 +3,22 @@ package kontiki.kvstore.server.raft;
 import kontiki.kvstore.mvcc.Applied;
 import kontiki.kvstore.mvcc.MvccStore;
 
-/** Hears what the state machine does. All on the thread that applies: must not block. */
+/** Receives state machine events. All methods are called on the apply thread and must not block. */
 public interface ApplyListener {
   /**
-   * @param nanos how long it took
+   * @param nanos how long the entry took to apply
    */
   void applied(Applied applied, long nanos);
 
-  /** Another member's state took the place of this one's. */
+  /** Called when the store has been replaced by a snapshot from another member. */
   void replaced(MvccStore store);
 
-  /** This member leads, and has applied everything that was committed before. */
+  /** Called when this member is the leader and has applied all previously committed entries. */
   void leading();
 
-  /** Another member leads, or none does. */
+  /** Called when another member is the leader, or there is no leader. */
   void notLeading();
 
-  /** The disk failed or the state is broken: the process must end. */
+  /** Called when the disk has failed or the state is corrupt. The process must exit. */
   void fault(Throwable failure);
 }

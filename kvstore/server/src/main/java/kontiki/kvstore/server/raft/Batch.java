@@ -8,9 +8,9 @@ import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.telemetry.Trace;
 
 /**
- * The proposals of one entry.
+ * The proposals that share one log entry.
  *
- * @param role under which the entry was proposed
+ * @param role the leader and term at the time the entry was proposed
  */
 record Batch(Role role, Entry entry, List<Proposal> proposals) {
   static Batch of(Role role, long sequence, long timeMillis, List<Proposal> proposals) {
@@ -23,7 +23,7 @@ record Batch(Role role, Entry entry, List<Proposal> proposals) {
     return entry.origin().sequence();
   }
 
-  /** All of them are there now. */
+  /** Records that all proposals have reached the given trace step. */
   void enter(Trace.Step step) {
     long now = System.nanoTime();
     for (Proposal proposal : proposals) {
@@ -33,7 +33,7 @@ record Batch(Role role, Entry entry, List<Proposal> proposals) {
     }
   }
 
-  /** Runs what waits for each proposal, on the calling thread. */
+  /** Completes each proposal's future. Callbacks run on the calling thread. */
   void complete(List<Outcome> outcomes) {
     for (int i = 0; i < proposals.size(); i++) {
       proposals.get(i).future().complete(outcomes.get(i));

@@ -14,21 +14,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Copies a checkpoint from another member, a chunk at a time. Each is asked for again where the
- * answer was lost: a large state would else begin anew for every connection that breaks. Blocks its
- * thread.
+ * Downloads a checkpoint from another member in chunks. A chunk whose response is lost is retried,
+ * so a broken connection does not restart a large transfer. Blocks the calling thread.
  */
 final class CheckpointFetch {
   private static final int CHUNK_BYTES = 1 << 20;
   private static final long CHUNK_TIMEOUT_SECONDS = 30;
   private static final long AGAIN_MILLIS = 200;
 
-  /** Longer than a busy machine keeps still; whoever is gone for good should not hold this up. */
+  /**
+   * Long enough to outlast a stall on a busy host, but short enough to give up on a dead member.
+   */
   private static final long LOST_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long TELL_EVERY_NANOS = Latecomers.PATIENCE.toNanos() / 3;
 
-  /** Asks a member; completes exceptionally where no answer came. */
+  /** Sends a request to a member. The future fails if there is no response. */
   @FunctionalInterface
   interface Members {
     CompletableFuture<ByteBuffer> ask(long member, PeerMessage message);
@@ -40,8 +41,8 @@ final class CheckpointFetch {
   private long toldNanos;
 
   /**
-   * @param leader whose state it is
-   * @param others who may lead when this member goes on with the log
+   * @param leader the member to fetch from
+   * @param others the members that may be the leader when this member resumes log replication
    */
   CheckpointFetch(Members members, long leader, List<Long> others) {
     this.members = members;
@@ -49,7 +50,7 @@ final class CheckpointFetch {
     this.others = others;
   }
 
-  /** Fills the empty {@code directory} with the other member's state. */
+  /** Downloads the checkpoint into the empty {@code directory}. */
   void into(Path directory) throws IOException, InterruptedException {
     tellOthers(false);
     CheckpointFiles offer = CheckpointFiles.decode(ask(new PeerMessage.CheckpointOpen()));
@@ -72,7 +73,12 @@ final class CheckpointFetch {
             ask(new PeerMessage.CheckpointRead(offer.id(), number, offset, CHUNK_BYTES));
         if (!chunk.hasRemaining()) {
           throw new IOException(
-              "the leader's " + target.getFileName() + " ended at " + offset + " of " + size);
+              "the leader's file "
+                  + target.getFileName()
+                  + " is truncated at byte "
+                  + offset
+                  + " of "
+                  + size);
         }
         offset += chunk.remaining();
         while (chunk.hasRemaining()) {
@@ -96,16 +102,19 @@ final class CheckpointFetch {
             e.getCause() instanceof ClosedChannelException
                 || e.getCause() instanceof ConnectException;
         if (!lost || System.nanoTime() - began > LOST_AFTER_NANOS) {
-          throw new IOException("the leader did not answer", e.getCause());
+          throw new IOException("the checkpoint request to the leader failed", e.getCause());
         }
         TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
       } catch (TimeoutException e) {
-        throw new IOException("the leader did not answer in time", e);
+        throw new IOException("the checkpoint request to the leader timed out", e);
       }
     }
   }
 
-  /** One that does not hear it, or is of an earlier release, cuts its log as always. */
+  /**
+   * Asks the other members to retain their logs. Best effort: a member that misses the request, or
+   * runs an older release, compacts its log as usual.
+   */
   private void tellOthers(boolean done) {
     toldNanos = System.nanoTime();
     for (long other : others) {

@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A checkpoint that a member offers to another.
+ * The files of a checkpoint that one member offers to another.
  *
- * @param id names it in the requests that follow
+ * @param id identifies the checkpoint in later requests
  */
 record CheckpointFiles(long id, List<File> files) {
   /**
-   * @param name within the checkpoint's directory, without separators
-   * @param size bytes
+   * @param name the file name in the checkpoint directory, without separators
+   * @param size the size in bytes
    */
   record File(String name, long size) {}
 
@@ -32,7 +32,7 @@ record CheckpointFiles(long id, List<File> files) {
     return out.array();
   }
 
-  /** Throws IllegalArgumentException where a name would leave the directory. */
+  /** Throws IllegalArgumentException if a file name would escape the directory. */
   static CheckpointFiles decode(ByteBuffer in) {
     long id = in.getLong();
     List<File> files = new ArrayList<>();
@@ -41,7 +41,7 @@ record CheckpointFiles(long id, List<File> files) {
       in.get(name);
       String text = new String(name, StandardCharsets.UTF_8);
       if (text.isEmpty() || text.contains("/") || text.startsWith(".")) {
-        throw new IllegalArgumentException("a checkpoint may not hold a file named " + text);
+        throw new IllegalArgumentException("invalid file name in checkpoint: " + text);
       }
       files.add(new File(text, in.getLong()));
     }

@@ -20,21 +20,21 @@ import kontiki.kvstore.server.failpoint.Failpoint;
 import kontiki.kvstore.server.failpoint.Failpoints;
 
 /**
- * Checkpoints that this member offers to followers who have fallen behind its log, one to each. A
- * checkpoint is hard links, so it costs little until the engine rewrites its files. Safe for many
- * threads.
+ * Serves checkpoints to followers that have fallen behind this member's log, at most one per
+ * follower. A checkpoint consists of hard links, so it uses little space until the storage engine
+ * rewrites its files. Thread-safe.
  */
 final class Checkpoints {
   private final Path directory;
   private final Consumer<Throwable> onFault;
-  // By the id of the follower.
+  // Keyed by follower ID.
   private final TreeMap<Long, Offer> offers = new TreeMap<>();
   private long lastId;
 
   /**
-   * A crashed member's leftovers in {@code directory} are removed.
+   * Removes anything that a crash left in {@code directory}.
    *
-   * @param onFault told when this member's own files turn out to be damaged
+   * @param onFault called if this member's own files turn out to be corrupt
    */
   Checkpoints(Path directory, Consumer<Throwable> onFault) throws IOException {
     this.directory = directory;
@@ -45,7 +45,7 @@ final class Checkpoints {
 
   private record Offer(Path path, CheckpointFiles files) {}
 
-  /** A new one for that follower, in the place of the one that it had. */
+  /** Creates a checkpoint for the follower, replacing its previous one. */
   synchronized CheckpointFiles open(long follower, MvccStore store) {
     try {
       close(follower);
@@ -64,7 +64,7 @@ final class Checkpoints {
       Failpoints.pass(Failpoint.SNAP_BEFORE_SEND);
       return offer;
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make a checkpoint for a follower", e);
+      throw new UncheckedIOException("cannot create a checkpoint for a follower", e);
     }
   }
 
@@ -89,7 +89,10 @@ final class Checkpoints {
     }
   }
 
-  /** Damage must not spread: whoever fetched it would find it one day, and be blamed. */
+  /**
+   * Verifies a file before it is sent, so that corruption does not spread to the follower and
+   * surface there later.
+   */
   private void verify(Path file) {
     try {
       TableFile.verify(file);
@@ -103,10 +106,10 @@ final class Checkpoints {
     return offers.values().stream()
         .filter(offer -> offer.files.id() == id)
         .findAny()
-        .orElseThrow(() -> new IllegalStateException("checkpoint " + id + " is gone"));
+        .orElseThrow(() -> new IllegalStateException("checkpoint " + id + " no longer exists"));
   }
 
-  /** The follower needs it no more. */
+  /** Deletes the follower's checkpoint. */
   synchronized void close(long follower) {
     Offer offer = offers.remove(follower);
     if (offer != null) {

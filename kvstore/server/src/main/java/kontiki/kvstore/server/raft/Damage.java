@@ -5,16 +5,18 @@ import kontiki.kvstore.mvcc.rocks.EngineException;
 import kontiki.kvstore.server.StartException;
 import org.jspecify.annotations.Nullable;
 
-/** Says what is wrong with a member's files, and what to do. */
+/** Builds the errors that report corrupt member files and explain how to recover. */
 public final class Damage {
   static final String ADVICE =
-      "Nothing of it is served, and the other members have it all: replace this one"
-          + " (kontiki kv member remove, member add, an empty --data-dir); a member that is alone"
-          + " needs a snapshot (kontiki kv snapshot restore)";
+      "This member serves no data, and the other members have a full copy: replace it (kontiki kv"
+          + " member remove, member add, an empty --data-dir); restore a single-member cluster from"
+          + " a snapshot (kontiki kv snapshot restore)";
 
   private Damage() {}
 
-  /** What the failure says about damaged files; null where it says nothing. */
+  /**
+   * Returns the startup or corruption error in the failure's cause chain, or null if there is none.
+   */
   public static @Nullable StartException in(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof StartException known) {
@@ -28,7 +30,7 @@ public final class Damage {
   }
 
   /**
-   * @param what is wrong, as a sentence without its full stop
+   * @param what the problem, as a sentence without a final period
    */
   public static StartException of(String what) {
     return new StartException(what + ". " + ADVICE);
@@ -36,6 +38,6 @@ public final class Damage {
 
   static StartException lostLog(Path directory) {
     return new StartException(
-        "the raft log is missing in " + directory + ", and with it what was voted for. " + ADVICE);
+        "the raft log is missing in " + directory + ", so this member's votes are lost. " + ADVICE);
   }
 }

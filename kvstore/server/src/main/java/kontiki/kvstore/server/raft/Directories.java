@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Operations on directory trees. */
+/** File operations for the data directory: atomic writes, directory syncs and recursive deletes. */
 public final class Directories {
   private Directories() {}
 
-  /** Removes the tree, where there is one. */
+  /** Deletes a directory tree if it exists. */
   public static void delete(Path root) throws IOException {
     if (!Files.exists(root)) {
       return;
@@ -29,7 +29,10 @@ public final class Directories {
     }
   }
 
-  /** Writes a file that is whole or not there, also after a power cut. */
+  /**
+   * Writes a file atomically and durably, so that a power failure cannot leave it partially
+   * written.
+   */
   public static void write(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     Files.write(
@@ -43,7 +46,7 @@ public final class Directories {
     sync(Objects.requireNonNull(file.toAbsolutePath().getParent()));
   }
 
-  /** Makes the names in a directory survive a crash. */
+  /** Syncs a directory so that its entries survive a crash. */
   static void sync(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);

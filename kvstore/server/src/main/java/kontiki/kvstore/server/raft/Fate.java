@@ -1,12 +1,12 @@
 package kontiki.kvstore.server.raft;
 
-/** What became of an entry that was given to a leader. */
+/** The result of submitting an entry to a leader. */
 public enum Fate {
-  /** It is committed; it will be applied here in its turn. */
+  /** The entry is committed and will be applied locally in log order. */
   COMMITTED,
-  /** It is in nobody's log and never will be. */
+  /** The entry is not in any log and never will be. */
   NOT_PROPOSED,
-  /** It may or may not be committed; the log will tell. */
+  /** The entry may or may not be committed. Only applying the log reveals which. */
   UNKNOWN;
 
   byte code() {

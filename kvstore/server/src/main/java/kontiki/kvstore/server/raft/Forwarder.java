@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Hands entries to the leader, again where no answer came: {@link Forwards} there knows what it has
- * seen. Safe for many threads.
+ * Forwards entries to the leader and retries if there is no response. {@link Forwards} on the
+ * leader discards duplicates. Thread-safe.
  */
 final class Forwarder {
-  /** Asks the leader; completes exceptionally where no answer came. */
+  /** Sends a request to the leader. The future fails if there is no response. */
   @FunctionalInterface
   interface Link {
     CompletableFuture<ByteBuffer> ask(long member, PeerMessage message);
@@ -30,7 +30,7 @@ final class Forwarder {
     this.later = CompletableFuture.delayedExecutor(retryDelay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** What became of the entry; never completes exceptionally. */
+  /** Forwards the entry and returns the result. The future never completes exceptionally. */
   CompletableFuture<Fate> forward(byte[] entry, Role to) {
     return forward(entry, to, System.nanoTime() + timeout.toNanos(), Fate.NOT_PROPOSED);
   }
@@ -38,7 +38,7 @@ final class Forwarder {
   private record Attempt(Fate fate, boolean again) {}
 
   /**
-   * @param unanswered what is known of the attempts before
+   * @param unanswered what is known from earlier attempts
    */
   private CompletableFuture<Fate> forward(
       byte[] entry, Role to, long deadlineNanos, Fate unanswered) {

@@ -8,13 +8,12 @@ import java.util.function.Supplier;
 import kontiki.kvstore.mvcc.Entry;
 
 /**
- * What other members have handed to this one, so that an entry that is handed over again, because
- * the answer was lost, does not get into the log twice. An entry is bound to one term, and a term
- * has one leader that remembers since it began to lead: so asking it again is always safe. Safe for
- * many threads.
+ * Remembers the entries that other members have forwarded, so that an entry resent after a lost
+ * response is not appended twice. Retries are always safe, because an entry is bound to one term
+ * and that term's leader has tracked entries since its election. Thread-safe.
  */
 final class Forwards {
-  /** Many more than a member has on the way at once; older ones are refused, never appended. */
+  /** Far more than a member has in flight at once. Older entries are rejected, never appended. */
   static final int REMEMBERED = 256;
 
   private final Map<Long, Window> members = new HashMap<>();
@@ -25,7 +24,10 @@ final class Forwards {
     private long forgotten = Long.MIN_VALUE;
   }
 
-  /** The fate of the entry: of its first coming, where it came before. */
+  /**
+   * Appends the entry and returns the result. For a duplicate, returns the result of the first
+   * attempt.
+   */
   CompletableFuture<Fate> accept(Entry.Origin origin, Supplier<CompletableFuture<Fate>> append) {
     CompletableFuture<Fate> fate = new CompletableFuture<>();
     synchronized (this) {

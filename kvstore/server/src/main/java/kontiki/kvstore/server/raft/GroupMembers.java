@@ -23,8 +23,8 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Who belongs to the raft group, by the newest configuration in this member's log, and how that and
- * the leader are changed. Safe for many threads.
+ * Reads the Raft group's membership from the latest configuration in the local log, changes it, and
+ * transfers leadership. Thread-safe.
  */
 public final class GroupMembers {
   private final long self;
@@ -57,7 +57,10 @@ public final class GroupMembers {
         RaftMember.idsOf(now.getCurrentPeers()), RaftMember.idsOf(now.getPreviousPeers()));
   }
 
-  /** Where they are now; raft's configuration says where they were when they joined. */
+  /**
+   * Returns the voters with their current addresses. The Raft configuration has the addresses from
+   * when they joined.
+   */
   List<RaftMember> voting() {
     return configuration().getCurrentPeers().stream()
         .map(peer -> {
@@ -67,7 +70,7 @@ public final class GroupMembers {
         .toList();
   }
 
-  /** How much a member has said to be committed; 0 where it is not known. */
+  /** Returns the commit index that a member has reported, or 0 if it is unknown. */
   long committedBy(long member) {
     return division().getCommitInfos().stream()
         .filter(info -> RaftMember.idOf(RaftPeerId.valueOf(info.getServer().getId())) == member)
@@ -76,7 +79,7 @@ public final class GroupMembers {
         .orElse(0);
   }
 
-  /** Who could lead in this member's place, the one that has most first; not who is gone. */
+  /** Returns the connected voters that could take over as leader, most up to date first. */
   public List<Long> successors() {
     return view().voters().stream()
         .filter(member -> member != self && link.isOpen(member))
@@ -84,15 +87,16 @@ public final class GroupMembers {
         .toList();
   }
 
-  /** Where to find these members from now on. */
+  /** Updates the addresses of the given members. */
   public void know(List<RaftMember> members) {
     members.forEach(member -> addresses.put(member.id(), member.address()));
     link.know(members);
   }
 
   /**
-   * Makes these the members of the group, where this one leads. Completes when that is committed,
-   * exceptionally where it is not: another change is under way, or a new one does not catch up.
+   * Sets the members of the group. This member must be the leader. The future completes when the
+   * change is committed, and fails if another change is in progress or a new member does not catch
+   * up.
    */
   public CompletableFuture<Void> configure(List<Long> voters, List<Long> learners) {
     SetConfigurationRequest request =
@@ -109,7 +113,7 @@ public final class GroupMembers {
         .thenAccept(GroupMembers::requireSuccess);
   }
 
-  /** Gives leadership to {@code member}; completes exceptionally where that did not succeed. */
+  /** Transfers leadership to {@code member}. The future fails if the transfer does. */
   public CompletableFuture<Void> transferLeadership(long member, Duration timeout) {
     TransferLeadershipRequest request =
         new TransferLeadershipRequest(

@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Members that have fallen behind the log, and fetch another's state. The log must stay as it is
- * until they go on with it: else they would have to fetch a state again, and under load for ever.
- * That holds at every member, because any may lead by then. Whoever shows no sign of life for
- * {@link #PATIENCE} is given up. Safe for many threads.
+ * Tracks members that have fallen behind the log and are fetching a snapshot. The log must not be
+ * compacted until they resume replication; otherwise they would need another snapshot, and under
+ * load would never catch up. Every member tracks this, because any of them may be the leader by
+ * then. A member that is inactive for {@link #PATIENCE} is dropped. Thread-safe.
  */
 final class Latecomers {
   private static final Logger LOG = LoggerFactory.getLogger(Latecomers.class);
@@ -24,7 +24,7 @@ final class Latecomers {
   private final LongSupplier nanoTime;
   private final Map<Long, Latecomer> all = new TreeMap<>();
 
-  /** Guarded by the latecomers. */
+  /** Guarded by the tracker's monitor. */
   private static final class Latecomer {
     private boolean fetched;
     private long committed;
@@ -32,16 +32,16 @@ final class Latecomers {
   }
 
   /**
-   * @param nanoTime as {@link System#nanoTime}
+   * @param nanoTime a monotonic clock, such as {@link System#nanoTime}
    */
   Latecomers(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
   /**
-   * A sign of life.
+   * Records activity from a member.
    *
-   * @param fetched whether it has all of the state, and is about to use it
+   * @param fetched whether it has downloaded the whole snapshot and is about to install it
    */
   synchronized void heard(long member, boolean fetched) {
     Latecomer one = all.computeIfAbsent(member, _ -> new Latecomer());
@@ -50,11 +50,11 @@ final class Latecomers {
   }
 
   /**
-   * Whether one of them still needs the log as it is. Called regularly.
+   * Returns whether any member still needs the log to be retained. Called periodically.
    *
-   * @param near who has committed so much keeps up with the log
-   * @param committed how far a member is, by its id
-   * @param over told of each that does not need it any more
+   * @param near the commit index at which a member counts as caught up
+   * @param committed returns the commit index of a member, given its ID
+   * @param over called for each member that no longer needs the log
    */
   synchronized boolean needLog(long near, LongUnaryOperator committed, LongConsumer over) {
     long now = nanoTime.getAsLong();
@@ -72,7 +72,9 @@ final class Latecomers {
         LOG.info(
             "follower={} {}",
             Long.toHexString(member),
-            back ? "goes on with the log" : "has gone while it fetched the state");
+            back
+                ? "caught up after fetching a snapshot"
+                : "became inactive while fetching a snapshot");
         it.remove();
         over.accept(member);
       }

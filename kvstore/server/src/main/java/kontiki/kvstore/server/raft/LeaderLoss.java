@@ -13,42 +13,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a leader whose process has ended, without waiting for the election timeout. The kernel
- * closes the connections of a process that ends; a follower then looks whether anybody still
- * listens at the leader's address. Once a majority of the members is refused there, it stands for
- * election, the others after it in turn, in case its log is too short to win.
+ * Starts an election when the leader's process has exited, without waiting for the election
+ * timeout. The kernel closes the connections of an exiting process, and a follower then checks
+ * whether the leader's address still accepts connections. Once it refuses a majority of the
+ * members, they campaign one after another, in case the first one's log is too short to win.
  *
- * <p>This only changes when a member stands, never who may win: votes are Raft's. A leader that is
- * stopped, cut off or without power refuses nothing and is found by the election timeout.
+ * <p>This changes only when a member campaigns, never who can win: Raft still decides the votes. A
+ * leader that is frozen, partitioned or powered off refuses no connections, and is detected by the
+ * election timeout.
  *
- * <p>Safe for many threads.
+ * <p>Thread-safe.
  */
 final class LeaderLoss implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderLoss.class);
 
-  /** What this needs to know of the cluster. Safe for many threads. */
+  /** The cluster operations that the detector needs. Thread-safe. */
   interface Cluster {
     Role role();
 
-    /** The other voting members. */
+    /** Returns the other voting members. */
     Collection<Long> others();
 
-    /** Whether a connection to a member's address is refused or ended at once; blocks a moment. */
+    /**
+     * Returns whether a connection to the member's address is refused or closed immediately. Blocks
+     * briefly.
+     */
     boolean refused(long member);
 
-    /** The same as another member finds it; completes exceptionally where it did not say. */
+    /** Runs the same check on another member. The future fails if there is no response. */
     CompletableFuture<Boolean> refusedFrom(long other, long member);
 
-    /** Stands for election in the place of a leader, unless the term has passed. */
+    /** Starts an election to replace the leader, unless the term is over. */
     void stand(long leader, long term);
   }
 
   /**
-   * @param look between two looks at an address: a process does not close all its sockets at once
-   * @param looks as often, before the leader is taken for alive
-   * @param answer how long the other members have to say what they found
-   * @param turn between one member's election and the next one's
-   * @param rounds of turns, before everything is left to the election timeout
+   * @param look the delay between probes of an address; a process does not close all its sockets at
+   *     once
+   * @param looks the number of probes before the leader is considered alive
+   * @param answer how long to wait for the other members' probe results
+   * @param turn the delay between one member's election and the next member's
+   * @param rounds the number of election rounds before falling back to the election timeout
    */
   record Limits(Duration look, int looks, Duration answer, Duration turn, int rounds) {
     static final Limits DEFAULT =
@@ -62,7 +67,7 @@ final class LeaderLoss implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /**
-   * @param background runs one task at a time, which blocks
+   * @param background runs the blocking probes, one task at a time
    */
   LeaderLoss(Cluster cluster, Limits limits, Executor background) {
     this.cluster = cluster;
@@ -70,7 +75,7 @@ final class LeaderLoss implements AutoCloseable {
     this.background = background;
   }
 
-  /** A connection that another member had opened was closed. */
+  /** Called when an incoming peer connection has closed. */
   void connectionClosed() {
     if (closings.getAndIncrement() == 0) {
       background.execute(this::lookUntilQuiet);
@@ -112,7 +117,10 @@ final class LeaderLoss implements AutoCloseable {
     }
   }
 
-  /** This member is refused already; what the leader's process itself would say, does not count. */
+  /**
+   * Polls the other members after this member's connection was refused. The leader always counts as
+   * a no.
+   */
   private boolean majorityIsRefused(long leader) throws InterruptedException {
     CompletableFuture<Boolean> agreed =
         Majority.agrees(

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the whole log before Ratis loads it. Ratis drops what stands behind an entry that seems
- * to go beyond its file, and goes on with a closed file that has lost its end; acknowledged writes
- * would be gone without a word. It refuses a log whose tail a power cut has torn, and one of which
- * a crash has left some old files, though both have all that was ever acknowledged.
+ * Verifies the whole log before Ratis loads it. Ratis drops everything after an entry that seems to
+ * extend past its file, and accepts a closed segment that has been truncated, so acknowledged
+ * writes could be lost silently. Ratis also rejects a log with a torn tail after a power failure,
+ * or with old segments left by a crash, although both contain everything that was acknowledged.
  */
 final class LogCheck {
   private static final Logger LOG = LoggerFactory.getLogger(LogCheck.class);
@@ -29,8 +29,8 @@ final class LogCheck {
   private final long reached;
 
   /**
-   * @param directory of the log's files
-   * @param applied the engine holds for good what the log had up to here
+   * @param directory the directory of the log segments
+   * @param applied the last index that is durable in the storage engine
    * @param reached see {@link ReachedIndex}
    */
   LogCheck(Path directory, long applied, long reached) {
@@ -40,10 +40,11 @@ final class LogCheck {
   }
 
   /**
-   * Leaves a log that Ratis loads whole: cuts off a torn tail, which nobody was ever told of, and
-   * what is left of files that were being deleted.
+   * Repairs the log so that Ratis loads all of it: truncates a torn tail, which was never
+   * acknowledged, and deletes the segments left by an interrupted purge.
    *
-   * @throws StartException something is damaged or missing; names the file and what to do
+   * @throws StartException if data is corrupt or missing; the message names the file and says what
+   *     to do
    */
   void run() throws IOException {
     List<LogFile> files = withoutPurged();
@@ -60,16 +61,16 @@ final class LogCheck {
       throw missing(last + 1, reached);
     }
     if (next <= applied) {
-      // Another member's state was taken, and a crash came before the log was cut. Ratis would keep
-      // the open file, and could never append what comes after the state.
+      // The member crashed after installing a snapshot but before purging the log. Ratis would keep
+      // the open segment and could never append the entries after the snapshot.
       delete(files);
     }
   }
 
   /**
-   * Looks at the files of a log in use that are not written any more.
+   * Verifies the closed segments of a log that is in use.
    *
-   * @return what is wrong with one of them; null where nothing is
+   * @return an error for the first corrupt segment, or null if there is none
    */
   static @Nullable StartException damage(Path directory) {
     try {
@@ -80,16 +81,16 @@ final class LogCheck {
         }
       }
     } catch (IOException e) {
-      // Ratis deletes old files meanwhile.
-      LOG.info("the log cannot be looked at: {}", e.toString());
+      // Ratis may delete old segments concurrently.
+      LOG.info("cannot verify the raft log: {}", e.toString());
     }
     return null;
   }
 
-  /** Returns the last entry of the file. */
+  /** Verifies a segment and returns the index of its last entry. */
   private long check(LogFile file, boolean newest) throws IOException {
     LogFile.Content content = file.read();
-    // Nobody can have been told of what comes after.
+    // Nothing after this point can have been acknowledged.
     boolean mayEnd = newest && content.last() >= reached;
     switch (content.end()) {
       case WHOLE -> {
@@ -105,8 +106,7 @@ final class LogCheck {
           throw damaged(file, content.reason());
         }
         LOG.warn(
-            "the log's tail was not written whole, and nobody was told of it: cut off file={}"
-                + " byte={} last={}",
+            "truncating the torn, unacknowledged tail of the raft log file={} byte={} last={}",
             file.path(),
             content.bytes(),
             content.last());
@@ -117,7 +117,10 @@ final class LogCheck {
     return content.last();
   }
 
-  /** Ratis deletes the newest of the old files first. */
+  /**
+   * Deletes the segments left by an interrupted purge and returns the rest. Ratis purges the newest
+   * of the old segments first.
+   */
   private List<LogFile> withoutPurged() throws IOException {
     List<LogFile> files = files(directory);
     int kept = 0;
@@ -135,7 +138,7 @@ final class LogCheck {
 
   private static void delete(List<LogFile> old) throws IOException {
     for (LogFile file : old) {
-      LOG.info("deleting what a crash has left of the old log file={}", file.path());
+      LOG.info("deleting an old log segment left by a crash file={}", file.path());
       Files.delete(file.path());
     }
   }
@@ -151,7 +154,7 @@ final class LogCheck {
     return files;
   }
 
-  /** Ratis shortens a file and then renames it: a crash came between. */
+  /** Completes a truncation after a crash between Ratis shortening the file and renaming it. */
   private static void finishTruncation(LogFile file, long last) throws IOException {
     if (last < file.first()) {
       Files.delete(file.path());
@@ -179,7 +182,7 @@ final class LogCheck {
             + to
             + " are neither in the log "
             + directory
-            + " nor in the data beside it: a file is missing or cut off. "
+            + " nor in the database: a file is missing or truncated. "
             + Damage.ADVICE);
   }
 }

@@ -13,11 +13,11 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
 /**
- * One file of Ratis' log, read and checked, never written. It begins with {@code RaftLog1}; an
- * entry is its length as a varint, the entry, and the CRC32C of both; zeros follow the last one.
+ * A read-only view of one segment file of the Ratis log. The file starts with {@code RaftLog1}.
+ * Each record is a varint length, the entry, and the CRC32C of both. Zeros follow the last record.
  *
- * @param first index of the first entry, by the file's name
- * @param last index of the last entry by the file's name, or {@link #OPEN}
+ * @param first the index of the first entry, from the file name
+ * @param last the index of the last entry, from the file name, or {@link #OPEN}
  */
 record LogFile(Path path, long first, long last) {
   static final long OPEN = -1;
@@ -30,29 +30,30 @@ record LogFile(Path path, long first, long last) {
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(1 << 12).asReadOnlyBuffer();
 
-  /** A disk writes so much or nothing. */
+  /** The unit that a disk writes atomically. */
   private static final int SECTOR_BYTES = 512;
 
-  /** How the readable part of a file ends. */
+  /** How the readable part of a segment ends. */
   enum End {
-    /** Behind an entry, with nothing or zeros after it. */
+    /** After a complete entry, followed by nothing or by zeros. */
     WHOLE,
-    /** In sectors that were never written: a power cut came before their sync. */
+    /** In sectors that were never written, because power failed before the sync. */
     TORN,
-    /** In bytes that somebody changed. */
+    /** In corrupt bytes. */
     DAMAGED
   }
 
   /**
-   * What a file holds.
+   * The result of scanning a segment.
    *
-   * @param last index of the last readable entry; one before the first where there is none
-   * @param bytes up to its end
-   * @param reason what is wrong behind it
+   * @param last the index of the last readable entry, or one less than the first index if there is
+   *     none
+   * @param bytes the offset of the end of that entry
+   * @param reason what is wrong after that offset
    */
   record Content(long last, long bytes, End end, String reason) {}
 
-  /** Empty where the path is no file of the log. */
+  /** Returns the segment at the path, or empty if the path is not a log segment. */
   static Optional<LogFile> of(Path path) {
     Matcher matcher = NAME.matcher(path.getFileName().toString());
     if (!matcher.matches()) {
@@ -69,7 +70,7 @@ record LogFile(Path path, long first, long last) {
     return last == OPEN;
   }
 
-  /** Reads the file from its beginning to the first entry that is not whole. */
+  /** Scans the file up to the first incomplete or corrupt entry. */
   Content read() throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(channel.size()));
@@ -85,7 +86,7 @@ record LogFile(Path path, long first, long last) {
     if (file.limit() < HEADER.length
         || !file.slice(0, HEADER.length).equals(ByteBuffer.wrap(HEADER))) {
       End end = tornHeader(file) ? End.TORN : End.DAMAGED;
-      return new Content(index, 0, end, "it does not begin as a log does");
+      return new Content(index, 0, end, "it does not start with a log header");
     }
     int position = HEADER.length;
     while (position < file.limit()) {
@@ -107,7 +108,7 @@ record LogFile(Path path, long first, long last) {
             index,
             position,
             End.DAMAGED,
-            "entry " + found + " is where " + (index + 1) + " belongs");
+            "found entry " + found + " where entry " + (index + 1) + " was expected");
       }
       index = found;
       position = end;
@@ -124,7 +125,7 @@ record LogFile(Path path, long first, long last) {
     return isZero(file, written, file.limit());
   }
 
-  /** Bytes of the entry at {@code position}, with its length and checksum. */
+  /** Returns the size of the record at {@code position}, including its length and checksum. */
   private static int length(ByteBuffer file, int position) {
     long length = 0;
     for (int i = 0; i < 5 && position + i < file.limit(); i++) {
@@ -147,7 +148,10 @@ record LogFile(Path path, long first, long last) {
     return (int) checksum.getValue() == file.getInt(end - CHECKSUM_BYTES);
   }
 
-  /** Term and index come first in an entry; a zero is left out. */
+  /**
+   * Returns the index of an entry. The term and index are its first fields, and are omitted if
+   * zero.
+   */
   private static long index(ByteBuffer file, int position, int end) throws IOException {
     CodedInputStream in =
         CodedInputStream.newInstance(file.slice(position, end - CHECKSUM_BYTES - position));
@@ -160,7 +164,9 @@ record LogFile(Path path, long first, long last) {
     return tag == INDEX_TAG ? in.readUInt64() : 0;
   }
 
-  /** Whether the file ends within these bytes, or a sector of them was never written. */
+  /**
+   * Returns whether the file ends within this range, or a sector in the range was never written.
+   */
   private static boolean isTorn(ByteBuffer file, int from, int to) {
     if (to > file.limit()) {
       return true;

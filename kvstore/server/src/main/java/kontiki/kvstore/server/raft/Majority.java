@@ -5,13 +5,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** Whether most members say yes, this one among them. */
+/** Polls the other members to find out whether a majority agrees with this one. */
 final class Majority {
   private Majority() {}
 
   /**
-   * Completes with true once so many others said yes that they are a majority with this member, and
-   * with false once all have answered and did not. A question that completes exceptionally is a no.
+   * Completes with true once a majority, including this member, has agreed, or with false once all
+   * have responded without a majority. A failed request counts as a no.
    *
    * @param others the other voting members
    */

@@ -9,10 +9,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A member that began with an empty directory while no other one could be asked: it may be new, or
- * may have lost its disk, and with it what it voted for and acknowledged. Until another member has
- * said that it is new it takes no part in raft. A file in its directory keeps that over a restart.
- * Safe for many threads.
+ * Keeps a member out of Raft until a peer confirms that it is new. This applies to a member that
+ * started with an empty directory while no peer was reachable: it may be new, or it may have lost
+ * its disk along with its votes and acknowledged entries. A marker file preserves this state across
+ * restarts. Thread-safe.
  */
 public final class Newcomer {
   private static final String MARK = "unproven";
@@ -27,7 +27,7 @@ public final class Newcomer {
     }
   }
 
-  /** Called before the member that owns the directory starts for the first time. */
+  /** Creates the marker file. Called before the member starts for the first time. */
   public static void mark(Path directory) throws IOException {
     Files.createDirectories(directory);
     Directories.write(directory.resolve(MARK), new byte[0]);
@@ -37,24 +37,25 @@ public final class Newcomer {
     return proven.isDone();
   }
 
-  /** Another member knows that this one has never run. */
+  /** Records that a peer has confirmed that this member has never run. */
   public synchronized void prove() throws IOException {
     if (!proven.isDone()) {
       Files.deleteIfExists(directory.resolve(MARK));
-      // What this member says of itself from now on would speak against it.
+      // The deletion must be durable: once this member publishes itself, peers report it as
+      // started, and a surviving marker would lock it out.
       Directories.sync(directory);
       proven.complete(null);
     }
   }
 
   /**
-   * @throws IllegalStateException nobody has said it in time
+   * @throws IllegalStateException if no peer confirms in time
    */
   void awaitProof(Duration patience) {
     try {
       proven.copy().orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
-      throw new IllegalStateException("this member does not know yet whether it is new", e);
+      throw new IllegalStateException("no peer has confirmed yet that this member is new", e);
     }
   }
 }

@@ -12,8 +12,8 @@ import kontiki.kvstore.server.failpoint.Failpoint;
 import kontiki.kvstore.server.failpoint.Failpoints;
 
 /**
- * Answers what other members ask beside raft ({@link PeerMessage}). Never blocks its caller. Safe
- * for many threads.
+ * Handles non-Raft requests from other members ({@link PeerMessage}). Never blocks the caller.
+ * Thread-safe.
  */
 final class PeerAnswers implements BiFunction<Long, ByteBuffer, CompletableFuture<byte[]>> {
   private final RaftNode node;
@@ -23,7 +23,7 @@ final class PeerAnswers implements BiFunction<Long, ByteBuffer, CompletableFutur
   private final Forwards forwards = new Forwards();
 
   /**
-   * @param questions answers those of leases, members and data; may block
+   * @param questions handles lease, membership and checksum requests; may block
    */
   PeerAnswers(
       RaftNode node,
@@ -37,7 +37,7 @@ final class PeerAnswers implements BiFunction<Long, ByteBuffer, CompletableFutur
   }
 
   /**
-   * @param asker its member id; 0 where it has none yet
+   * @param asker the sender's member ID, or 0 if it has none yet
    */
   @Override
   public CompletableFuture<byte[]> apply(Long asker, ByteBuffer question) {
@@ -105,7 +105,7 @@ final class PeerAnswers implements BiFunction<Long, ByteBuffer, CompletableFutur
     T run() throws IOException, InterruptedException;
   }
 
-  /** Runs what blocks on a thread of its own. */
+  /** Runs blocking work on the background executor. */
   <T> CompletableFuture<T> blocking(Blocking<T> work) {
     return CompletableFuture.supplyAsync(
         () -> {

@@ -8,9 +8,8 @@ import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.server.peer.PeerConnections;
 
 /**
- * Asks other members of the cluster, beside raft and without touching its log. Nothing is retried.
- * Answers come on the event loop of the connections: what blocks must go elsewhere. Safe for many
- * threads.
+ * Sends non-Raft requests to other members, bypassing the log. Does not retry. Futures complete on
+ * the connections' event loop, so callbacks must not block. Thread-safe.
  */
 final class PeerLink {
   private static final int OPEN_MILLIS = 100;
@@ -23,14 +22,14 @@ final class PeerLink {
     this.cluster = cluster;
   }
 
-  /** Completes with the answer, or exceptionally where none came. */
+  /** Sends a request. The future fails if there is no response. */
   CompletableFuture<ByteBuffer> ask(long member, PeerMessage message) {
     return connections.ask(cluster, member, message.encode());
   }
 
   /**
-   * Whether there is a connection to that member, which its end would have closed. May block for a
-   * moment.
+   * Returns whether a connection to the member is open; it would have closed if the member had
+   * exited. May block briefly.
    */
   boolean isOpen(long member) {
     return connections
@@ -39,12 +38,12 @@ final class PeerLink {
         .join();
   }
 
-  /** Where to find these from now on. */
+  /** Updates the addresses of the given members. */
   void know(List<RaftMember> members) {
     members.forEach(member -> connections.know(member.id(), member.address()));
   }
 
-  /** True where the question cannot have reached the other member. */
+  /** Returns whether the request certainly did not reach the other member. */
   static boolean neverSent(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
       if (t instanceof ConnectException) {

@@ -3,54 +3,83 @@ package kontiki.kvstore.server.raft;
 import java.nio.ByteBuffer;
 
 /**
- * What members say to each other beside raft, over the same mutually authenticated port: one byte
- * kind, then fixed numbers (8 bytes each, big endian), then bytes.
+ * A non-Raft request between members, sent over the same mutually authenticated port. The encoding
+ * is a 1-byte type, then fixed-size numbers (8 bytes each, big-endian), then raw bytes.
  */
 public sealed interface PeerMessage {
-  /** Put this entry into your log, if you lead in this term. Answer: one byte, {@link Fate}. */
+  /**
+   * Appends the entry if the recipient is the leader in this term. Response: a one-byte {@link
+   * Fate}.
+   */
   record Forward(long term, ByteBuffer entry) implements PeerMessage {}
 
-  /** Renew a lease. Answer: its TTL in seconds, 0 unknown lease, -1 not the leader (8 bytes). */
+  /**
+   * Renews a lease. Response (8 bytes): the TTL in seconds, 0 for an unknown lease, or -1 if not
+   * the leader.
+   */
   record LeaseRenew(long id) implements PeerMessage {}
 
-  /** Answer: milliseconds that a lease has left, -1 unknown, -2 not the leader (8 bytes). */
+  /**
+   * Requests a lease's remaining time. Response (8 bytes): milliseconds, -1 for an unknown lease,
+   * or -2 if not the leader.
+   */
   record LeaseRemaining(long id) implements PeerMessage {}
 
-  /** Make a checkpoint of your state. Answer: {@link CheckpointFiles}. */
+  /** Creates a checkpoint of the recipient's state. Response: {@link CheckpointFiles}. */
   record CheckpointOpen() implements PeerMessage {}
 
-  /** Answer: up to {@code length} bytes of the file; none at its end. */
+  /**
+   * Reads a checkpoint file. Response: up to {@code length} bytes, or none at the end of the file.
+   */
   record CheckpointRead(long checkpoint, int file, long offset, int length)
       implements PeerMessage {}
 
-  /** I have all of the checkpoint, and am about to use it. Answer: nothing. */
+  /**
+   * Reports that the sender has the whole checkpoint and is about to install it. The response is
+   * empty.
+   */
   record CheckpointClose(long checkpoint) implements PeerMessage {}
 
-  /** Which term are you in? Answer: 8 bytes. */
+  /** Requests the recipient's current term. Response: 8 bytes. */
   record Term() implements PeerMessage {}
 
-  /** An index that holds all acknowledged so far. Answer: 8 bytes, {@link ReadIndex#confirmed}. */
+  /**
+   * Requests an index that covers all acknowledged writes. Response: 8 bytes, see {@link
+   * ReadIndex#confirmed}.
+   */
   record Confirm() implements PeerMessage {}
 
-  /** Does nobody listen at this member's address? Answer: one byte, 1 for nobody. */
+  /** Checks whether a member's address refuses connections. Response: one byte, 1 if it does. */
   record Refused(long member) implements PeerMessage {}
 
-  /** How does that member stand? Says that it runs. Answer: the membership's. */
+  /**
+   * Requests a member's membership status and reports that it is running. The membership package
+   * encodes the response.
+   */
   record Standing(long member) implements PeerMessage {}
 
-  /** Change the members, if you lead. Answer: the membership's. */
+  /**
+   * Changes the membership if the recipient is the leader. The membership package encodes the
+   * response.
+   */
   record ChangeMembers(ByteBuffer change) implements PeerMessage {}
 
-  /** How far have you applied the log? Answer: 8 bytes. */
+  /** Requests the recipient's applied index. Response: 8 bytes. */
   record Applied() implements PeerMessage {}
 
-  /** What is the checksum of your data at this revision? Answer: the corruption check's. */
+  /**
+   * Requests the checksum of the recipient's data at a revision. The corruption check encodes the
+   * response.
+   */
   record DataChecksum(long revision) implements PeerMessage {}
 
-  /** Clients of mine wait to hear of each change. Answer: nothing. */
+  /** Reports that the sender has clients waiting for every commit. The response is empty. */
   record Listening() implements PeerMessage {}
 
-  /** I fetch another member's state: leave your log as it is. Answer: nothing. */
+  /**
+   * Reports that the sender is fetching a snapshot, so the recipient must retain its log. The
+   * response is empty.
+   */
   record Fetching(boolean done) implements PeerMessage {}
 
   default byte[] encode() {
@@ -83,7 +112,7 @@ public sealed interface PeerMessage {
     };
   }
 
-  /** Throws IllegalArgumentException for a kind that this version does not know. */
+  /** Throws IllegalArgumentException for a type that this version does not support. */
   static PeerMessage decode(ByteBuffer in) {
     byte kind = in.get();
     return switch (kind) {
@@ -107,7 +136,7 @@ public sealed interface PeerMessage {
       case 13 -> new DataChecksum(in.getLong());
       case 14 -> new Listening();
       case 15 -> new Fetching(in.getLong() != 0);
-      default -> throw new IllegalArgumentException("unknown peer message of kind " + kind);
+      default -> throw new IllegalArgumentException("unknown peer message type " + kind);
     };
   }
 

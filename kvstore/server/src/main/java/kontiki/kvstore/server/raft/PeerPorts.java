@@ -20,7 +20,10 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The members' peer listeners, as {@link LeaderLoss} needs them. Safe for many threads. */
+/**
+ * Implements the port probes and elections that {@link LeaderLoss} needs, using sockets and Ratis.
+ * Thread-safe.
+ */
 final class PeerPorts implements LeaderLoss.Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(PeerPorts.class);
 
@@ -34,7 +37,7 @@ final class PeerPorts implements LeaderLoss.Cluster {
   private final PeerLink link;
 
   /**
-   * @param members those who vote, now
+   * @param members supplies the current voting members
    */
   PeerPorts(
       Supplier<Role> role,
@@ -62,8 +65,8 @@ final class PeerPorts implements LeaderLoss.Cluster {
   }
 
   /**
-   * Nobody listens yet at the address that a member was given while it runs. Its connections tell
-   * that it lives.
+   * A member whose address was updated does not listen there until it restarts, so an open
+   * connection also counts as proof that it is alive.
    */
   @Override
   public boolean refused(long member) {
@@ -73,7 +76,9 @@ final class PeerPorts implements LeaderLoss.Cluster {
         && !link.isOpen(member);
   }
 
-  /** A listener waits for a client's first words; what ends the connection before is none. */
+  /**
+   * A live listener waits for the client to send first, so an immediate close counts as a refusal.
+   */
   private static boolean refused(String address) {
     URI uri = URI.create("tcp://" + address);
     try (Socket socket = new Socket()) {
@@ -93,11 +98,14 @@ final class PeerPorts implements LeaderLoss.Cluster {
     return link.ask(other, new PeerMessage.Refused(member)).thenApply(answer -> answer.get() == 1);
   }
 
-  /** Ratis lets a follower stand at once only when its leader wishes so; this one is gone. */
+  /**
+   * Ratis starts an immediate election only at the leader's request, so the request is made in the
+   * name of the failed leader.
+   */
   @Override
   public void stand(long leader, long term) {
     if (members.get().stream().noneMatch(member -> member.id() == self)) {
-      // It has no vote, or none any more.
+      // This member is a learner or has been removed.
       return;
     }
     StartLeaderElectionRequestProto wish =
@@ -111,7 +119,7 @@ final class PeerPorts implements LeaderLoss.Cluster {
             .build();
     try {
       boolean stands = server.startLeaderElection(wish).getServerReply().getSuccess();
-      LOG.info("event=election term={} stands={}", term, stands);
+      LOG.info("event=election term={} started={}", term, stands);
     } catch (IOException notNow) {
       LOG.info("event=election term={} reason={}", term, notNow.toString());
     }

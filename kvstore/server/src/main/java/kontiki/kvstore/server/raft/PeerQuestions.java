@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks members, known only by their addresses, before this one takes part. Whoever answers first
- * counts. One that takes connections is asked again until it answers: on a busy machine that may
- * take long. Safe for many threads; each call blocks.
+ * Queries members by address before this member has joined, and uses the first response. A member
+ * that accepts connections is retried until it responds, which can be slow on a busy host.
+ * Thread-safe; every call blocks.
  */
 public final class PeerQuestions {
   private static final Logger LOG = LoggerFactory.getLogger(PeerQuestions.class);
 
-  /** Nobody in particular is asked: whoever listens there. */
+  /** Addresses the request to whichever member listens at the address. */
   private static final long WHOEVER = 0;
 
   private static final int CONNECT_MILLIS = 500;
@@ -41,12 +41,14 @@ public final class PeerQuestions {
     this.settings = settings;
   }
 
-  /** The id of the cluster; empty where nobody said it in time. */
+  /** Returns the cluster ID, or empty if no member responded in time. */
   public Optional<Long> cluster(List<URI> members, Duration patience) {
     return first(members, patience, PeerConnections::clusterOf);
   }
 
-  /** The answer to {@link PeerMessage.Standing}; empty where nobody answered in time. */
+  /**
+   * Returns the response to {@link PeerMessage.Standing}, or empty if no member responded in time.
+   */
   public Optional<ByteBuffer> standing(
       long clusterId, long member, List<URI> members, Duration patience) {
     byte[] question = new PeerMessage.Standing(member).encode();
@@ -56,7 +58,7 @@ public final class PeerQuestions {
         (connections, place) -> connections.askAt(place, clusterId, WHOEVER, question));
   }
 
-  /** Members are called by their place in the list, until they have said who they are. */
+  /** Member IDs are not known yet, so connections are keyed by list position. */
   private <T> Optional<T> first(
       List<URI> members,
       Duration patience,
@@ -82,7 +84,7 @@ public final class PeerQuestions {
     }
   }
 
-  /** One that does not run, or not yet, says nothing: another one may. */
+  /** Gives up silently on a member that is not running, because another member may respond. */
   private <T> void ask(
       URI member, Supplier<CompletableFuture<T>> question, CompletableFuture<Optional<T>> found) {
     long patience = settings.peerLimits().silence().toMillis();
@@ -91,7 +93,7 @@ public final class PeerQuestions {
         T answer = question.get().orTimeout(patience, TimeUnit.MILLISECONDS).join();
         found.complete(Optional.of(answer));
       } catch (CompletionException noAnswer) {
-        LOG.debug("no answer member={}", member, noAnswer);
+        LOG.debug("no response member={}", member, noAnswer);
         if (!listens(member) || !pause()) {
           return;
         }
@@ -109,9 +111,7 @@ public final class PeerQuestions {
     }
   }
 
-  /**
-   * Whether somebody takes connections there: the answer will come, or another one to ask again.
-   */
+  /** Returns whether the address accepts connections, in which case a retry is worthwhile. */
   private static boolean listens(URI member) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(member.getHost(), member.getPort()), CONNECT_MILLIS);

@@ -8,12 +8,13 @@ import kontiki.kvstore.server.telemetry.Trace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's request on its way through the log.
+ * A client request that is being replicated through the log.
  *
- * @param size bytes in an entry
- * @param onlyTerm 0, or the one term in which the command may be proposed, and only here
- * @param deadlineNanos of {@link System#nanoTime}
- * @param trace hears of its steps; null where no client asked
+ * @param size the encoded size in bytes
+ * @param onlyTerm if not 0, the command may be proposed only by this member as the leader of that
+ *     term
+ * @param deadlineNanos the deadline, based on {@link System#nanoTime}
+ * @param trace records the request's steps; null for internal requests
  */
 record Proposal(
     Command command,

@@ -4,7 +4,9 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** An entry on its way into this member's log; knows whether it may have got there. */
+/**
+ * The Ratis message for a proposed entry. Records whether the entry may have reached the local log.
+ */
 final class ProposalMessage implements Message {
   private final ByteString content;
   private volatile boolean appending;

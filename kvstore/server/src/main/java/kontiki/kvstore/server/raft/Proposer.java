@@ -19,15 +19,16 @@ import kontiki.kvstore.server.telemetry.Trace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers requests into log entries and answers each when its entry was applied <em>here</em>, so a
- * client reads its own writes at the member it wrote to. When nothing is in flight a request is
- * sent at once, by its own thread where this member leads; while something is, requests gather.
+ * Batches requests into log entries and completes each request once its entry is applied
+ * <em>locally</em>, so a client reads its own writes on the member it wrote to. If nothing is in
+ * flight, a request is sent immediately (on the caller's thread if this member is the leader).
+ * Otherwise requests accumulate into the next batch.
  *
- * <p>A lost leader costs no request and doubles none: an entry is bound to one term ({@link
- * Entry.Origin}), and is proposed again only when it is certain that it never took effect.
+ * <p>A leader change neither loses nor duplicates requests: an entry is bound to one term ({@link
+ * Entry.Origin}), and is proposed again only when it certainly never took effect.
  *
- * <p>Safe for many threads. One thread of its own proposes; futures are completed by the thread
- * that applies, outside of the lock.
+ * <p>Thread-safe. A dedicated thread proposes. The apply thread completes the futures, outside the
+ * lock.
  */
 public final class Proposer implements AutoCloseable {
   private static final Duration IDLE = Duration.ofSeconds(1);
@@ -51,7 +52,8 @@ public final class Proposer implements AutoCloseable {
     this.route = route;
     this.limits = limits;
     this.clock = clock;
-    // Entries of an earlier life may still be applied: their numbers must not meet ours.
+    // Entries from before a restart may still be applied, so sequence numbers must not collide with
+    // theirs.
     this.sequence = clock.millis() << 20;
     this.retryAtNanos = System.nanoTime();
     this.thread = Thread.ofPlatform().name("proposer").daemon().unstarted(this::run);
@@ -61,17 +63,23 @@ public final class Proposer implements AutoCloseable {
     thread.start();
   }
 
-  /** The future completes always; errors of the cluster are {@link Outcome.Refused}. */
+  /**
+   * Proposes a command. The future always completes; cluster errors are reported as {@link
+   * Outcome.Refused}.
+   */
   public CompletableFuture<Outcome> propose(Command command) {
     return enqueue(Proposal.of(command, 0, deadline()));
   }
 
-  /** Proposes only while this member leads in {@code term}; afterwards refuses with NOT_LEADER. */
+  /**
+   * Proposes a command only while this member is the leader in {@code term}. Otherwise fails with
+   * NOT_LEADER.
+   */
   public CompletableFuture<Outcome> proposeAsLeader(Command command, long term) {
     return enqueue(Proposal.of(command, term, deadline()));
   }
 
-  /** Requests that wait or are in the log, not applied yet. */
+  /** Returns the number of requests that are queued, or in the log but not yet applied. */
   public int pendingCount() {
     lock.lock();
     try {
@@ -85,12 +93,17 @@ public final class Proposer implements AutoCloseable {
     }
   }
 
-  /** Requests that were taken and then refused: there was no leader in time, or another one. */
+  /**
+   * Returns the number of accepted requests that failed, because of a timeout or a leader change.
+   */
   public long failedCount() {
     return failed.sum();
   }
 
-  /** The entry, decoded already, where this member proposed it and somebody waits for it. */
+  /**
+   * Returns the already decoded entry if this member proposed it and a client is waiting, otherwise
+   * null.
+   */
   public @Nullable Entry claim(Entry.Origin origin) {
     lock.lock();
     try {
@@ -106,10 +119,10 @@ public final class Proposer implements AutoCloseable {
   }
 
   /**
-   * Tells that an entry was applied. Called in log order.
+   * Reports that an entry was applied. Called in log order.
    *
-   * @param term of its log position
-   * @param outcomes of its commands; empty where the entry did not count
+   * @param term the term of its log position
+   * @param outcomes the results of its commands; empty if the entry was ignored
    */
   public void applied(Entry.Origin origin, long term, List<Outcome> outcomes) {
     Batch done;
@@ -131,7 +144,7 @@ public final class Proposer implements AutoCloseable {
     }
   }
 
-  /** Tells that a log position of {@code term} was applied that holds no entry of ours. */
+  /** Reports that a Ratis-internal entry of {@code term} was applied. */
   public void applied(long term) {
     lock.lock();
     try {
@@ -141,7 +154,7 @@ public final class Proposer implements AutoCloseable {
     }
   }
 
-  /** The role may have changed: look again. */
+  /** Wakes the proposer thread because the leader may have changed. */
   public void wake() {
     lock.lock();
     try {
@@ -152,7 +165,10 @@ public final class Proposer implements AutoCloseable {
     }
   }
 
-  /** The state was replaced by another member's: what was in flight may be part of it or not. */
+  /**
+   * Fails the in-flight requests after a snapshot was installed, because it may or may not include
+   * them.
+   */
   public void stateReplaced() {
     List<Batch> lost;
     lock.lock();
@@ -212,7 +228,7 @@ public final class Proposer implements AutoCloseable {
     return proposal.future();
   }
 
-  /** The first request after a pause goes into the leader's log without a change of threads. */
+  /** Fast path: on an idle leader, the request is appended without a thread handoff. */
   private @Nullable Batch aloneIfIdle(Proposal proposal) {
     if (closed || !inFlight.isEmpty() || !pending.isEmpty() || proposal.onlyTerm() != 0) {
       return null;
@@ -221,7 +237,7 @@ public final class Proposer implements AutoCloseable {
     return role.leads() ? inFlight(role, List.of(proposal)) : null;
   }
 
-  /** Null where the request waits for its turn now; otherwise why not. */
+  /** Queues the request. Returns null on success, or the reason for rejecting it. */
   private @Nullable EtcdError queue(Proposal proposal) {
     if (closed) {
       return EtcdError.STOPPED;
@@ -272,7 +288,7 @@ public final class Proposer implements AutoCloseable {
   }
 
   private void pause() throws InterruptedException {
-    // What was sent by other threads is looked after, too.
+    // Batches sent by other threads also need timeout checks.
     boolean idle = pending.isEmpty() && inFlight.isEmpty();
     long unused = work.awaitNanos((idle ? IDLE : limits.retryDelay()).toNanos());
   }
@@ -285,7 +301,7 @@ public final class Proposer implements AutoCloseable {
         || (inFlight.size() < limits.maxInFlight() && pending.size() >= limits.eagerBatch());
   }
 
-  /** Null where there is no leader to send to, or nothing to send. */
+  /** Returns the next batch, or null if there is no leader or nothing to send. */
   private @Nullable Batch nextBatch(long now, List<Proposal> disowned) {
     Role role = route.role();
     if (!role.leads() && (!role.hasLeader() || role.leader() == role.self())) {
@@ -345,7 +361,7 @@ public final class Proposer implements AutoCloseable {
     }
   }
 
-  /** Entries of earlier terms that are not applied by now never will be: propose them again. */
+  /** Requeues in-flight entries of earlier terms, which can no longer be applied. */
   private void termApplied(long term) {
     if (term <= appliedTerm) {
       return;

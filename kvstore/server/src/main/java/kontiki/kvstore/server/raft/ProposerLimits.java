@@ -3,16 +3,17 @@ package kontiki.kvstore.server.raft;
 import java.time.Duration;
 
 /**
- * Bounds of a {@link Proposer}.
+ * The limits of a {@link Proposer}.
  *
- * @param maxPending requests that wait for their turn; more are refused
- * @param maxPendingBytes of them together
- * @param maxInFlight entries given to the log and not applied yet
- * @param maxBatch requests in one entry
- * @param maxBatchBytes of one entry, unless its first request is larger
- * @param eagerBatch while an entry is in flight, so many requests must have gathered for the next
- * @param timeout after which a client is told that nobody knows
- * @param retryDelay before asking again for a leader
+ * @param maxPending the maximum number of queued requests; more are rejected
+ * @param maxPendingBytes the maximum total size of queued requests
+ * @param maxInFlight the maximum number of entries submitted but not yet applied
+ * @param maxBatch the maximum number of requests in one entry
+ * @param maxBatchBytes the maximum size of an entry, unless its first request is larger
+ * @param eagerBatch the number of queued requests needed to send another entry while one is in
+ *     flight
+ * @param timeout the time after which a request fails with an unknown result
+ * @param retryDelay the delay before looking for a leader again
  */
 public record ProposerLimits(
     int maxPending,

@@ -5,12 +5,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The raft group by the newest configuration in a member's log.
+ * The Raft group according to the latest configuration in a member's log.
  *
- * @param voters ids; of the newer configuration where a change is under way
- * @param learners ids
- * @param changing a change is under way
- * @param logged it comes from the log; otherwise it is only what the member began with
+ * @param voters the voter IDs, from the new configuration if a change is in progress
+ * @param learners the learner IDs
+ * @param changing whether a change is in progress
+ * @param logged whether the configuration comes from the log rather than from the startup settings
  */
 public record RaftGroupView(
     List<Long> voters, List<Long> learners, boolean changing, boolean logged) {

@@ -7,10 +7,10 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * A member of the raft group.
+ * A member of the Raft group.
  *
- * @param id etcd's member id; its hexadecimal form is the raft peer id
- * @param address host:port of its peer listener
+ * @param id the etcd member ID; its hexadecimal form is the Raft peer ID
+ * @param address the host:port of its peer listener
  */
 public record RaftMember(long id, String address) {
   public static String peerName(long id) {
@@ -33,7 +33,7 @@ public record RaftMember(long id, String address) {
     return RaftPeer.newBuilder().setId(peerId(id)).setAddress(address).build();
   }
 
-  /** In the group that a member starts with, where it waits for being taken in, without a vote. */
+  /** Returns the non-voting peer that a joining member starts as, until the leader adds it. */
   RaftPeer waitingPeer() {
     return RaftPeer.newBuilder(peer()).setStartupRole(RaftPeerRole.LISTENER).build();
   }

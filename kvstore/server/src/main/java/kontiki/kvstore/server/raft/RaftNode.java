@@ -36,20 +36,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's place in the raft group: runs Ratis, the state machine and the {@link Proposer},
- * the {@link ReadIndex}, and answers what other members ask. Safe for many threads.
+ * This member's Raft node. Runs Ratis, the state machine, the {@link Proposer} and the {@link
+ * ReadIndex}, and serves requests from other members. Thread-safe.
  */
 public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
   static {
-    // Ratis would end the process by itself, without a word to the person who started it.
+    // Otherwise Ratis exits the process itself, without an error message for the operator.
     ExitUtils.disableSystemExit();
   }
 
   private static final Duration SNAPSHOT_REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-  /** So many entries behind is a follower that keeps up. */
+  /** A follower that is at most this many entries behind counts as caught up. */
   private static final long ON_THEIR_WAY = 100;
 
   private final RaftSetup setup;
@@ -77,7 +77,7 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
   private final LeaderLoss leaderLoss;
 
   /**
-   * @param questions answers those that raft cannot: of leases and of members; may block
+   * @param questions handles non-Raft requests about leases and membership; may block
    */
   public RaftNode(RaftSetup setup, ApplyListener listener, Function<PeerMessage, byte[]> questions)
       throws IOException {
@@ -156,27 +156,27 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
     return reads;
   }
 
-  /** Whether this member may take part. */
+  /** Returns the gate that decides whether this member may participate in Raft. */
   public Newcomer newcomer() {
     return newcomer;
   }
 
-  /** Who belongs to the group, and how that changes. */
+  /** Returns the API for reading and changing the group's membership. */
   public GroupMembers members() {
     return members;
   }
 
-  /** Bytes to and from each other member. */
+  /** Returns the traffic counters for each peer. */
   public PeerTraffic traffic() {
     return connections.traffic();
   }
 
-  /** How long the engine takes for each write. */
+  /** Returns the latency histogram of storage engine writes. */
   public Histogram engineWrites() {
     return engineWrites;
   }
 
-  /** How long the disk takes to sync the log. */
+  /** Returns the latency histogram of log syncs. */
   public Histogram logSyncs() {
     return RatisMeters.logSyncs(RaftGroupMemberId.valueOf(self(), group.getGroupId()).toString());
   }
@@ -201,37 +201,40 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
     return members.voters();
   }
 
-  /** Index of the last log entry that is known to be committed. */
+  /** Returns the index of the last entry known to be committed. */
   @Override
   public long commitIndex() {
     return division().getRaftLog().getLastCommittedIndex();
   }
 
   /**
-   * Notes how far the committed log is on this member's disk, to find out later when some of it is
-   * missing. Called regularly by one thread.
+   * Records how much of the committed log is on the local disk, so that lost entries can be
+   * detected later. Called periodically by one thread.
    */
   public void noteReached() {
     RaftLog log = division().getRaftLog();
     try {
       reached.note(Math.min(log.getFlushIndex(), log.getLastCommittedIndex()));
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot note how far the log reaches", e);
+      throw new UncheckedIOException("cannot write the raft log watermark", e);
     }
   }
 
-  /** Bytes that were written to the log since the first call; called regularly. */
+  /** Returns the bytes written to the log since the first call. Must be called periodically. */
   public long writtenBytes() {
     return written.bytes(division().getRaftLog());
   }
 
-  /** Whether a member that fetches a state needs the log whole. Called regularly. */
+  /**
+   * Returns whether the log must be retained for a member that is fetching a snapshot. Called
+   * periodically.
+   */
   public boolean needsLog() {
     long near = appliedIndex() - Math.max(setup.raft().keptEntries(), ON_THEIR_WAY);
     return latecomers.needLog(near, members::committedBy, checkpoints::close);
   }
 
-  /** Index of the first entry that the log still holds. */
+  /** Returns the index of the first entry still in the log. */
   public long firstLogIndex() {
     return division().getRaftLog().getStartIndex();
   }
@@ -241,8 +244,8 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
   }
 
   /**
-   * Whether all is applied that was committed when this member ran last: only then does it know
-   * what the cluster knew. Without a majority that never comes.
+   * Returns whether this member has applied everything that was committed when it last ran. Until
+   * then its view of the cluster may be stale. Without a quorum it never recovers.
    */
   public boolean hasRecovered() {
     return appliedIndex() >= reachedBefore;
@@ -265,26 +268,26 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
     return link.ask(leader, new PeerMessage.Confirm()).thenApply(ByteBuffer::getLong);
   }
 
-  /** Asks another member; completes exceptionally where no answer came. */
+  /** Sends a request to another member. The future fails if there is no response. */
   public CompletableFuture<ByteBuffer> ask(long member, PeerMessage message) {
     return link.ask(member, message);
   }
 
-  /** Runs blocking work. */
+  /** Returns the executor for blocking work. */
   public Executor background() {
     return setup.background();
   }
 
   /**
-   * Makes what was applied durable in the engine, and lets Ratis cut its log; gives whether it
-   * could: not while a follower needs it. May take long.
+   * Flushes the applied state to disk and lets Ratis compact its log. Completes with whether that
+   * succeeded, which it does not while a follower needs the log. May be slow.
    */
   public CompletableFuture<Boolean> flush() {
     if (needsLog()) {
       return CompletableFuture.completedFuture(false);
     }
     TermIndex flushed = stateMachine.flush();
-    LOG.debug("engine flushed index={}", flushed.getIndex());
+    LOG.debug("storage engine flushed index={}", flushed.getIndex());
     SnapshotManagementRequest request =
         SnapshotManagementRequest.newCreate(
             clientId,
@@ -326,17 +329,20 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
     }
   }
 
-  /** Whether nobody listens at a member's address; blocks a moment. */
+  /** Returns whether a member's address refuses connections. Blocks briefly. */
   boolean refuses(long member) {
     return ports.refused(member);
   }
 
-  /** A client of that member waits for what is committed. */
+  /** Records that a client of the given member is waiting for commits. */
   void awaitedBy(long member) {
     commits.awaitedBy(member);
   }
 
-  /** Clients listen at this member: has the leader tell it of each commit at once, for a second. */
+  /**
+   * Asks the leader to notify this member of every commit immediately for the next second, because
+   * local clients are watching.
+   */
   public void listen() {
     Role role = role();
     if (role.hasLeader() && role.leader() != role.self()) {
@@ -344,7 +350,7 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
     }
   }
 
-  /** Puts an entry into the log here, if this member leads in that term. */
+  /** Appends an entry to the local log if this member is the leader in the given term. */
   CompletableFuture<Fate> append(byte[] entry, long term) {
     DivisionInfo info = info();
     if (!info.isLeader() || !info.isLeaderReady() || info.getCurrentTerm() != term) {
@@ -360,7 +366,8 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
             .setMessage(message)
             .setType(RaftClientRequest.writeRequestType())
             .build();
-    // The server itself would hand it to a thread and wait for that; its division does not.
+    // Submit to the division directly. The server would hand the request to another thread and
+    // wait.
     return reply(
             () -> ((RaftClientAsynchronousProtocol) division()).submitClientRequestAsync(request))
         .handle((reply, failure) -> {
@@ -396,7 +403,7 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
     CompletableFuture<RaftClientReply> send() throws IOException;
   }
 
-  /** Completes exceptionally where the request fails at once, too. */
+  /** Sends a request and converts a synchronous failure into a failed future. */
   static CompletableFuture<RaftClientReply> reply(Request request) {
     try {
       return request.send();

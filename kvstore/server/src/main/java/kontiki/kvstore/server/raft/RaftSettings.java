@@ -5,17 +5,19 @@ import kontiki.kvstore.server.peer.PeerLimits;
 import kontiki.pki.transport.TransportLimits;
 
 /**
- * How the raft group of one member runs.
+ * The Raft tuning settings of a member.
  *
- * @param heartbeat of the leader; Ratis sends one every half election timeout, so this is only
- *     checked to be below that
- * @param election timeout: a follower that hears nothing for so long, or up to half as much again,
- *     stands for election
- * @param firstElection the same for a member that has just started and knows no leader
- * @param maxEntryBytes no log entry is larger
- * @param flushEntries after so many entries the engine is flushed and the log may be cut
- * @param keptEntries so many entries before the flushed one stay in the log for slow followers
- * @param settled so long must a leader have led before it takes in a member or lets one go
+ * @param heartbeat the heartbeat interval; Ratis always uses half the election timeout, so this
+ *     value is only validated against that
+ * @param election the election timeout; a follower campaigns after 1 to 1.5 times this without a
+ *     message from the leader
+ * @param firstElection the election timeout of a member that has just started and knows no leader
+ * @param maxEntryBytes the maximum size of a log entry
+ * @param flushEntries the number of entries after which the storage engine is flushed and the log
+ *     may be compacted
+ * @param keptEntries the number of entries before the flushed index that are retained for slow
+ *     followers
+ * @param settled how long a member must have been the leader before it adds or removes members
  */
 public record RaftSettings(
     Duration heartbeat,
@@ -25,7 +27,7 @@ public record RaftSettings(
     long flushEntries,
     long keptEntries,
     Duration settled) {
-  /** A frame holds a full append, and a little beside it. */
+  /** A frame must hold a full append plus some overhead. */
   private static final int FRAMES_AN_ENTRY = 2;
 
   public static final RaftSettings DEFAULT =
@@ -37,7 +39,7 @@ public record RaftSettings(
           10_000,
           5_000);
 
-  /** Members are taken in at once. */
+  /** Creates settings that let a new leader change the membership immediately. */
   public RaftSettings(
       Duration heartbeat,
       Duration election,
@@ -66,7 +68,7 @@ public record RaftSettings(
     }
   }
 
-  /** What members allow each other on the wire. */
+  /** Returns the limits for peer connections. */
   public PeerLimits peerLimits() {
     return new PeerLimits(
         FRAMES_AN_ENTRY * maxEntryBytes,

@@ -13,13 +13,13 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /**
- * What a {@link RaftNode} is made of.
+ * The configuration of a {@link RaftNode}.
  *
- * @param members whom to begin with, this one among them, until raft says who they are
- * @param joins this one has no vote among them yet
- * @param directory holds the raft log and the engine
- * @param listen addresses of the peer listener
- * @param identity towards other members
+ * @param members the initial members, including this one, used until the log has a configuration
+ * @param joins whether this member is joining and has no vote yet
+ * @param directory holds the Raft log and the storage engine's files
+ * @param listen the addresses of the peer listener
+ * @param identity the TLS identity presented to other members
  * @param background runs blocking work
  */
 public record RaftSetup(

@@ -19,9 +19,9 @@ import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * What Ratis measures of itself. It times some ten things a request; of these only how long the
- * disk takes to sync the log is kept, the rest costs nothing. Ratis finds this class through {@link
- * java.util.ServiceLoader}, one for all members of a process. Safe for many threads.
+ * A minimal metrics registry for Ratis. Ratis takes about ten timings per request; this class
+ * records only the log sync latency and makes the rest no-ops. Ratis loads it through {@link
+ * java.util.ServiceLoader}, once for all members in a process. Thread-safe.
  */
 public final class RatisMeters extends MetricRegistries {
   private static final Map<String, Histogram> LOG_SYNCS = new ConcurrentHashMap<>();
@@ -33,9 +33,9 @@ public final class RatisMeters extends MetricRegistries {
   public RatisMeters() {}
 
   /**
-   * How long the syncs of a member's log took.
+   * Returns the log sync latency histogram of a member.
    *
-   * @param member its name as Ratis prints it, with that of its group
+   * @param member the member's Ratis name, including its group
    */
   static Histogram logSyncs(String member) {
     return LOG_SYNCS.computeIfAbsent(member, _ -> Histogram.seconds(Histogram.doubling(0.001, 14)));
@@ -71,21 +71,21 @@ public final class RatisMeters extends MetricRegistries {
     return List.copyOf(registries.values());
   }
 
-  /** Nobody reports from here. */
+  /** Reporters are not supported. */
   @Override
   public void addReporterRegistration(
       Consumer<RatisMetricRegistry> start, Consumer<RatisMetricRegistry> stop) {
-    throw new UnsupportedOperationException("there are no reporters: /metrics shows what is kept");
+    throw new UnsupportedOperationException("reporters are not supported: use /metrics");
   }
 
   @Override
   public void enableJmxReporter() {
-    throw new UnsupportedOperationException("there is no JMX: /metrics shows what is kept");
+    throw new UnsupportedOperationException("JMX reporting is not supported: use /metrics");
   }
 
   @Override
   public void enableConsoleReporter(TimeDuration rate) {
-    throw new UnsupportedOperationException("there is no console: /metrics shows what is kept");
+    throw new UnsupportedOperationException("console reporting is not supported: use /metrics");
   }
 
   private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
@@ -110,7 +110,7 @@ public final class RatisMeters extends MetricRegistries {
       return new Counter();
     }
 
-    /** Asked by nobody. */
+    /** Gauges are never read. */
     @Override
     public <T> void gauge(String name, Supplier<Supplier<T>> gauge) {}
 

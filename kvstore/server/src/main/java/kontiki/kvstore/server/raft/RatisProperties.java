@@ -13,7 +13,10 @@ import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Ratis' settings: latency, bounds of memory, and what must never be switched on. */
+/**
+ * Builds the Ratis configuration: latency tuning, memory limits, and features that must stay
+ * disabled.
+ */
 final class RatisProperties {
   private static final String SEGMENT = "16MB";
   private static final String CACHED_LOG = "24MB";
@@ -33,11 +36,11 @@ final class RatisProperties {
     elections(p, settings);
     log(p, settings);
     bounds(p, settings);
-    // Snapshots are pulled by the follower, as a checkpoint of the engine.
+    // The follower pulls snapshots itself, as storage engine checkpoints.
     Log.Appender.setInstallSnapshotEnabled(p, false);
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, false);
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(p, false);
-    // A read never goes through Ratis: its LINEARIZABLE option can answer with old values.
+    // Reads never go through Ratis, because its LINEARIZABLE option can return stale values.
     RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.DEFAULT);
     return p;
   }
@@ -54,10 +57,10 @@ final class RatisProperties {
   }
 
   private static void log(RaftProperties p, RaftSettings settings) {
-    // The commit index is learned from the leader anyway; a log entry for it costs a second sync.
+    // The commit index is learned from the leader anyway, and logging it costs a second sync.
     Log.setLogMetadataEnabled(p, false);
     Log.Appender.setWaitTimeMin(p, TimeDuration.valueOf(0, TimeUnit.MILLISECONDS));
-    // A follower gives entries to its log on the thread that they come on, not over two others.
+    // Followers append on the receiving thread, which avoids two thread handoffs.
     Log.setAppendEntriesComposeEnabled(p, false);
     Log.setUnsafeFlushEnabled(p, false);
     Log.setAsyncFlushEnabled(p, false);
@@ -71,7 +74,7 @@ final class RatisProperties {
   private static void bounds(RaftProperties p, RaftSettings settings) {
     Log.setSegmentCacheNumMax(p, CACHED_SEGMENTS);
     Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(CACHED_LOG));
-    // Must hold the largest append, with its frame.
+    // Must hold the largest append, including its framing.
     Log.setWriteBufferSize(p, SizeInBytes.valueOf(settings.maxEntryBytes() + FRAME_BYTES));
     Log.setQueueByteLimit(p, SizeInBytes.valueOf(4L * settings.maxEntryBytes()));
     Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(settings.maxEntryBytes()));
@@ -80,7 +83,8 @@ final class RatisProperties {
     RaftServerConfigKeys.RetryCache.setStatisticsExpiryTime(p, time(RETRY_CACHE));
     RaftServerConfigKeys.ThreadPool.setProxyCached(p, false);
     RaftServerConfigKeys.ThreadPool.setProxySize(p, 1);
-    // They take turns, and one that has slept for long begins with cold caches.
+    // Keep the pools small: the threads take turns, and one that has been idle for long has cold
+    // CPU caches.
     RaftServerConfigKeys.ThreadPool.setServerCached(p, false);
     RaftServerConfigKeys.ThreadPool.setServerSize(p, SERVER_THREADS);
     RaftServerConfigKeys.ThreadPool.setClientCached(p, false);

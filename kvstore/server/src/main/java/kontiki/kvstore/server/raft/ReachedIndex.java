@@ -10,12 +10,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * How far this member is known to have had the committed log on its disk. A log that ends before
- * has lost something, whatever the rest of it looks like. Noted a few times a second without a
- * sync: it may say too little, never too much. Used by one thread.
+ * Records the highest committed index known to be on this member's disk. A log that ends before it
+ * has lost entries, however intact it looks. The file is written a few times per second without a
+ * sync, so the value may be too low but never too high. Not thread-safe.
  */
 final class ReachedIndex implements AutoCloseable {
-  /** Nothing is known. */
+  /** No index has been recorded. */
   static final long NONE = -1;
 
   private static final String FORMAT = "%020d %08x\n";
@@ -33,7 +33,7 @@ final class ReachedIndex implements AutoCloseable {
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
   }
 
-  /** What was noted last; {@link #NONE} where that cannot be read. */
+  /** Returns the last recorded index, or {@link #NONE} if the file is missing or invalid. */
   static long read(Path file) throws IOException {
     if (!Files.exists(file)) {
       return NONE;
@@ -48,7 +48,7 @@ final class ReachedIndex implements AutoCloseable {
 
   void note(long index) throws IOException {
     if (index > noted) {
-      // One sector, overwritten in place: whole or as before.
+      // Overwrites a single sector in place, so the write is atomic.
       ByteBuffer line = ByteBuffer.wrap(line(index).getBytes(StandardCharsets.US_ASCII));
       while (line.hasRemaining()) {
         int unused = channel.write(line, line.position());

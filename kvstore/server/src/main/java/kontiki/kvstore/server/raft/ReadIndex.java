@@ -12,42 +12,42 @@ import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.mvcc.Outcome;
 
 /**
- * Linearizable reads that write nothing (section 6.4 of the Raft dissertation). A leader notes its
- * commit index and then asks the others for their term. Once a majority, itself included, still has
- * its own term, no other leader can have committed anything before the question: all that was
- * acknowledged anywhere before the read came is at or below the noted index. A follower asks the
- * leader for such an index. The reader waits until its own member has applied it. While the
- * membership changes, {@link Voters} says what a majority is.
+ * Implements linearizable reads without log writes (section 6.4 of the Raft dissertation). The
+ * leader records its commit index and then asks the other members for their term. If a majority,
+ * including the leader, is still in the leader's term, no other leader can have committed anything
+ * before the check. Every write acknowledged before the read arrived is then at or below the
+ * recorded index. A follower gets such an index from the leader. The read waits until the local
+ * member has applied the index. During a membership change, {@link Voters} defines the majority.
  *
- * <p>The confirmation asks {@link Cluster#termOf} anew in every round: Ratis' own linearizable
- * reads skip it for an index that was confirmed before, and so can be stale.
+ * <p>Every round calls {@link Cluster#termOf} again. Ratis's own linearizable reads skip the check
+ * for an index that was confirmed earlier, and can therefore be stale.
  *
- * <p>Safe for many threads; readers that come together share the questions.
+ * <p>Thread-safe. Concurrent reads share a round.
  */
 public final class ReadIndex {
-  /** No index could be had: there is no leader, or it could not confirm that it still leads. */
+  /** No read index is available: there is no leader, or it could not confirm its leadership. */
   static final long UNCONFIRMED = -1;
 
-  /** What the read index needs to know of the cluster. Safe for many threads. */
+  /** The cluster operations that linearizable reads need. Thread-safe. */
   interface Cluster {
     Role role();
 
-    /** By the newest configuration in this member's log. */
+    /** Returns the voters in the latest configuration in the local log. */
     Voters voters();
 
     long commitIndex();
 
-    /** The term that a member is in now; completes exceptionally where it did not say. */
+    /** Fetches a member's current term. The future fails if there is no response. */
     CompletableFuture<Long> termOf(long member);
 
-    /** Asks the leader for {@link #confirmed}; completes exceptionally where it did not say. */
+    /** Fetches {@link #confirmed} from the leader. The future fails if there is no response. */
     CompletableFuture<Long> askLeader(long leader);
   }
 
   /**
-   * @param round how long the members have to answer in one round
-   * @param retryDelay before asking again
-   * @param timeout after which a reader is refused
+   * @param round the timeout of one confirmation round
+   * @param retryDelay the delay between rounds
+   * @param timeout the time after which a read fails
    */
   public record Limits(Duration round, Duration retryDelay, Duration timeout) {}
 
@@ -71,32 +71,37 @@ public final class ReadIndex {
     this.indexes = new Rounds<>(() -> inTime(this::index));
   }
 
-  /** Completes when this member has applied everything acknowledged anywhere before this call. */
+  /**
+   * Completes when this member has applied every write that any member acknowledged before this
+   * call.
+   */
   public CompletableFuture<Outcome> barrier() {
     return attempt(System.nanoTime() + limits.timeout().toNanos());
   }
 
-  /** Whether this member has applied the entry, and all its parts have heard of it. */
+  /** Returns whether this member has applied the entry and notified all its listeners. */
   public boolean hasApplied(long index) {
     return applied.hasReached(index);
   }
 
-  /** How often a reader had to ask for an index again, or got none. */
+  /** Returns the number of attempts that did not get a read index. */
   public long slowCount() {
     return slow.sum();
   }
 
-  /** How many readers were refused because no index could be had. */
+  /** Returns the number of reads that failed because no read index was available. */
   public long failedCount() {
     return failed.sum();
   }
 
-  /** The leader's answer: an index that holds all acknowledged so far, or {@link #UNCONFIRMED}. */
+  /**
+   * Returns, on the leader, an index that covers all acknowledged writes, or {@link #UNCONFIRMED}.
+   */
   CompletableFuture<Long> confirmed() {
     return confirmations.join();
   }
 
-  /** Readers that still look for a leader are refused. */
+  /** Fails the reads that are still waiting for a leader. */
   void close() {
     closed = true;
   }
@@ -162,13 +167,14 @@ public final class ReadIndex {
       return CompletableFuture.completedFuture(UNCONFIRMED);
     }
     long index = cluster.commitIndex();
-    // Then the configuration, then the questions: see docs/decisions/0006-membership.md.
+    // The order matters: index, configuration, then term requests. See
+    // docs/decisions/0006-membership.md.
     Confirmation confirmation = new Confirmation(role, index, cluster.voters());
     confirmation.start();
     return confirmation.result;
   }
 
-  /** One round of questions to all who vote. Its members answer on any thread. */
+  /** One round of term requests to all voters. Responses may arrive on any thread. */
   private final class Confirmation {
     private final Role role;
     private final long index;

@@ -6,13 +6,13 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * A server whose port is refused has opened its log already. Ratis takes it for one that was never
- * started, closes nothing, and leaves the log locked.
+ * Cleans up a Ratis server that failed to bind its port. It has already opened its log, but Ratis
+ * treats it as never started, closes nothing and leaves the log locked.
  */
 final class RefusedStart {
   private RefusedStart() {}
 
-  /** Closes what such a server has open; does nothing to any other. */
+  /** Closes the log of a server that failed to start. Does nothing for any other server. */
   static void close(RaftServer server, RaftGroupId group) throws IOException {
     if (server.getLifeCycleState() != LifeCycle.State.NEW) {
       return;
@@ -21,7 +21,7 @@ final class RefusedStart {
     try {
       opened = server.getDivision(group);
     } catch (IOException e) {
-      // It could not be opened, and whoever started the server was told why.
+      // The log could not be opened, and the caller of start already has the error.
       return;
     }
     opened.close();

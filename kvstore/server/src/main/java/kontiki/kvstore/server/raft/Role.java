@@ -1,12 +1,12 @@
 package kontiki.kvstore.server.raft;
 
 /**
- * How a member sees the cluster at one moment.
+ * A member's view of the term and the leader at one moment.
  *
- * @param term the raft term
- * @param leader id of the leader, 0 where none is known
- * @param self this member's id
- * @param ready this member leads, and has everything that earlier leaders committed
+ * @param term the Raft term
+ * @param leader the leader's ID, or 0 if none is known
+ * @param self this member's ID
+ * @param ready whether this member is the leader and has all entries that earlier leaders committed
  */
 public record Role(long term, long leader, long self, boolean ready) {
   public boolean leads() {

@@ -6,9 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work that one run of answers for all who wait: who asks while a round runs waits for the next
- * one, which starts as soon as that ends. So an answer always comes of a round that began after it
- * was asked for. Safe for many threads.
+ * Lets concurrent callers share one run of an operation. A caller that arrives during a round waits
+ * for the next one, which starts as soon as the current one completes. A result therefore always
+ * comes from a round that started after the call. Thread-safe.
  */
 final class Rounds<T> {
   private final Supplier<CompletableFuture<T>> round;
@@ -17,13 +17,13 @@ final class Rounds<T> {
   private boolean running;
 
   /**
-   * @param round starts one; its future completes, in time, always
+   * @param round starts a round; its future must always complete in bounded time
    */
   Rounds(Supplier<CompletableFuture<T>> round) {
     this.round = round;
   }
 
-  /** What the first round gives that starts after this call. */
+  /** Returns the result of the first round that starts after this call. */
   CompletableFuture<T> join() {
     CompletableFuture<T> mine;
     lock.lock();

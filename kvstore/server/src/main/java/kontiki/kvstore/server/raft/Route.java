@@ -2,13 +2,13 @@ package kontiki.kvstore.server.raft;
 
 import java.util.concurrent.CompletableFuture;
 
-/** The way from a {@link Proposer} into the log. Safe for many threads. */
+/** Submits the entries of a {@link Proposer} to the log. Thread-safe. */
 public interface Route {
   Role role();
 
   /**
-   * Gives an entry to the leader that {@code role} names, here or at another member, if it still
-   * leads in that term. Never completes exceptionally.
+   * Submits an entry to the local or remote leader named by {@code role}, if it is still the leader
+   * in that term. The future never completes exceptionally.
    */
   CompletableFuture<Fate> submit(byte[] entry, Role role);
 }

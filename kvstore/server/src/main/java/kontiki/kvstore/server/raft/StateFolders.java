@@ -12,27 +12,27 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Where the states of a member lie: the first one in {@code db}, each that was fetched from another
- * member in a folder of its own, {@code db.1}, {@code db.2} and so on. The highest number counts. A
- * folder is whole when it gets its number, and never moves or changes hands: whoever still reads an
- * older state does not touch the newer one.
+ * Locates a member's database directories. The first is {@code db}, and each snapshot fetched from
+ * another member gets its own: {@code db.1}, {@code db.2} and so on. The highest number is current.
+ * A directory is complete when it gets its number and is never moved or reused, so readers of an
+ * older state never touch a newer one.
  */
 public final class StateFolders {
   private static final String FIRST = "db";
   private static final Pattern LATER = Pattern.compile("db\\.([1-9]\\d{0,8})");
 
-  /** What earlier versions had fetched, and would have put in the place of {@code db}. */
+  /** Where older releases kept a fetched snapshot before it replaced {@code db}. */
   private static final String UNNUMBERED = "db.new";
 
   private StateFolders() {}
 
-  /** Whether a member has stored anything there. */
+  /** Returns whether the member directory contains any state. */
   public static boolean exist(Path member) {
     return Files.isDirectory(member)
         && (Files.isDirectory(member.resolve(UNNUMBERED)) || !all(member).isEmpty());
   }
 
-  /** The folder of the state that counts; where there is none yet, that of the first. */
+  /** Returns the current state directory, or the path of the first one if there is none yet. */
   public static Path newest(Path member) throws IOException {
     Path unnumbered = member.resolve(UNNUMBERED);
     if (Files.isDirectory(unnumbered)) {
@@ -42,7 +42,7 @@ public final class StateFolders {
     return all.isEmpty() ? member.resolve(FIRST) : all.getLast();
   }
 
-  /** From now on this state counts, after a power cut too. */
+  /** Makes a complete directory the current state, atomically and durably. */
   public static void add(Path whole, Path member) throws IOException {
     List<Path> all = all(member);
     int next = all.isEmpty() ? 1 : number(all.getLast()) + 1;
@@ -50,13 +50,13 @@ public final class StateFolders {
     Directories.sync(member);
   }
 
-  /** Those that do not count any more. */
+  /** Returns the directories that have been superseded. */
   static List<Path> older(Path member) throws IOException {
     Path newest = newest(member);
     return all(member).stream().filter(folder -> !folder.equals(newest)).toList();
   }
 
-  /** By number. */
+  /** Returns the state directories, sorted by number. */
   private static List<Path> all(Path member) {
     try (Stream<Path> list = Files.list(member)) {
       return list.filter(path -> number(path) >= 0)
@@ -67,7 +67,7 @@ public final class StateFolders {
     }
   }
 
-  /** -1: another folder. */
+  /** Returns the number of a state directory, or -1 for any other path. */
   private static int number(Path folder) {
     String name = String.valueOf(folder.getFileName());
     Matcher later = LATER.matcher(name);

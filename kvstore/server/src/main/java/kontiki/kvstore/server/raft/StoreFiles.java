@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the member's state, and takes that of another one in its place. Each lies in a folder of
- * its own ({@link StateFolders}); {@code db.incoming} is being fetched. The old state stays until
- * nobody reads it any more. A crash at any point leaves one that is whole.
+ * Opens the member's store and installs snapshots from other members. Each state has its own
+ * directory ({@link StateFolders}), and {@code db.incoming} holds a download in progress. The old
+ * state is kept until its last reader is done. A crash at any point leaves a complete state.
  */
 final class StoreFiles {
   private static final Logger LOG = LoggerFactory.getLogger(StoreFiles.class);
@@ -33,8 +33,8 @@ final class StoreFiles {
   private final Consumer<? super Throwable> onDamage;
 
   /**
-   * @param written hears how long each write into the engine took
-   * @param onDamage told when files of the engine in use turn out to be damaged
+   * @param written records the latency of each storage engine write
+   * @param onDamage called if files of the open storage engine turn out to be corrupt
    */
   StoreFiles(
       Path directory,
@@ -50,7 +50,7 @@ final class StoreFiles {
     this.ids = ids;
   }
 
-  /** Deletes what a crash has left, before anything is open. */
+  /** Deletes what a crash left behind. Must be called before anything is opened. */
   void clean() throws IOException {
     Directories.delete(incoming);
     for (Path old : StateFolders.older(directory)) {
@@ -58,11 +58,11 @@ final class StoreFiles {
     }
   }
 
-  /** Opens the state that counts. */
+  /** Opens the current state. */
   MvccStore open() throws IOException {
     Path folder = StateFolders.newest(directory);
     RocksEngine engine = RocksEngine.open(folder, settings, onDamage::accept);
-    // Whoever reads last may be a thread that must not wait.
+    // The last reader may be a thread that must not block.
     var unused = engine.freed().thenRun(() -> Thread.ofVirtual().start(() -> freed(folder)));
     return new MvccStore(new TimedEngine(engine, written), ids);
   }
@@ -74,28 +74,28 @@ final class StoreFiles {
         Directories.delete(folder);
       }
     } catch (IOException | UncheckedIOException e) {
-      LOG.warn("cannot delete an old state, the next start will folder={}", folder, e);
+      LOG.warn("cannot delete an old state, will retry at the next start directory={}", folder, e);
     }
   }
 
-  /** Where {@link ReachedIndex} is kept. */
+  /** Returns the path of the {@link ReachedIndex} file. */
   static Path reached(Path directory) {
     return directory.resolve("reached");
   }
 
-  /** What the log must have, beside the engine that holds everything up to {@code applied}. */
+  /** Verifies the log, given that the storage engine holds everything up to {@code applied}. */
   void checkLog(Path log, long applied) throws IOException {
     new LogCheck(log, applied, ReachedIndex.read(reached(directory))).run();
   }
 
-  /** An empty directory for a checkpoint to be written into. */
+  /** Creates an empty directory to download a checkpoint into. */
   Path newIncoming() throws IOException {
     Directories.delete(incoming);
     Files.createDirectories(incoming);
     return incoming;
   }
 
-  /** Up to where the incoming checkpoint goes. */
+  /** Returns the last applied term and index of the downloaded checkpoint. */
   TermIndex incoming() {
     try (MvccStore fetched = new MvccStore(RocksEngine.open(incoming, settings), ids)) {
       StoreState state = fetched.state();
@@ -103,7 +103,7 @@ final class StoreFiles {
     }
   }
 
-  /** From now on the incoming checkpoint counts, and {@link #open} opens it. */
+  /** Makes the downloaded checkpoint the current state, which {@link #open} then opens. */
   void adopt() throws IOException {
     Failpoints.pass(Failpoint.RAFT_BEFORE_SAVE_SNAP);
     StateFolders.add(incoming, directory);

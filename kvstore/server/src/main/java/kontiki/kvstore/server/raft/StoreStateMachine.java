@@ -39,9 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' view of the {@link MvccStore}. Ratis calls {@link #applyTransaction} in log order on one
- * thread; each call is one engine write, and answers the clients that wait at this member. What the
- * engine has flushed is the snapshot: nothing is written twice.
+ * Adapts the {@link MvccStore} to Ratis. Ratis calls {@link #applyTransaction} in log order on one
+ * thread. Each call is one storage engine write, and completes the requests waiting on this member.
+ * The flushed storage engine state serves as the Raft snapshot, so nothing is written twice.
  */
 final class StoreStateMachine extends BaseStateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(StoreStateMachine.class);
@@ -54,19 +54,19 @@ final class StoreStateMachine extends BaseStateMachine {
   private final BiFunction<Long, StoreFiles, CompletableFuture<TermIndex>> fetch;
   private volatile @Nullable MvccStore store;
   private volatile @Nullable Path log;
-  // From its start until it closes on purpose: then whatever ends it is a fault.
+  // True from startup until a deliberate shutdown. While it is true, any stop is a fault.
   private volatile boolean serving;
-  // The state of another member that lies ready, and whether it is to take the place of this one's.
+  // The position of a downloaded snapshot, and whether it should replace the local state.
   private volatile @Nullable TermIndex fetched;
   private volatile boolean replaces;
   private volatile CompletableFuture<Void> replaced = CompletableFuture.completedFuture(null);
-  // What the engine has on disk, and what of it Ratis was told: it takes no snapshot of what it
-  // believes to have one of.
+  // The position flushed to disk, and the position reported to Ratis. They are separate because
+  // Ratis skips a snapshot that it considers already taken.
   private volatile TermIndex flushed = TermIndex.valueOf(0, -1);
   private volatile TermIndex snapshot = flushed;
 
   /**
-   * @param fetch copies the state of the member with that id
+   * @param fetch downloads a snapshot from the member with the given ID
    */
   StoreStateMachine(
       StoreFiles files,
@@ -149,7 +149,10 @@ final class StoreStateMachine extends BaseStateMachine {
     void run() throws IOException;
   }
 
-  /** Where the state machine throws, Ratis stops its part and says nothing: the member must end. */
+  /**
+   * Runs a step and reports any failure as a fault, so that the member exits. Ratis would just stop
+   * silently.
+   */
   private void orEnd(Step step) {
     try {
       step.run();
@@ -182,14 +185,14 @@ final class StoreStateMachine extends BaseStateMachine {
     Failpoints.pass(Failpoint.AFTER_ACKNOWLEDGE);
   }
 
-  /** Ratis is about to sync its log up to here. */
+  /** Called before Ratis syncs its log up to this index. */
   @Override
   public CompletableFuture<Void> flush(long logIndex) {
     Failpoints.pass(Failpoint.RAFT_BEFORE_SAVE);
     return super.flush(logIndex);
   }
 
-  /** Called for log positions that hold Ratis' own entries. */
+  /** Called for Ratis-internal log entries. */
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     commits.moved();
@@ -209,16 +212,16 @@ final class StoreStateMachine extends BaseStateMachine {
     if (!member.getPeerId().equals(leader)) {
       listener.notLeading();
     } else {
-      // It voted for itself, and is about to act on that.
+      // This member voted for itself and is about to act as the leader.
       syncVote();
     }
     proposer.wake();
   }
 
   /**
-   * Makes this member's vote survive a power cut. Ratis writes it into a new file and renames that,
-   * and does not sync the directory: the old file could come back, and the member vote twice in one
-   * term.
+   * Makes this member's vote durable. Ratis writes the vote to a new file and renames it, but does
+   * not sync the directory. After a power failure the old file could reappear, and the member could
+   * vote twice in one term.
    */
   void syncVote() {
     Path directory = Objects.requireNonNull(log);
@@ -236,15 +239,15 @@ final class StoreStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Ratis does not say it when it cannot begin a new file: only the next entry fails, with what it
-   * throws for entries that cannot be read, too.
+   * Handles a log failure. Ratis does not report a failure to start a new segment. Only the next
+   * entry fails, with the same exception as for an unreadable entry.
    *
-   * @param failedEntry could not be written
+   * @param failedEntry the entry that could not be written
    */
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
     if (failedEntry == null && cause instanceof RaftLogIOException) {
-      // An entry could not be read again: it was deleted meanwhile, or its file is damaged.
+      // An entry could not be read back: it has been purged, or its segment is corrupt.
       Thread.ofVirtual().start(this::lookForDamage);
       return;
     }
@@ -261,7 +264,8 @@ final class StoreStateMachine extends BaseStateMachine {
       StartException damage = LogCheck.damage(Objects.requireNonNull(log));
       fault(
           damage == null
-              ? new IllegalStateException("raft has stopped; its log says why")
+              ? new IllegalStateException(
+                  "raft has stopped; see the earlier log messages for the cause")
               : damage);
     }
   }
@@ -273,12 +277,12 @@ final class StoreStateMachine extends BaseStateMachine {
     }
   }
 
-  /** From now on it is no fault when Ratis stops. */
+  /** Marks the shutdown as deliberate, so that Ratis stopping is not a fault. */
   void closing() {
     serving = false;
   }
 
-  /** Flushes the engine; returns the last index that is on disk for good. */
+  /** Flushes the storage engine and returns the last durable position. */
   TermIndex flush() {
     MvccStore open = store();
     StoreState state = open.state();
@@ -287,7 +291,7 @@ final class StoreStateMachine extends BaseStateMachine {
     Failpoints.pass(Failpoint.AFTER_FLUSH);
     TermIndex now = TermIndex.valueOf(state.appliedTerm(), state.appliedIndex());
     synchronized (this) {
-      // Another member's state may have taken the place of this one meanwhile.
+      // A snapshot may have been installed in the meantime.
       if (now.compareTo(flushed) > 0) {
         flushed = now;
       }
@@ -295,7 +299,7 @@ final class StoreStateMachine extends BaseStateMachine {
     return now;
   }
 
-  /** What {@link #flush} has made durable: Ratis may cut its log up to here. */
+  /** Returns the index that {@link #flush} has made durable. Ratis may purge its log up to it. */
   @Override
   public long takeSnapshot() {
     Failpoints.pass(Failpoint.RAFT_BEFORE_PURGE);
@@ -327,8 +331,9 @@ final class StoreStateMachine extends BaseStateMachine {
     long leader =
         Long.parseUnsignedLong(
             role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8(), 16);
-    LOG.info("state is behind the leader's log, fetching first={}", firstInLog.getIndex());
-    // Ratis would forget the second of two states where the first is not in use yet.
+    LOG.info("behind the leader's log, fetching a snapshot first={}", firstInLog.getIndex());
+    // Wait for the previous install. Ratis would drop a second snapshot while the first is not
+    // installed yet.
     return replaced
         .thenCompose(_ -> fetch.apply(leader, files))
         .thenApply(state -> {
@@ -338,8 +343,9 @@ final class StoreStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Ratis is about to cut its log where the fetched state ends: from here on that one counts. Ratis
-   * may come back to it long after it was fetched, when this member has gone further by its log.
+   * Makes the fetched snapshot the current state, because Ratis is about to purge its log up to it.
+   * Ratis may call this long after the download, when this member has already advanced further
+   * through its log.
    */
   @Override
   public void pause() {
@@ -357,7 +363,7 @@ final class StoreStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Goes on with the state that counts. Runs on the thread that applies. */
+  /** Resumes with the current state. Runs on the apply thread. */
   @Override
   public void reinitialize() {
     orEnd(replaces ? this::replace : this::keep);
@@ -366,7 +372,7 @@ final class StoreStateMachine extends BaseStateMachine {
     replaced.complete(null);
   }
 
-  /** The old state stays good for those who read it. */
+  /** Switches to the fetched snapshot. The old state remains valid for its readers. */
   private void replace() throws IOException {
     Failpoints.pass(Failpoint.RAFT_BEFORE_APPLY_SNAP);
     MvccStore old = store();
@@ -374,16 +380,21 @@ final class StoreStateMachine extends BaseStateMachine {
     Failpoints.pass(Failpoint.RAFT_AFTER_APPLY_SNAP);
     old.close();
     proposer.stateReplaced();
-    LOG.info("state fetched from the leader is in use index={}", flushed.getIndex());
+    LOG.info("installed a snapshot from the leader index={}", flushed.getIndex());
   }
 
-  /** Ratis goes on behind what it takes for the newest snapshot. */
+  /**
+   * Flushes the local state instead, because Ratis resumes after what it sees as the latest
+   * snapshot.
+   */
   private void keep() {
     snapshot = flush();
-    LOG.info("the state that was fetched is older than this member's index={}", flushed.getIndex());
+    LOG.info(
+        "ignoring a fetched snapshot that is older than the local state index={}",
+        flushed.getIndex());
   }
 
-  /** Ratis closes the state machine, too, when its own part has failed. */
+  /** Ratis also closes the state machine when Ratis itself has failed. */
   @Override
   public void close() {
     stopped();

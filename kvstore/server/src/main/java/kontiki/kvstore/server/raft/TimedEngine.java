@@ -7,9 +7,9 @@ import kontiki.kvstore.mvcc.WriteSet;
 import kontiki.kvstore.server.telemetry.Histogram;
 
 /**
- * An engine whose writes are timed.
+ * A storage engine wrapper that measures write latency.
  *
- * @param writes hears how long each took
+ * @param writes records the duration of each write
  */
 record TimedEngine(Engine engine, Histogram writes) implements Engine {
   @Override

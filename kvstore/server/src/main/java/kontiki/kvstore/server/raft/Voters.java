@@ -6,14 +6,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Who decides: a majority of the members that vote and, while the membership changes, a majority of
- * those that voted before as well.
+ * Defines the quorum: a majority of the current voters and, during a membership change, also a
+ * majority of the previous voters.
  *
- * @param current ids
- * @param previous ids; empty where no change is under way
+ * @param current the IDs of the current voters
+ * @param previous the IDs of the previous voters; empty if no change is in progress
  */
 record Voters(List<Long> current, List<Long> previous) {
-  /** Nobody changes anything. */
+  /** Returns a configuration with no change in progress. */
   static Voters stable(Collection<Long> ids) {
     return new Voters(List.copyOf(ids), List.of());
   }
@@ -24,7 +24,9 @@ record Voters(List<Long> current, List<Long> previous) {
     return all;
   }
 
-  /** Whether no decision can be made without one of {@code ids}. */
+  /**
+   * Returns whether {@code ids} form a quorum, so that no decision can be made without one of them.
+   */
   boolean isQuorum(Set<Long> ids) {
     return isMajority(current, ids) && (previous.isEmpty() || isMajority(previous, ids));
   }

@@ -7,17 +7,17 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 
 /**
- * Counts the bytes that were written to this member's log. Looks at the entries that were synced
- * since the last time: often enough, or they have left Ratis' memory. Safe for many threads.
+ * Counts the bytes written to the local Raft log by reading the entries synced since the previous
+ * call. Must be called often, before Ratis evicts those entries from its cache. Thread-safe.
  */
 final class WrittenLog {
-  /** Of an entry: its checksum. */
+  /** The size of the checksum of each entry. */
   private static final int CHECKSUM_BYTES = 4;
 
   private long last = Long.MIN_VALUE;
   private long bytes;
 
-  /** Bytes since the first call. */
+  /** Returns the bytes written since the first call. */
   synchronized long bytes(RaftLog log) {
     long synced = log.getFlushIndex();
     if (last == Long.MIN_VALUE) {
@@ -26,13 +26,14 @@ final class WrittenLog {
     try {
       for (long index = last + 1; index <= synced; index++) {
         LogEntryProto entry = log.get(index);
-        // Null: purged already, as only a member that fetches a whole state does.
+        // Null means already purged, which happens only on a member that installs a snapshot.
         bytes += entry == null ? 0 : bytes(entry);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot count the bytes of the log", e);
+      throw new UncheckedIOException("cannot count the bytes written to the raft log", e);
     }
-    // Less than before where the end of the log was replaced: that is written once more.
+    // The index decreases if the tail of the log was replaced, and those entries are then counted
+    // again.
     last = synced;
     return bytes;
   }

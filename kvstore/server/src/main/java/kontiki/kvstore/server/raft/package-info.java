@@ -1,4 +1,7 @@
-/** Replication: Ratis, batched proposals, barriers for reads, messages between members. */
+/**
+ * Raft replication with Ratis: the node, its state machine, leader failover and non-Raft peer
+ * requests.
+ */
 @NullMarked
 package kontiki.kvstore.server.raft;
 

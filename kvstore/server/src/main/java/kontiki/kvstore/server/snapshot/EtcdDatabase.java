@@ -22,9 +22,9 @@ import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.mvcc.StoreView;
 
 /**
- * Writes a view of the store as etcd's database, which etcd 3.4 and later restore and open. The
- * storage version is left out, so that each reads it as what it can migrate from. Buckets and forms
- * of keys are those of etcd's server/storage/schema.
+ * Writes a view of the store as an etcd database that etcd 3.4 and later can restore and open. The
+ * storage version is omitted, so that each etcd version treats it as a format it can migrate from.
+ * Buckets and key formats follow etcd's server/storage/schema.
  */
 final class EtcdDatabase {
   private static final byte[] NOTHING = new byte[0];
@@ -36,7 +36,7 @@ final class EtcdDatabase {
   }
 
   /**
-   * @param file empty
+   * @param file an empty file
    */
   static void write(StoreView view, List<Member> members, FileChannel file) throws IOException {
     EtcdDatabase database = new EtcdDatabase(file);
@@ -102,7 +102,7 @@ final class EtcdDatabase {
     }
   }
 
-  /** A leasepb.Lease: ID is field 1, TTL field 2. */
+  /** Encodes a leasepb.Lease: ID is field 1, TTL is field 2. */
   private static byte[] lease(LeaseTable.Lease lease) throws IOException {
     byte[] bytes =
         new byte

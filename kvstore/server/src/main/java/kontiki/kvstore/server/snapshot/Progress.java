@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says every few seconds how much of a large database is read. Used by one thread. */
+/** Logs every few seconds how much of a large database has been read. Not thread-safe. */
 final class Progress {
   private static final Logger LOG = LoggerFactory.getLogger(Progress.class);
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -17,7 +17,7 @@ final class Progress {
   private long saidNanos = System.nanoTime();
 
   /**
-   * @param fileBytes of which some may be free
+   * @param fileBytes the file size, which may include free pages
    */
   Progress(Path file, long fileBytes) {
     this.file = file;
@@ -30,7 +30,7 @@ final class Progress {
     if (System.nanoTime() - saidNanos > PAUSE_NANOS) {
       saidNanos = System.nanoTime();
       LOG.info(
-          "reading the database file={} versions={} mib={} of_at_most={}",
+          "reading the database file={} versions={} mib={} max_mib={}",
           file,
           versions,
           readBytes >> 20,

@@ -15,7 +15,7 @@ import kontiki.kvstore.api.pb.Event;
 import kontiki.kvstore.mvcc.HistoryImport;
 import kontiki.kvstore.mvcc.HistoryRecord;
 
-/** The changes of a backup, from its snapshot to the state that is wanted. Used once. */
+/** Replays the changes in a backup, from its snapshot up to the target revision. Single use. */
 final class Replay {
   private final Backup.Point point;
   private final HistoryImport history;
@@ -29,7 +29,7 @@ final class Replay {
   private long timeMillis;
 
   /**
-   * @param users of the snapshot
+   * @param users the users and roles in the snapshot
    */
   Replay(Backup.Point point, HistoryImport history, BackupAuth users) {
     this.point = point;
@@ -38,7 +38,7 @@ final class Replay {
   }
 
   /**
-   * @throws BackupException the backup is damaged before the revision that is wanted
+   * @throws BackupException if the backup is corrupt before the target revision
    */
   Restore.Changed run() throws IOException {
     whole = point.chain().first().getRevision();
@@ -49,9 +49,9 @@ final class Replay {
       if (whole < point.revision()) {
         throw damage;
       }
-      // Users and roles are recorded a moment after they have changed.
+      // Changes to users and roles are recorded with a short delay.
       missing.add(
-          "%s. Users and roles are those that were recorded until %s: later changes of them are missing"
+          "%s. Users and roles are restored as recorded until %s: later changes to them are missing"
               .formatted(damage.getMessage(), Instant.ofEpochMilli(timeMillis)));
     }
     history.missingLeases(id -> leases.getOrDefault(id, Restore.UNKNOWN_TTL_SECONDS));
@@ -88,7 +88,7 @@ final class Replay {
         && since < point.untilMillis()
         && changed.getTimeMillis() - since > Backup.PRECISION.toMillis()) {
       missing.add(
-          "users and roles changed between %s and %s, while the backup did not hear from the store: they are restored as they were before"
+          "users and roles changed between %s and %s, while the backup was disconnected from the store: they are restored as they were before"
               .formatted(
                   Instant.ofEpochMilli(since), Instant.ofEpochMilli(changed.getTimeMillis())));
     }

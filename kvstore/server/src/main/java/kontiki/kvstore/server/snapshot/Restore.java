@@ -24,61 +24,61 @@ import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.StartException;
 
 /**
- * Makes the engine of a new member out of a snapshot that this store or etcd gave. Every member of
- * a new cluster must be restored from the same file. Members, alarms and downgrades of the old
- * cluster are left behind.
+ * Builds the database of a new member from a snapshot taken by this store or by etcd. All members
+ * of a new cluster must be restored from the same file. The old cluster's members, alarms and
+ * downgrade state are not restored.
  */
 public final class Restore {
   /**
-   * The raft position that stands for the restored state. It is not the first, so that a member
-   * with an empty disk fetches the state of another instead of beginning with the log.
+   * The Raft position of the restored state. It is not the first position, so that a member with an
+   * empty disk fetches a snapshot instead of replaying the log.
    */
   static final long INDEX = 1;
 
   static final long TERM = 1;
 
-  /** Of a lease that had ended before the backup could ask how long it lives. */
+  /** The TTL for a lease that expired or was revoked before the backup could read its TTL. */
   static final long UNKNOWN_TTL_SECONDS = 60;
 
   private Restore() {}
 
   /**
-   * How to restore.
+   * Restore options.
    *
-   * @param bump added to the newest revision, below which all then counts as compacted: so no
-   *     client sees a revision twice with another meaning; 0: revisions are as in the file
-   * @param checkDigest whether the file must end with its SHA-256, as a saved snapshot does and a
-   *     copied database does not
+   * @param bump added to the latest revision, with all earlier revisions marked compacted, so that
+   *     no client sees a revision reused; 0 keeps the revisions in the file
+   * @param checkDigest whether the file must end with its SHA-256, which a saved snapshot does and
+   *     a copied database does not
    */
   public record Options(long bump, boolean checkDigest) {}
 
   /**
-   * What was restored.
+   * The result of a restore.
    *
-   * @param revision of the new store
-   * @param versions that were read
-   * @param missing what is not as it was, or may not be, a sentence each
+   * @param revision the revision of the new store
+   * @param versions the number of key versions read
+   * @param missing warnings about data that may not have been restored exactly, one sentence each
    */
   public record Summary(long revision, long versions, List<String> missing) {}
 
   /**
-   * Fills {@code engineDirectory}, which must not exist.
+   * Restores a snapshot into {@code engineDirectory}, which must not exist.
    *
-   * @param revision whose state is wanted; {@link Long#MAX_VALUE}: the newest
-   * @throws StartException the file cannot be restored; says why
+   * @param revision the revision to restore, or {@link Long#MAX_VALUE} for the latest
+   * @throws StartException if the file cannot be restored; the message says why
    */
   public static Summary run(Path snapshot, long revision, Path engineDirectory, Options options)
       throws IOException {
     return run(snapshot, revision, Restore::nothing, engineDirectory, options);
   }
 
-  /** The newest state of a snapshot. */
+  /** Restores the latest revision of a snapshot. */
   public static Summary run(Path snapshot, Path engineDirectory, Options options)
       throws IOException {
     return run(snapshot, Long.MAX_VALUE, engineDirectory, options);
   }
 
-  /** The same from a backup. */
+  /** Restores a point in a backup. */
   public static Summary run(Backup.Point point, Path engineDirectory, Options options)
       throws IOException {
     Changes changes =
@@ -88,19 +88,19 @@ public final class Restore {
     return run(point.chain().base(), point.revision(), changes, engineDirectory, options);
   }
 
-  /** What follows the snapshot. */
+  /** Replays the changes made after the snapshot. */
   @FunctionalInterface
   private interface Changes {
     /**
-     * @param users of the snapshot
+     * @param users the users and roles in the snapshot
      */
     Changed replay(HistoryImport history, BackupAuth users) throws IOException;
   }
 
   /**
-   * What there is after the changes.
+   * The result of replaying the changes.
    *
-   * @param versions that they added
+   * @param versions the number of key versions added
    * @param missing see {@link Summary}
    */
   record Changed(BackupAuth users, long versions, List<String> missing) {}
@@ -124,7 +124,10 @@ public final class Restore {
     }
   }
 
-  /** A lease may have ended between the revision that is wanted and the snapshot. */
+  /**
+   * Replays nothing, but recreates leases that were revoked between the target revision and the
+   * snapshot.
+   */
   private static Changed nothing(HistoryImport history, BackupAuth users) {
     history.missingLeases(_ -> UNKNOWN_TTL_SECONDS);
     return new Changed(users, 0, List.of());
@@ -134,7 +137,7 @@ public final class Restore {
     try {
       BoltReader reader = new BoltReader(file);
       if (!reader.buckets().contains("key")) {
-        throw new StartException(snapshot + " is a database, but not etcd's: it has no keys");
+        throw new StartException(snapshot + " is not an etcd database: it has no key bucket");
       }
       return reader;
     } catch (IOException e) {
@@ -154,7 +157,7 @@ public final class Restore {
         Math.max(meta(reader, "scheduledCompactRev"), meta(reader, "finishedCompactRev"));
     if (wanted < compactRevision) {
       throw new StartException(
-          "revision %d is not in the snapshot: its store had compacted all before %d"
+          "revision %d is not in the snapshot: the store was compacted at revision %d"
               .formatted(wanted, compactRevision));
     }
     reader.forEach(
@@ -168,26 +171,28 @@ public final class Restore {
     reader.forEach("lease", (_, lease) -> history.lease(lease(lease)));
     Changed changed = changes.replay(history, BackupUsers.read(reader));
     BackupAuth users = changed.users();
-    // A store that has them switched on stays locked.
+    // If authentication was enabled, it stays enabled.
     history.auth(
         users.getEnabled(), users.getRevision(), users.getUsersList(), users.getRolesList());
     long reached = Math.max(history.revision(), compactRevision);
     if (wanted != Long.MAX_VALUE && reached < wanted) {
       throw new StartException(
-          "revision " + wanted + " is not there yet: the newest is " + reached);
+          "revision " + wanted + " is a future revision: the latest is " + reached);
     }
     long revision = reached + options.bump();
     history.finish(revision, options.bump() > 0 ? revision : compactRevision, INDEX, TERM);
     return new Summary(revision, progress.versions() + changed.versions(), changed.missing());
   }
 
-  /** The number in the bucket of that name; -1 where there is none. */
+  /** Returns the number under the given key in the meta bucket, or -1 if there is none. */
   private static long meta(BoltReader reader, String name) throws IOException {
     byte[] found = value(reader, "meta", name);
     return found.length >= Long.BYTES ? ByteBuffer.wrap(found).getLong() : -1;
   }
 
-  /** A leasepb.Lease: ID is field 1, TTL field 2. What remained of it starts anew. */
+  /**
+   * Decodes a leasepb.Lease: ID is field 1, TTL is field 2. The lease restarts with its full TTL.
+   */
   private static LeaseTable.Lease lease(byte[] bytes) throws IOException {
     CodedInputStream fields = CodedInputStream.newInstance(bytes);
     long id = 0;
@@ -204,7 +209,7 @@ public final class Restore {
     return new LeaseTable.Lease(id, ttl);
   }
 
-  /** Empty where there is none. */
+  /** Returns the value of a key, or an empty array if there is none. */
   private static byte[] value(BoltReader reader, String bucket, String name) throws IOException {
     byte[][] found = {new byte[0]};
     byte[] wanted = name.getBytes(StandardCharsets.US_ASCII);
@@ -226,8 +231,8 @@ public final class Restore {
       case MISSING ->
           throw new StartException(
               snapshot
-                  + " does not end with a checksum: it is cut off, or a copied database; restore"
-                  + " the latter with --skip-hash-check");
+                  + " does not end with a checksum: it is truncated or a copied database; restore a"
+                  + " copied database with --skip-hash-check");
       case WRONG ->
           throw new StartException(
               snapshot

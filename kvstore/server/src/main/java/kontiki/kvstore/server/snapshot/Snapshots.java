@@ -15,18 +15,18 @@ import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.StoreView;
 
 /**
- * Makes snapshot files for clients, in a directory of its own: a bbolt file's first page names its
- * last, so it must be whole before its first byte is sent. The store serves on meanwhile. Safe for
- * many threads.
+ * Creates snapshot files for clients in a dedicated directory. The first page of a bbolt file
+ * refers to its last, so the file must be complete before any of it is sent. The store keeps
+ * serving meanwhile. Thread-safe.
  */
 public final class Snapshots {
-  /** So many clients take one at a time; each takes as much disk as the data. */
+  /** The maximum number of concurrent snapshots. Each uses as much disk space as the data. */
   static final int MAX_AT_ONCE = 2;
 
   private final Path directory;
   private final Semaphore free = new Semaphore(MAX_AT_ONCE);
 
-  /** A crashed member's leftovers in {@code directory} are removed. */
+  /** Removes anything that a crash left in {@code directory}. */
   public Snapshots(Path directory) throws IOException {
     this.directory = directory;
     Files.createDirectories(directory);
@@ -38,9 +38,9 @@ public final class Snapshots {
   }
 
   /**
-   * Writes the view into a file that vanishes when the channel is closed. Blocks.
+   * Writes the view to a file that is deleted when its channel is closed. Blocks.
    *
-   * @throws RefusedException too many are being taken
+   * @throws RefusedException if too many snapshots are in progress
    */
   public Snapshot take(StoreView view, List<Member> members) throws IOException {
     if (!free.tryAcquire()) {
@@ -67,9 +67,9 @@ public final class Snapshots {
   }
 
   /**
-   * One snapshot; its holder closes it once.
+   * A snapshot file. The caller must close it exactly once.
    *
-   * @param size bytes
+   * @param size the size in bytes
    */
   public record Snapshot(FileChannel file, long size, Semaphore free) implements AutoCloseable {
     @Override

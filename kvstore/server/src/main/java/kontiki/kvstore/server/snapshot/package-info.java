@@ -1,4 +1,4 @@
-/** The store's state as a file that etcd's tools restore. */
+/** Saves and restores snapshots in etcd's file format. */
 @NullMarked
 package kontiki.kvstore.server.snapshot;
 

@@ -32,8 +32,8 @@ import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Identity;
 
 /**
- * Reads what etcd 3.4 to 3.6 put into an entry: an InternalRaftRequest, of which one field is set
- * beside the id and the header, a ConfChange, or a Request of API version 2. Pure.
+ * Parses the Raft entries of etcd 3.4 to 3.6: an InternalRaftRequest (with one field set besides
+ * the ID and header), a ConfChange, or a v2 API Request. Has no side effects.
  */
 final class EntryReader {
   private static final Pattern MEMBER_ATTRIBUTES =
@@ -41,23 +41,26 @@ final class EntryReader {
   private static final String VERSION_2_KEYS = "/1";
   private static final Logged NOTHING = new Logged.Nothing();
 
-  /** The first byte of a nested Request: its id. Of one that is not nested a verb stands there. */
+  /**
+   * The first byte of a nested Request, which is the tag of its ID. A top-level Request has its
+   * method in this position.
+   */
   private static final int NESTED = 1 << 3;
 
   private EntryReader() {}
 
   /**
-   * @throws IOException the entry has another form, or asks for something that is not known here
+   * @throws IOException if the entry is malformed or contains an unsupported request
    */
   static Logged read(RaftEntry entry) throws IOException {
     try {
       return switch (entry.type()) {
         case RaftEntry.NORMAL -> entry.data().isEmpty() ? NOTHING : request(entry.data());
         case RaftEntry.CHANGE_OF_MEMBERS -> changeOfMembers(entry.data());
-        default -> throw new IOException("it has type " + entry.type());
+        default -> throw new IOException("unknown entry type " + entry.type());
       };
     } catch (JsonParseException e) {
-      throw new IOException("it has a member in another form", e);
+      throw new IOException("malformed member JSON", e);
     }
   }
 
@@ -116,8 +119,7 @@ final class EntryReader {
           new Logged.OfData(new Command.LeaseRevoke(LeaseRevokeRequest.parseFrom(value).getID()));
       case 10 -> alarm(AlarmRequest.parseFrom(value));
       case 1301 -> introduction(value);
-      // A range, the rest of a lease's time, logins, questions about users; the cluster's version,
-      // and a downgrade.
+      // Ranges, lease checkpoints, logins, auth queries, the cluster version and downgrades.
       case 3, 11, 1012, 1013, 1102, 1106, 1107, 1202, 1300, 1302, 9900 -> NOTHING;
       default -> new Logged.OfData(new Command.Auth(users(field, value)));
     };
@@ -139,7 +141,7 @@ final class EntryReader {
           new AuthCommand.RoleGrantPermission(AuthRoleGrantPermissionRequest.parseFrom(value));
       case 1204 ->
           new AuthCommand.RoleRevokePermission(AuthRoleRevokePermissionRequest.parseFrom(value));
-      default -> throw new IOException("it asks for something that no etcd up to 3.6 knows");
+      default -> throw new IOException("the request type is unknown to etcd 3.6 and earlier");
     };
   }
 
@@ -155,7 +157,10 @@ final class EntryReader {
             new Command.SetAlarm(alarm, request.getAction() == AlarmRequest.AlarmAction.ACTIVATE));
   }
 
-  /** A ClusterMemberAttrSetRequest: id, and attributes with name and client URLs. */
+  /**
+   * Parses a ClusterMemberAttrSetRequest: the member ID, and attributes with the name and client
+   * URLs.
+   */
   private static Logged introduction(ByteString request) throws IOException {
     CodedInputStream fields = request.newCodedInput();
     Member.Builder said = Member.newBuilder();
@@ -183,7 +188,7 @@ final class EntryReader {
     }
   }
 
-  /** etcd up to 3.5 says in a Request of version 2 where its clients find it. */
+  /** Parses a v2 Request, which etcd up to 3.5 uses to publish a member's client URLs. */
   private static Logged version2(ByteString request) throws IOException {
     CodedInputStream fields = request.newCodedInput();
     String verb = "";
@@ -213,7 +218,9 @@ final class EntryReader {
         : NOTHING;
   }
 
-  /** A ConfChange: kind is field 2, the member's id field 3, the member as JSON field 4. */
+  /**
+   * Parses a ConfChange: the type is field 2, the member ID field 3 and the member's JSON field 4.
+   */
   private static Logged changeOfMembers(ByteString change) throws IOException {
     CodedInputStream fields = change.newCodedInput();
     int kind = 0;
@@ -240,7 +247,7 @@ final class EntryReader {
               ? new Logged.MemberPromoted(id)
               : new Logged.MemberAdded(member);
       case 2 -> new Logged.MemberMoved(id, member.getPeerURLsList());
-      default -> throw new IOException("it changes members in a way that is not known here");
+      default -> throw new IOException("unknown membership change type");
     };
   }
 }

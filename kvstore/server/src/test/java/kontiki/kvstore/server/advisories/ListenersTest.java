@@ -54,7 +54,7 @@ class ListenersTest {
     pki(pki, "issue", "store-client", "eve", "--out", directory.toString());
     revoked = TlsIdentity.load(directory.resolve("eve.crt"), directory.resolve("eve.key"), ca);
     pki(pki, "revoke", "store-client/eve");
-    // Moved, so that only --client-crl-file names it.
+    // The CRL is moved so that it is found only through --client-crl-file.
     Path crl = Files.move(Revocations.beside(ca), directory.resolve("client.crl"));
     Path data = Files.createDirectory(directory.resolve("m1"));
     Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxrwxrwx"));

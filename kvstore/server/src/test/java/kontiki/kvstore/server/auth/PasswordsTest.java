@@ -23,7 +23,7 @@ class PasswordsTest {
 
   @Test
   void etcdsHashesAreGood() {
-    // Made by golang.org/x/crypto/bcrypt, from its own tests.
+    // Taken from the tests of golang.org/x/crypto/bcrypt.
     ByteString go =
         ByteString.copyFromUtf8("$2a$10$XajjQvNhvvRt5GSeFk1xFeyqRrsxkhBkUiQeg0dt.wU1qD4aFDcga");
     assertThat(passwords.matches(go, "allmine")).isTrue();

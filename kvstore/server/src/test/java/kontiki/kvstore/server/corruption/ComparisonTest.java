@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import kontiki.kvstore.mvcc.Checksum;
 import org.junit.jupiter.api.Test;
 
-/** Who is named, by what how many members have. */
+/** Tests which members are reported as corrupt, depending on how many share each hash. */
 class ComparisonTest {
   @Test
   void whoDiffersFromAMajorityIsNamed() {
@@ -32,7 +32,7 @@ class ComparisonTest {
     assertThat(of(5, 7, 7, 8, 7).corrupt()).containsExactly(3L);
   }
 
-  /** Members 1, 2 and so on have these hashes. */
+  /** Assigns the given hashes to members 1, 2 and so on. */
   private static Comparison of(int members, int... hashes) {
     TreeMap<Long, Checksum> checksums = new TreeMap<>();
     for (int hash : hashes) {

@@ -52,7 +52,10 @@ class CompactionTest {
     }
   }
 
-  /** With one key that was written so many times, and compacted at the last but one. */
+  /**
+   * Creates a store with one key written the given number of times, compacted at the second-to-last
+   * revision.
+   */
   private MvccStore store(String name, int revision) {
     MvccStore store =
         new MvccStore(RocksEngine.open(directory.resolve(name), RocksSettings.TINY), IDS);

@@ -11,7 +11,7 @@ class LineBudgetTest {
   @Test
   void aFloodIsCountedAndTheNextLineSaysSo() {
     LineBudget budget = new LineBudget(2);
-    long start = Long.MAX_VALUE - SECOND; // the counter may wrap around at any time
+    long start = Long.MAX_VALUE - SECOND; // The counter may wrap around at any time.
     assertThat(budget.take(start)).isZero();
     assertThat(budget.take(start + 1)).isZero();
     assertThat(budget.take(start + 2)).isEqualTo(-1);

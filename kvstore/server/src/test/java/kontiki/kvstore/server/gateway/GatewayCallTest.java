@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A call whose server is never ready, as far as the client hears. */
+/** Tests a call whose server never signals readiness to the client. */
 class GatewayCallTest {
   private final List<Object> sent = new ArrayList<>();
 

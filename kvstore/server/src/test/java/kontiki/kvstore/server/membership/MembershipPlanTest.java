@@ -9,7 +9,10 @@ import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.server.raft.RaftGroupView;
 import org.junit.jupiter.api.Test;
 
-/** What a leader does next, from every kind of difference between the table and raft. */
+/**
+ * Tests the leader's next step for each kind of difference between the member table and the Raft
+ * configuration.
+ */
 class MembershipPlanTest {
   private static final long SELF = 1;
 

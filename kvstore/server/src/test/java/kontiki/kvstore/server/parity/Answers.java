@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Answers as one line of text, without the names by which servers differ. */
+/** Formats a response as one line of text, omitting the IDs that differ between servers. */
 final class Answers {
   private static final Set<String> IDS = Set.of("cluster_id", "member_id", "raft_term");
 
   private Answers() {}
 
   /**
-   * @param hidden fields that are left out too, at any depth
+   * @param hidden additional fields to omit, at any depth
    */
   static String text(Message message, String... hidden) {
     return TextFormat.printer()

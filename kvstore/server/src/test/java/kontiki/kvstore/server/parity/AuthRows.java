@@ -6,7 +6,9 @@ import io.grpc.Metadata;
 import java.util.List;
 import kontiki.kvstore.api.pb.AuthenticateResponse;
 
-/** Users and roles: codes and texts. What etcdctl prints of them is compared in another test. */
+/**
+ * Parity checks for the codes and messages of the auth API. Another test compares etcdctl's output.
+ */
 final class AuthRows {
   private static final String COMMANDS = "AuthParityTest.everyAnswerIsEtcds";
 
@@ -42,7 +44,7 @@ final class AuthRows {
     talk.ask("UserGrantRole user:'root' role:'root'");
     talk.ask("AuthEnable");
     talk.ask("AuthEnable");
-    // Without a token, this client is who its certificate names: root.
+    // Without a token, this client is authenticated by its certificate, as root.
     talk.ask("UserDelete name:'root'");
     talk.ask("UserRevokeRole name:'root' role:'root'");
     talk.ask("RoleDelete role:'root'");
@@ -133,7 +135,7 @@ final class AuthRows {
             "AuthDisable")) {
       talk.ask(question, "TTL");
     }
-    // Holes that later versions of etcd have closed.
+    // Security holes that later etcd versions have fixed.
     for (String question :
         List.of(
             "Txn success { request_put { key:'blind' prev_kv:true } }",

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** All lines, and the tests that they name. */
+/** All parity checks, and the tests that they refer to. */
 final class Checklist {
   static final int LINES = 82;
 
@@ -17,7 +17,7 @@ final class Checklist {
 
   private Checklist() {}
 
-  /** Lines for one member, in order: the first needs a fresh store. */
+  /** Returns the single-member checks in order. The first one needs a fresh store. */
   static List<Row> alone() {
     List<Row> rows = new ArrayList<>();
     rows.addAll(ReadRows.rows());
@@ -33,7 +33,7 @@ final class Checklist {
     return rows;
   }
 
-  /** Tests that lines name and that are not there. */
+  /** Returns the referenced tests that do not exist. */
   static List<String> missingTests(List<Row> rows) throws IOException {
     TreeMap<String, String> sources = new TreeMap<>();
     for (String module : List.of("kvstore", "pki")) {

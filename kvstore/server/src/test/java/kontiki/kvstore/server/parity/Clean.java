@@ -12,7 +12,7 @@ import kontiki.kvstore.api.pb.LeaseStatus;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.server.Side;
 
-/** Leaves nothing of one script to the next, and both sides at the same revision. */
+/** Clears both servers between scripts and brings them to the same revision. */
 final class Clean {
   private Clean() {}
 

@@ -12,7 +12,7 @@ import kontiki.kvstore.api.pb.StatusRequest;
 import kontiki.kvstore.api.pb.StatusResponse;
 import kontiki.kvstore.server.Side;
 
-/** Clusters of three that lose one member after the other, in this order. */
+/** Parity checks on three-member clusters that lose one member after another. The order matters. */
 final class ClusterRows {
   private ClusterRows() {}
 
@@ -42,7 +42,7 @@ final class ClusterRows {
     talk.note("remove again", talk.answer("MemberRemove ID:" + Long.toUnsignedString(learner)));
   }
 
-  /** Adds a member at the address of another. */
+  /** Adds a member at the address of an existing one. */
   private static String known(Talk talk) {
     MemberListResponse members =
         ClusterGrpc.newBlockingStub(talk.channel())
@@ -72,7 +72,7 @@ final class ClusterRows {
     return found[0];
   }
 
-  /** Waits: a leader knows that it was elected a moment before it may act on it. */
+  /** Waits, because a leader knows of its election shortly before it can serve requests. */
   private static void acts(Talk talk) throws InterruptedException {
     Side.await("the leader to act", () -> !talk.answer(move(404)).contains("not leader"));
   }
@@ -135,7 +135,7 @@ final class ClusterRows {
     talk.at(running(talk).getFirst());
     talk.fill("m");
     for (int member : running(talk)) {
-      // The writer is answered before the last follower has applied it.
+      // The write is acknowledged before the last follower has applied it.
       talk.at(member);
       Side.await("m at each", () -> talk.answer("Range key:'m' serializable:true").contains("kvs"));
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.pb.WatchResponse;
 
-/** A stream in both directions. What comes waits until the script listens. */
+/** A bidirectional stream. Responses are queued until the script reads them. */
 final class Conversation<Q, R> implements StreamObserver<R> {
   private static final int PATIENCE_SECONDS = 60;
 
@@ -35,7 +35,7 @@ final class Conversation<Q, R> implements StreamObserver<R> {
   }
 
   /**
-   * @param request in text form
+   * @param request the request in protobuf text format
    */
   Conversation<Q, R> say(String request) {
     said = request;
@@ -48,14 +48,15 @@ final class Conversation<Q, R> implements StreamObserver<R> {
     requests.onCompleted();
   }
 
-  /** Notes the next response, or how the stream ended. */
+  /** Records the next response, or the stream's final status. */
   void hear(String... hidden) {
     talk.note(said, text(next(), hidden));
     said = "then";
   }
 
   /**
-   * Notes so many events of a watch, however many responses they come in, and the header of none.
+   * Records the given number of watch events, without headers and however they are split into
+   * responses.
    */
   void events(int count) {
     StringBuilder events = new StringBuilder();
@@ -68,7 +69,7 @@ final class Conversation<Q, R> implements StreamObserver<R> {
     talk.note(count + " events", events);
   }
 
-  /** The next response, which is not noted. Fails where the stream has ended. */
+  /** Returns the next response without recording it. Fails if the stream is closed. */
   Message message() {
     if (next() instanceof Message message) {
       return message;
@@ -76,7 +77,7 @@ final class Conversation<Q, R> implements StreamObserver<R> {
     throw new AssertionError("the stream ended after " + said);
   }
 
-  /** The next response, or the text of the end. Fails where nothing comes. */
+  /** Returns the next response, or the final status as text. Fails on timeout. */
   private Object next() {
     try {
       Object next = heard.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);

@@ -1,13 +1,13 @@
 package kontiki.kvstore.server.parity;
 
 /**
- * An answer that is not etcd's, on purpose.
+ * A response that intentionally differs from etcd's.
  *
- * @param row the line of the checklist
- * @param question how it begins
- * @param etcd part of what Debian's etcd says
- * @param here part of what this store says
- * @param reason why, for people
+ * @param row the checklist row
+ * @param question a prefix of the request
+ * @param etcd part of the response from Debian's etcd
+ * @param here part of the response from this store
+ * @param reason the explanation for the documentation
  */
 record Difference(int row, String question, String etcd, String here, String reason) {
   boolean explains(int number, Talk.Line theirs, Talk.Line ours) {

@@ -3,8 +3,8 @@ package kontiki.kvstore.server.parity;
 import java.util.List;
 
 /**
- * Every answer that is not as Debian's etcd gives it, reviewed one by one. The page on parity shows
- * this list.
+ * All responses that differ from those of Debian's etcd, each with its reason. The parity page
+ * shows this list.
  */
 final class Differences {
   private static final String NEWER = "later versions say so";

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
 
-/** Who answers, by the headers of all kinds of answers. */
+/** Checks the cluster and member IDs in the headers of all response types. */
 final class HeaderIds {
   private static final String[] HIDDEN =
       Stream.concat(Stream.of(Hidden.STATUS), Stream.of("TTL", "hash", "hash_revision", "members"))

@@ -1,8 +1,8 @@
 package kontiki.kvstore.server.parity;
 
-/** Fields that say what a server is, or when it was asked. */
+/** Fields that are not compared, because they depend on the server or on the time. */
 final class Hidden {
-  /** What a status says of the server itself; {@link MaintenanceRows} looks at it. */
+  /** The status fields that describe the server itself. {@link MaintenanceRows} checks them. */
   static final String[] STATUS = {
     "version",
     "storageVersion",

@@ -4,7 +4,7 @@ import static kontiki.kvstore.server.parity.ReadRows.ALL;
 
 import java.util.List;
 
-/** Leases, and locks and elections, which live on them. */
+/** Parity checks for leases, and for the locks and elections built on them. */
 final class LeaseRows {
   private LeaseRows() {}
 

@@ -14,7 +14,7 @@ import kontiki.kvstore.api.pb.SnapshotRequest;
 import kontiki.kvstore.api.pb.SnapshotResponse;
 import kontiki.kvstore.api.pb.StatusResponse;
 
-/** What operators ask: status, alarms, hashes, snapshots, members. */
+/** Parity checks for status, alarms, hashes, snapshots and members. */
 final class MaintenanceRows {
   private static final long SEED = 20;
   private static final int RANDOM_STEPS = 150;
@@ -138,7 +138,7 @@ final class MaintenanceRows {
     talk.ask("DeleteRange " + ALL);
     talk.fill("a");
     String[] newer = {"hash_revision"};
-    // Not at a deletion: etcd 3.4 forgets it there, later versions keep it.
+    // Avoid a delete revision: etcd 3.4 drops the tombstone there, and later versions keep it.
     for (long compacted : new long[] {0, first + 1, first + 3, first + 5, first + 8}) {
       if (compacted > 0) {
         talk.ask("Compact physical:true revision:" + compacted);
@@ -150,7 +150,9 @@ final class MaintenanceRows {
     }
   }
 
-  /** The same seed on both sides: any writes, and the hash of every revision. */
+  /**
+   * Applies the same seeded random writes to both servers, and compares the hash of every revision.
+   */
   private static void random(Talk talk) {
     Random random = new Random(SEED);
     long first = Numbers.revision(talk.ask("Put key:'r' value:'" + SEED + "'"));

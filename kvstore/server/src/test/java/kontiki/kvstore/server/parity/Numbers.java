@@ -10,7 +10,7 @@ import kontiki.kvstore.api.pb.MemberPromoteRequest;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/** What scripts read out of answers to ask the next question. */
+/** Extracts values from responses for use in later requests. */
 final class Numbers {
   private Numbers() {}
 
@@ -22,12 +22,12 @@ final class Numbers {
     return (ResponseHeader) answer.getField(field);
   }
 
-  /** The revision after the request, by which the next ones are named. */
+  /** Returns the store revision after the request. */
   static long revision(@Nullable Message answer) {
     return header(answer).getRevision();
   }
 
-  /** The keys of a lease, sorted: etcd gives them in any order. */
+  /** Returns the keys of a lease, sorted, because etcd returns them in any order. */
   static String keys(@Nullable Message lease) {
     if (!(lease instanceof LeaseTimeToLiveResponse known)) {
       throw new AssertionError("there was no answer");

@@ -2,7 +2,7 @@ package kontiki.kvstore.server.parity;
 
 import java.util.List;
 
-/** Lines that Debian's etcd is too old for, and those that need more than questions. */
+/** Parity checks that Debian's etcd is too old for, or that need more than simple requests. */
 final class OtherRows {
   private OtherRows() {}
 

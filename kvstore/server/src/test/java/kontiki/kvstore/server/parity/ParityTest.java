@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The checklist of what a drop-in etcd must do, line by line, beside Debian's etcd. */
+/**
+ * Runs the etcd compatibility checklist against this store and Debian's etcd, and compares the
+ * responses.
+ */
 class ParityTest {
   private static final Path LIST = Checklist.ROOT.resolve("docs/etcd-checklist.md");
   private static final Path PAGE = Checklist.ROOT.resolve("docs/parity.md");
@@ -91,7 +94,7 @@ class ParityTest {
     report.add(row, theirs.lines(), ours.lines(), failures);
   }
 
-  /** Why the script did not come to its end; empty where it did. */
+  /** Runs a script. Returns why it failed, or an empty string if it completed. */
   private static String run(Row row, Talk talk) {
     try {
       row.script().run(talk);

@@ -2,7 +2,7 @@ package kontiki.kvstore.server.parity;
 
 import java.util.List;
 
-/** Ranges: revisions, limits, orders, filters, and the forms of a key. */
+/** Parity checks for range requests: revisions, limits, sorting, filters and key formats. */
 final class ReadRows {
   static final String ALL = "key:'\\000' range_end:'\\000'";
 
@@ -62,7 +62,7 @@ final class ReadRows {
     }
     talk.ask("Range key:'a' revision:9223372036854775807");
     talk.ask("Range key:'a' serializable:true revision:" + first);
-    // What is negative is the newest, and in a transaction it is compacted.
+    // A negative revision means the latest, but in a transaction it counts as compacted.
     for (int revision : new int[] {-1, 0}) {
       String range = "key:'a' revision:" + revision;
       talk.ask("Range " + range);
@@ -88,7 +88,7 @@ final class ReadRows {
   }
 
   private static void sorting(Talk talk) {
-    // Every target has an order of its own.
+    // Each sort target yields a different order.
     talk.ask("Put key:'a' value:'3'");
     talk.ask("Put key:'b' value:'2'");
     talk.ask("Put key:'c' value:'9'");

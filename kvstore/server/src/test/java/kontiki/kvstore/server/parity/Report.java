@@ -10,11 +10,11 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import kontiki.kvstore.api.EtcdError;
 
-/** What was compared, line by line of the checklist. */
+/** The results of the comparison, for each checklist row. */
 final class Report {
   private static final int SHOWN = 700;
 
-  /** One question on both sides. */
+  /** One request and its response on both servers. */
   record Compared(Talk.Line etcd, Talk.Line here) {
     boolean equal() {
       return etcd.equals(here);
@@ -71,7 +71,7 @@ final class Report {
   }
 
   /**
-   * @param failures why a script did not come to its end, or empty
+   * @param failures for each script, why it failed, or an empty string
    */
   void add(Row row, List<Talk.Line> etcd, List<Talk.Line> here, List<String> failures) {
     for (String failure : failures) {
@@ -114,12 +114,12 @@ final class Report {
     return unexplained;
   }
 
-  /** Explanations of what is no longer so. */
+  /** Returns the known differences that no longer occur. */
   List<Difference> stale() {
     return unused;
   }
 
-  /** Errors of etcd's that no answer held. */
+  /** Returns the etcd errors that appeared in no response. */
   Set<EtcdError> unheard() {
     Set<EtcdError> unheard = EnumSet.allOf(EtcdError.class);
     unheard.removeIf(error -> {
@@ -129,7 +129,7 @@ final class Report {
     return unheard;
   }
 
-  /** One sentence, with the line break that the page on parity has. */
+  /** Returns the summary sentence, with the same line break as on the parity page. */
   String sums() {
     return "%d questions, %d answers\nas etcd's, %d otherwise for a reason"
         .formatted(sum(Line::operations), sum(Line::equal), sum(Line::explained));
@@ -139,7 +139,7 @@ final class Report {
     return lines.stream().mapToInt(count).sum();
   }
 
-  /** For the documents: every line, the sums, and the reasons. */
+  /** Returns the report for the documentation: all rows, the totals and the reasons. */
   String markdown() {
     lines.sort(Comparator.comparingInt(line -> line.row.number()));
     StringBuilder text = new StringBuilder();

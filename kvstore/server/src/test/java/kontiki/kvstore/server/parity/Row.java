@@ -3,10 +3,10 @@ package kontiki.kvstore.server.parity;
 import java.util.List;
 
 /**
- * A line of the checklist of what a drop-in etcd must do.
+ * One row of the etcd compatibility checklist.
  *
- * @param script the same on both sides; it asks nothing where other tests show the line
- * @param shownBy tests that show it, or more of it, as {@code Class.method}
+ * @param script runs against both servers; empty if other tests cover the row
+ * @param shownBy other tests that cover all or part of the row, as {@code Class.method}
  */
 record Row(int number, String name, Script script, List<String> shownBy) {
   @FunctionalInterface
@@ -22,7 +22,7 @@ record Row(int number, String name, Script script, List<String> shownBy) {
     return new Row(number, name, _ -> {}, List.of(tests));
   }
 
-  /** Names tests that show more of it than the script can. */
+  /** Adds tests that cover what the script cannot. */
   Row and(String... tests) {
     return new Row(number, name, script, List.of(tests));
   }

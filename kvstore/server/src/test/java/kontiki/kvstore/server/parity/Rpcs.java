@@ -18,9 +18,9 @@ import kontiki.kvstore.api.pb.LockGrpc;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.api.pb.WatchGrpc;
 
-/** Every RPC by its name, and requests in protobuf's text form. */
+/** Looks up RPCs by name, and parses requests in protobuf text format. */
 public final class Rpcs {
-  // Health has a Watch too: by its short name the store's wins.
+  // Health also has a Watch method. The short name resolves to the store's.
   private static final List<ServiceDescriptor> SERVICES =
       List.of(
           HealthGrpc.getServiceDescriptor(),
@@ -40,7 +40,7 @@ public final class Rpcs {
 
   private Rpcs() {}
 
-  /** Of every service that a member has. */
+  /** Returns the RPCs of all services of a member. */
   public static Stream<MethodDescriptor<?, ?>> all() {
     return SERVICES.stream().flatMap(service -> service.getMethods().stream());
   }
@@ -54,7 +54,7 @@ public final class Rpcs {
   }
 
   /**
-   * @param text such as {@code key:'a' limit:2}
+   * @param text the request, such as {@code key:'a' limit:2}
    */
   public static <Q> Q request(MethodDescriptor<Q, ?> method, String text) {
     var marshaller = (PrototypeMarshaller<Q>) method.getRequestMarshaller();

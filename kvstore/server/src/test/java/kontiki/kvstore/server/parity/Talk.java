@@ -28,12 +28,12 @@ import kontiki.kvstore.server.Side;
 import kontiki.pki.transport.HttpsClient;
 import org.jspecify.annotations.Nullable;
 
-/** One script on one side: what was asked, and what was said. Used by one thread. */
+/** Runs one script against one server, and records the requests and responses. Not thread-safe. */
 final class Talk {
   private static final int PATIENCE_SECONDS = 60;
   private static final Executor THREADS = task -> Thread.ofVirtual().start(task);
 
-  /** A question and its answer; the pair is what two sides are compared by. */
+  /** A request and its response. The two servers are compared by these pairs. */
   record Line(String question, String answer) {}
 
   private final Side side;
@@ -46,13 +46,13 @@ final class Talk {
     this.side = side;
   }
 
-  /** Asks another member from now on. */
+  /** Sends later requests to the given member. */
   Talk at(int number) {
     member = number;
     return this;
   }
 
-  /** Sends this metadata from now on, and no other. */
+  /** Replaces the metadata sent with later requests. */
   void as(String key, String value) {
     metadata = new Metadata();
     metadata.put(Metadata.Key.of(key, Metadata.ASCII_STRING_MARSHALLER), value);
@@ -62,7 +62,7 @@ final class Talk {
     metadata = other;
   }
 
-  /** What is sent now. */
+  /** Returns the metadata that is currently sent. */
   Metadata identity() {
     return metadata;
   }
@@ -72,11 +72,12 @@ final class Talk {
   }
 
   /**
-   * Asks, and notes the answer: a message, an error, or all messages of a stream that ends.
+   * Sends a request and records the response: a message, an error, or all messages of a finite
+   * stream.
    *
    * @param question the RPC and its request, such as {@code Range key:'a' limit:2}
-   * @param hidden fields whose values depend on time or chance
-   * @return the last message; null where there was none
+   * @param hidden fields whose values are random or depend on time
+   * @return the last message, or null if there was none
    */
   @Nullable Message ask(String question, String... hidden) {
     List<Message> messages = new ArrayList<>();
@@ -84,7 +85,7 @@ final class Talk {
     return messages.isEmpty() ? null : messages.getLast();
   }
 
-  /** Asks, and notes nothing: for questions that name what only one side knows. */
+  /** Sends a request without recording it. For requests with values specific to one server. */
   String answer(String question, String... hidden) {
     return answer(question, new ArrayList<>(), hidden);
   }
@@ -106,7 +107,7 @@ final class Talk {
     return String.join(" | ", answers);
   }
 
-  /** Asks all at once, and notes the answers in this order: for those that take long. */
+  /** Sends slow requests concurrently, and records the responses in the given order. */
   void together(String... questions) {
     List<CompletableFuture<String>> answers =
         Stream.of(questions)
@@ -118,9 +119,9 @@ final class Talk {
   }
 
   /**
-   * Asks only this store: Debian's etcd ends itself over such a question, or is too old for it.
+   * Sends a request to this store only, because Debian's etcd crashes on it or is too old for it.
    *
-   * @param expected what newer versions say
+   * @param expected the response of newer etcd versions
    */
   void fact(String question, String expected) {
     if (side.isEtcd()) {
@@ -138,7 +139,7 @@ final class Talk {
         : ClientCalls.blockingServerStreamingCall(channel(), method, options, typed);
   }
 
-  /** Something that is compared without being an answer itself. */
+  /** Records a value to compare that is not itself a response. */
   void note(String question, Object answer) {
     lines.add(new Line(shortened(question), answer.toString()));
   }
@@ -158,13 +159,13 @@ final class Talk {
     }
   }
 
-  /** Runs etcdctl, and notes what it prints. */
+  /** Runs etcdctl and records its output. */
   void etcdctl(String input, String... words) throws IOException, InterruptedException {
     String endpoint = side.endpoint(member).toString();
     String printed =
         side.etcdctl(endpoint, input, words)
             .lines()
-            // Its own log, with addresses and times.
+            // etcdctl's own log lines contain addresses and timestamps.
             .filter(line -> !line.startsWith("{\"level\""))
             .map(line -> line.replaceAll("\"(cluster_id|member_id|raft_term)\":\\d+,?", ""))
             .map(line -> line.replaceAll("\"(ClusterID|MemberID|RaftTerm)\" : \\d+", "$1"))
@@ -174,7 +175,7 @@ final class Talk {
     note("etcdctl " + String.join(" ", words), printed);
   }
 
-  /** Opens a stream in both directions, such as {@code Watch}; it ends with the script. */
+  /** Opens a bidirectional stream, such as {@code Watch}. It is closed when the script finishes. */
   Conversation<?, ?> open(String rpc) {
     Conversation<?, ?> opened = Conversation.open(this, channel(), Rpcs.named(rpc));
     conversations.add(opened);
@@ -190,14 +191,14 @@ final class Talk {
     return side;
   }
 
-  /** Puts keys, each with a value that names it. */
+  /** Puts the keys, each with a value derived from its name. */
   void fill(String... keys) {
     for (String key : keys) {
       ask("Put key:'" + key + "' value:'v-" + key + "'");
     }
   }
 
-  /** Asks the same until the answer is as wanted; notes only that it became so. */
+  /** Repeats a request until the response matches, and records only that it did. */
   void await(String what, BooleanSupplier condition) throws InterruptedException {
     Side.await(what, condition);
     note(what, true);

@@ -2,7 +2,7 @@ package kontiki.kvstore.server.parity;
 
 import java.util.List;
 
-/** What curl and etcdctl see. */
+/** Parity checks that use curl and etcdctl. */
 final class ToolRows {
   private ToolRows() {}
 

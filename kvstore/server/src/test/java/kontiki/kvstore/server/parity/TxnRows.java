@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Transactions: comparisons, limits, nesting, and what happens as one. */
+/** Parity checks for transactions: comparisons, limits, nesting and atomicity. */
 final class TxnRows {
   private static final List<String> RESULTS = List.of("EQUAL", "GREATER", "LESS", "NOT_EQUAL");
   private static final String HIT = " success { request_range { key:'hit' } }";
@@ -128,7 +128,7 @@ final class TxnRows {
     talk.ask("Txn success " + inner.formatted(1));
     talk.ask("Txn success " + inner.formatted(2));
     talk.ask("Txn success { request_txn { success " + inner.formatted(2) + " } }");
-    // The inner comparison is decided on the state before the transaction.
+    // The inner comparison is evaluated against the state before the transaction.
     talk.ask("Txn success { request_put { key:'a' value:'2' } } success " + inner.formatted(2));
     talk.ask("Txn compare { key:'a' target:VERSION version:9 } success " + inner.formatted(1));
     talk.ask("Txn success { request_txn { } }");
@@ -154,7 +154,7 @@ final class TxnRows {
     talk.ask(put + "{ request_txn { success { request_put { key:'b' lease:404 } } } }");
     talk.ask(put + "{ request_txn { success { request_range { key:'a' revision:1 } } } }");
     talk.ask("Range " + ALL);
-    // What does not run is not checked against the state.
+    // The branch that does not run is not validated against the state.
     talk.ask("Txn failure { request_put { key:'b' lease:404 } }" + HIT);
     talk.ask("Txn failure { request_range { key:'b' revision:1 } }" + HIT);
   }

@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import kontiki.kvstore.api.EtcdError;
 
-/** Errors of etcd's that no question of the checklist brings out, and why; reviewed one by one. */
+/** The etcd errors that no checklist request triggers, each with the reason. */
 final class UnheardErrors {
   private static final String DOWNGRADE = "there is one storage format, and so no downgrade";
   private static final String MOMENT = "a member says it in a moment that no script can hit";

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import kontiki.kvstore.api.pb.WatchResponse;
 
-/** Watches: their forms, what they tell, and how they end. */
+/** Parity checks for watches: request options, events and cancellation. */
 final class WatchRows {
   private WatchRows() {}
 
@@ -57,7 +57,7 @@ final class WatchRows {
       var watch = talk.open("Watch");
       watch.say("create_request { " + range + " }").hear();
       talk.fill("a", "b", "b1", "c");
-      // The last one tells everybody where to stop.
+      // The last event marks where every watcher stops reading.
       watch.say("progress_request { }");
       StringBuilder heard = new StringBuilder();
       String next = Answers.text(watch.message());
@@ -181,7 +181,7 @@ final class WatchRows {
   }
 
   /**
-   * @param kept of a put and a deletion
+   * @param kept the event that passes the filter, out of a put and a delete
    */
   private static void filter(Talk talk, String filters, int kept) {
     long first = Numbers.revision(talk.ask("Put key:'a' value:'1'"));
@@ -195,7 +195,7 @@ final class WatchRows {
     talk.ask("DeleteRange key:'a'");
     for (var watch : List.of(past, now)) {
       watch.events(kept);
-      // Nothing else came before it.
+      // No other event arrived before this one.
       watch.say("create_request { key:'end' }").hear();
     }
   }
@@ -240,7 +240,7 @@ final class WatchRows {
     talk.note("one revision, fragment:true", pieces(fragments, 9));
   }
 
-  /** How many events each response has; + where more of the same follows. */
+  /** Returns the number of events in each response, with + if another fragment follows. */
   private static String pieces(Conversation<?, ?> watch, int count) {
     StringBuilder pieces = new StringBuilder();
     int events = 0;

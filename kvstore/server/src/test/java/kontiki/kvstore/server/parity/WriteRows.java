@@ -4,7 +4,7 @@ import static kontiki.kvstore.server.parity.ReadRows.ALL;
 
 import java.util.List;
 
-/** Puts, deletions, sizes and compactions. */
+/** Parity checks for puts, deletes, size limits and compaction. */
 final class WriteRows {
   private static final int LARGEST = 1_572_864;
 

@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A timer, as Ratis has one for each member, ends also while it wants the member's lock. */
+/** Tests that a Ratis-style election timer stops even while it is waiting for the member's lock. */
 class ElectionTimerTest {
   private final Object lock = new Object();
 
-  /** Waits, and then takes the lock, again and again. */
+  /** Starts a thread that repeatedly waits and then takes the lock. */
   private Thread timer(String name) {
     return Thread.ofPlatform()
         .daemon()

@@ -65,7 +65,7 @@ class PeerConnectionsTest {
     connections.close();
   }
 
-  /** Says its number to whoever asks for the cluster, and nothing to other calls. */
+  /** Responds to cluster ID requests with its number, and ignores other calls. */
   private static final class Member implements FrameHandler, AutoCloseable {
     private final LinkedBlockingQueue<FrameConnection> silent = new LinkedBlockingQueue<>();
     private final long number;
@@ -113,10 +113,10 @@ class PeerConnectionsTest {
       try (Member before = new Member(1, identity)) {
         connections.know(MEMBER, before.address());
         assertThat(connections.clusterOf(MEMBER).get()).isEqualTo(1);
-        // What raft's configuration says is older than what the members were told.
+        // The address in the Raft configuration is older than the one in the member table.
         connections.meet(MEMBER, "127.0.0.1:1");
         connections.know(MEMBER, after.address());
-        // It is told of its new address before it goes there.
+        // The address is updated before the member moves.
         assertThat(connections.clusterOf(MEMBER).get()).isEqualTo(1);
         CompletableFuture<ByteBuffer> last = connections.ask(9, MEMBER, new byte[1]);
         before.silent.take().close();

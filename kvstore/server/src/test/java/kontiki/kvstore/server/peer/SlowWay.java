@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Takes connections on loopback, and carries nothing of what they say until it is opened. */
+/** A loopback proxy that accepts connections but forwards no data until it is opened. */
 final class SlowWay implements AutoCloseable {
   private final ServerSocket listener;
   private final int port;
@@ -18,7 +18,7 @@ final class SlowWay implements AutoCloseable {
   private final AtomicInteger connections = new AtomicInteger();
 
   /**
-   * @param port where to
+   * @param port the target port
    */
   SlowWay(int port) throws IOException {
     this.port = port;
@@ -64,7 +64,7 @@ final class SlowWay implements AutoCloseable {
         back.join();
       }
     } catch (IOException oneSideLeft) {
-      // Both sockets are closed, which is what the other side should see.
+      // Both sockets are closed, which the other side should observe.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -77,7 +77,7 @@ final class SlowWay implements AutoCloseable {
       in.transferTo(out);
       to.shutdownOutput();
     } catch (IOException oneSideLeft) {
-      // The other direction ends by itself.
+      // The other direction closes by itself.
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A forwarder whose leader answers, or does not, as the test says. */
+/** Tests the forwarder against a leader with scripted responses. */
 class ForwarderTest {
   private static final Role FOLLOWER = new Role(3, 2, 1, false);
   private static final Exception LOST = new IllegalStateException("the connection was closed");

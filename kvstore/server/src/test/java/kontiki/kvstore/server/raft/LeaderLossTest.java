@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** When a member stands for election because nobody listens at the leader's address. */
+/** Tests when a member campaigns because the leader's address refuses connections. */
 class LeaderLossTest {
   private static final long LEADER = 3;
   private static final LeaderLoss.Limits LIMITS =
@@ -84,7 +84,7 @@ class LeaderLossTest {
 
   private record Stood(long leader, long term) {}
 
-  /** Members 1, 2 (this one) and 3, the leader. */
+  /** Members 1, 2 (this member) and 3 (the leader). */
   private static final class Members implements LeaderLoss.Cluster {
     private final List<Stood> stood = new ArrayList<>();
     private final Deque<Role> afterElection = new ArrayDeque<>();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damage and power cuts at random places of a log that Ratis has written. */
+/** Injects corruption and power failures at random positions in a log written by Ratis. */
 class LogCheckTest {
   private static final int ROUNDS = 400;
   private static final int SECTOR_BYTES = 512;

@@ -23,7 +23,7 @@ import kontiki.kvstore.server.telemetry.Trace;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The proposer on a log that does what the test says. */
+/** Tests the proposer against a scripted log. */
 class ProposerTest {
   private static final long SELF = 1;
   private static final Outcome DONE = new Outcome.Done(PutResponse.getDefaultInstance());
@@ -63,12 +63,12 @@ class ProposerTest {
     proposer.wake();
     assertThat(log.entries.poll(50, TimeUnit.MILLISECONDS)).isNull();
     log.fate = Fate.COMMITTED;
-    // A position of the new term was applied: the old entry can count no more.
+    // An entry of the new term was applied, so the old entry can no longer take effect.
     proposer.applied(2);
     Entry again = log.take();
     assertThat(again.origin().term()).isEqualTo(2);
     assertThat(again.commands()).isEqualTo(lost.commands());
-    // Should the old entry be seen late, it is not taken for the new one.
+    // If the old entry shows up late, it is not mistaken for the new one.
     proposer.applied(lost.origin(), 2, List.of());
     assertThat(write).isNotDone();
     apply(again, 2);

@@ -44,8 +44,8 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
 /**
- * A number on Ratis alone, set up as the store sets it up but for one thing: reads go through
- * Ratis' LINEARIZABLE option. The store must not do this; tests use it to show that they would see
+ * A register on plain Ratis, configured like the store except that reads use Ratis's LINEARIZABLE
+ * option. The store must not use that option; tests use this class to show that they would detect
  * it.
  */
 public final class RatisRegister implements Register {
@@ -62,10 +62,10 @@ public final class RatisRegister implements Register {
   private final AtomicLong calls = new AtomicLong();
 
   /**
-   * @param ports of the members, free on the loopback interface
+   * @param ports free loopback ports for the members
    */
   public RatisRegister(Path directory, List<Integer> ports) throws IOException {
-    // Peer ids are hexadecimal numbers here.
+    // Peer IDs are hexadecimal numbers here.
     List<String> names = IntStream.rangeClosed(1, ports.size()).mapToObj(i -> "a" + i).toList();
     PkiDirectory pki =
         PkiDirectory.create(

@@ -14,10 +14,10 @@ import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.mvcc.Outcome;
 import org.junit.jupiter.api.Test;
 
-/** The read index in a cluster whose other members answer when the test says so. */
+/** Tests the read index in a cluster whose responses the test controls. */
 class ReadIndexTest {
   private static final long SELF = 1;
-  // Longer than a busy machine can hold up a test.
+  // Longer than a busy host can stall a test.
   private static final Duration ROUND = Duration.ofSeconds(5);
   private static final Outcome READ_NOW = Outcome.Unanswered.UNANSWERED;
 
@@ -43,7 +43,7 @@ class ReadIndexTest {
     var read = reads.barrier();
     members.asked().answer(4);
     members.asked().answer(4);
-    // It asks again, and still knows nothing.
+    // The leader retries and still has no confirmation.
     Question again = members.asked();
     assertThat(read).isNotDone();
     members.asked().answer(4);
@@ -78,7 +78,7 @@ class ReadIndexTest {
     members.role = new Role(4, 2, SELF, false);
     one.answer(3);
     two.answer(3);
-    // Now it is a follower, and asks the leader.
+    // The member is now a follower and asks the leader.
     members.asked().answer(8);
     assertThat(read).isNotDone();
     applied.advance(8);
@@ -116,7 +116,7 @@ class ReadIndexTest {
       asked.put(question.member(), question);
     }
     assertThat(asked).containsOnlyKeys(2L, 3L, 4L, 5L);
-    // Three of five, but only itself of those before.
+    // Three of the five current voters, but only the leader among the previous voters.
     asked.get(4L).answer(3);
     asked.get(5L).answer(3);
     assertThat(read).isNotDone();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The state machine as Ratis calls it while another member's state takes the place of its own. */
+/** Calls the state machine the way Ratis does while a snapshot is installed. */
 class StoreStateMachineTest implements ApplyListener {
   private static final HeaderIds IDS = new HeaderIds(1, 2);
   private static final RoleInfoProto FOLLOWER =
@@ -48,7 +48,7 @@ class StoreStateMachineTest implements ApplyListener {
                           .setId(RaftPeerProto.newBuilder().setId(ByteString.copyFromUtf8("3")))))
           .build();
 
-  /** The state machine asks it for nothing but its name. */
+  /** The state machine only needs the server's ID. */
   private static final RaftServer NAMED =
       (RaftServer)
           Proxy.newProxyInstance(
@@ -186,7 +186,7 @@ class StoreStateMachineTest implements ApplyListener {
     machine.reinitialize();
   }
 
-  /** What another member has. */
+  /** Prepares the snapshot of another member. */
   private CompletableFuture<TermIndex> offer(StoreFiles files) {
     try (MvccStore other =
         new MvccStore(RocksEngine.open(files.newIncoming(), RocksSettings.TINY), IDS)) {
@@ -214,7 +214,7 @@ class StoreStateMachineTest implements ApplyListener {
     faults.add(failure);
   }
 
-  /** Nobody proposes anything. */
+  /** These tests propose nothing. */
   private static final class Nowhere implements Route {
     @Override
     public Role role() {

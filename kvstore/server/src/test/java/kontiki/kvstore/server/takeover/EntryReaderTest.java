@@ -103,7 +103,7 @@ class EntryReaderTest {
         .isInstanceOf(IOException.class);
   }
 
-  /** Bits are changed and ends cut off, with a fixed seed. */
+  /** Flips bits and truncates entries, with a fixed seed. */
   @Test
   void whateverAnEntryHoldsOnlyTheDocumentedExceptionsCome() {
     Random random = new Random(20260504);

@@ -27,7 +27,7 @@ class WatchHubTest {
 
   @TempDir Path directory;
 
-  /** What a client gets: responses, and the status that ends its stream. */
+  /** Records the responses that a client receives, and the final status of its stream. */
   private record Inbox(BlockingQueue<Object> heard) implements WatchSink {
     @Override
     public boolean ready() {

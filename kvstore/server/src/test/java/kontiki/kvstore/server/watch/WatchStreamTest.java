@@ -20,7 +20,7 @@ class WatchStreamTest {
 
   private final AtomicLong buffered = new AtomicLong();
 
-  /** A client that takes what comes, or not. */
+  /** A client whose readiness the test controls. */
   private record Client(AtomicBoolean takes) implements WatchSink {
     @Override
     public boolean ready() {
