@@ -33,13 +33,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** A whole cluster in one file. */
+/** {@code kontiki backup}: saves a whole cluster to one file and restores it. */
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
     description = {
-      "Save a whole cluster in one file, and make it again of that on an empty machine: its",
-      "objects, the authorities of its certificates with their keys, and its settings."
+      "Back up a cluster to one file, and restore it on an empty host. The backup contains the",
+      "API objects, the CAs with their keys, and the cluster's settings."
     },
     subcommands = {BackupCommand.Create.class, BackupCommand.Restore.class},
     footer = {
@@ -53,7 +53,6 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Made by the executable. */
   public BackupCommand() {}
 
   @Override
@@ -62,18 +61,22 @@ public final class BackupCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Asks for it, or reads the first line of a file: it must stand in no list of processes. */
+  /**
+   * Prompts for the passphrase or reads the first line of a file, so that it never appears in the
+   * process list.
+   */
   private static char[] passphrase(@Nullable Path file, boolean isNew) throws IOException {
     if (file != null) {
       return checked(TextFiles.readPassphrase(file), isNew);
     }
     Console console = System.console();
     if (console == null || !console.isTerminal()) {
-      throw new IOException("there is no terminal to ask for the passphrase: --passphrase-file");
+      throw new IOException(
+          "cannot prompt for the passphrase without a terminal: use --passphrase-file");
     }
     char[] typed = console.readPassword("Passphrase: ");
-    if (isNew && !Arrays.equals(typed, console.readPassword("The same again: "))) {
-      throw new IOException("these are two passphrases; nothing was written");
+    if (isNew && !Arrays.equals(typed, console.readPassword("Confirm passphrase: "))) {
+      throw new IOException("the passphrases do not match; nothing was written");
     }
     return checked(typed == null ? "" : new String(typed), isNew);
   }
@@ -81,7 +84,7 @@ public final class BackupCommand implements Callable<Integer> {
   private static char[] checked(String phrase, boolean isNew) throws IOException {
     if (phrase.isEmpty() || (isNew && phrase.length() < SHORTEST)) {
       throw new IOException(
-          "the passphrase is too short: who guesses it has the cluster; use "
+          "the passphrase is too short to protect the cluster's keys: use "
               + SHORTEST
               + " characters or more");
     }
@@ -93,11 +96,11 @@ public final class BackupCommand implements Callable<Integer> {
     return phrase.toCharArray();
   }
 
-  /** Writes one. */
+  /** {@code kontiki backup create}. */
   @Command(
       name = "create",
       mixinStandardHelpOptions = true,
-      description = "Save the cluster of this machine, while it runs. Needs root.",
+      description = "Back up the cluster on this host while it is running. Requires root.",
       footer = {
         "",
         "Example:",
@@ -108,19 +111,20 @@ public final class BackupCommand implements Callable<Integer> {
   static final class Create implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "FILE", description = "Is made, and must not be there yet.")
+    @Parameters(paramLabel = "FILE", description = "The backup file to create. It must not exist.")
     private Path file = Path.of("");
 
     @Option(
         names = "--passphrase-file",
         paramLabel = "FILE",
-        description = "Has the passphrase in its first line (default: you are asked for it).")
+        description =
+            "Read the passphrase from the first line of this file (default: prompt for it).")
     private @Nullable Path phrase;
 
     @Option(
         names = "--data-dir",
         paramLabel = "DIR",
-        description = "Where the cluster lives (default: where one runs, or /var/lib/kontiki).")
+        description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
     private @Nullable Path dataDirectory;
 
     @Override
@@ -129,54 +133,58 @@ public final class BackupCommand implements Callable<Integer> {
       ClusterSpec cluster =
           Clusters.in(folder)
               .filter(ClusterSpec::hasControlPlane)
-              .orElseThrow(
-                  () -> new IOException("there is no control plane of a cluster in " + folder));
+              .orElseThrow(() -> new IOException("there is no control plane in " + folder));
       Path target = file.toAbsolutePath().normalize();
       if (Files.exists(target)) {
-        throw new IOException(target + " is there already: choose another name");
+        throw new IOException(target + " already exists: choose another name");
       }
       if (!Files.isDirectory(Objects.requireNonNullElse(target.getParent(), target))) {
-        throw new IOException("there is no directory " + target.getParent() + ": make it first");
+        throw new IOException(
+            "directory " + target.getParent() + " does not exist: create it first");
       }
       ClusterBackup.write(cluster, StoreMembers.serving(cluster), target, passphrase(phrase, true));
       PrintWriter out = spec.commandLine().getOut();
-      out.println("The cluster is saved in " + target + ". Without the passphrase it is lost.");
+      out.println(
+          "The cluster is saved in " + target + ". It cannot be restored without the passphrase.");
       out.flush();
       return 0;
     }
   }
 
-  /** Makes a cluster of one. */
+  /** {@code kontiki backup restore}. */
   @Command(
       name = "restore",
       mixinStandardHelpOptions = true,
       description = {
-        "Make the same cluster again on this machine, which must have none, and start it.",
-        "Its nodes know it again where its API server has the old address. Needs root."
+        "Restore a cluster from a backup and start it. This host must not have a cluster.",
+        "Existing nodes reconnect if the API server keeps its address. Requires root."
       },
       footer = {"", "Example:", "  sudo " + Called.IN_HELP + " backup restore /backup/monday"})
   static final class Restore implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "FILE", description = "Written by 'backup create'.")
+    @Parameters(paramLabel = "FILE", description = "A file written by 'backup create'.")
     private Path file = Path.of("");
 
     @Option(
         names = "--passphrase-file",
         paramLabel = "FILE",
-        description = "Has the passphrase in its first line (default: you are asked for it).")
+        description =
+            "Read the passphrase from the first line of this file (default: prompt for it).")
     private @Nullable Path phrase;
 
     @Option(
         names = "--apiserver-advertise-address",
         paramLabel = "ADDRESS",
-        description = "Where other machines reach this one (default: the old address).")
+        description =
+            "The address at which other nodes reach this host (default: the address in the"
+                + " backup).")
     private @Nullable String address;
 
     @Option(
         names = "--data-dir",
         paramLabel = "DIR",
-        description = "Where the cluster is to live (default: /var/lib/kontiki).")
+        description = "The data directory to restore into (default: /var/lib/kontiki).")
     private @Nullable Path dataDirectory;
 
     @Option(names = "--yes", description = "Install missing packages without asking.")
@@ -203,7 +211,7 @@ public final class BackupCommand implements Callable<Integer> {
                   + Called.NAME
                   + " "
                   + known.get().ending()
-                  + "' ends it and deletes its data; nothing was changed");
+                  + "' stops it and deletes its data; nothing was changed");
         }
         return restore(folder, start, timeline);
       }
@@ -218,7 +226,7 @@ public final class BackupCommand implements Callable<Integer> {
       boolean isWhole = false;
       try {
         ClusterBackup.Content content = ClusterBackup.read(file, opening, parts);
-        timeline.step("the backup is whole");
+        timeline.step("verified the backup");
         ClusterSpec cluster = here(content.spec(), folder);
         if (start.report(cluster.site().isMachine() ? cluster.site().problems() : List.of())
             || !start.isPossible(cluster, false)) {
@@ -229,7 +237,7 @@ public final class BackupCommand implements Callable<Integer> {
         Trees.delete(parts);
         cluster.write(layout.spec());
         isWhole = true;
-        timeline.step("the store, the authorities and the settings are in " + folder);
+        timeline.step("restored the datastore, CAs and settings to " + folder);
         start.run(cluster);
         return 0;
       } finally {
@@ -242,11 +250,13 @@ public final class BackupCommand implements Callable<Integer> {
       }
     }
 
-    /** The cluster as it is to be on this machine: its store begins here anew. */
+    /**
+     * Returns the spec for the restored cluster on this host, which bootstraps a new etcd cluster.
+     */
     private ClusterSpec here(ClusterSpec before, Path folder) throws IOException {
       Site site = before.site();
       if (site.isMachine()) {
-        // Its second address may be one of another machine; here it is found anew.
+        // The backup's secondary address may belong to another host, so it is detected again.
         List<String> own =
             MachineAddress.ofFamilies(
                 site.families(), List.of(address == null ? site.address() : address));

@@ -14,24 +14,23 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The table of commands. Rows name classes instead of referring to them, so that showing the
- * overview, or running one command, loads no other; a test checks that each class exists.
+ * The table of top-level commands. Entries hold class names rather than class references, so that
+ * printing the overview or running one command does not load the others. A test checks that each
+ * class exists.
  */
 final class Commands {
 
   private Commands() {}
 
-  /**
-   * One command: its name, the group it is shown in (empty: not shown), what it does, its class.
-   */
+  /** A command's help group (empty if hidden), name, description and class name. */
   record Row(String group, String name, String description, String className) {
     private static final String RESTORE = "/kontiki/kvstore/server/RestoreCommand.class";
 
     /**
      * Adds the command to a command line.
      *
-     * @param arguments what will be read with it, if that is known: of a large command only the
-     *     part that they name is made
+     * @param arguments the arguments to be parsed, if known; a large command builds only the
+     *     subcommands that they name
      */
     void addTo(CommandLine line, String... arguments) {
       Object made = instance();
@@ -39,7 +38,7 @@ final class Commands {
           name,
           switch (name) {
             case "kv" -> spec((KvCommand) made, arguments);
-            // What needs the scheduler's rules, which the other commands for objects do not see.
+            // "why" needs the scheduler's plugins, which the ctl module does not depend on.
             case "ctl" ->
                 new CommandLine(new CtlCommand(List.of(arguments))).addSubcommand(new WhyCommand());
             case "pki" -> new PkiCommand(new ClusterFollowers());
@@ -48,8 +47,9 @@ final class Commands {
     }
 
     /**
-     * Restoring is the server's, but people look for it beside saving; so is what works with data
-     * directories. The launcher runs commands that only ask without the server's classes.
+     * Adds the kv commands that need the server's classes: {@code snapshot restore}, which users
+     * expect next to {@code snapshot save}, and those that work on data directories. The launcher
+     * runs client-only commands without these classes.
      */
     private static CommandSpec spec(KvCommand kv, String... arguments) {
       CommandSpec spec = kv.spec(arguments);
@@ -63,7 +63,7 @@ final class Commands {
       return spec;
     }
 
-    /** Whether it runs for weeks. */
+    /** Returns whether the command runs a long-lived component. */
     boolean isLasting() {
       return group.equals(ROLES);
     }
@@ -75,15 +75,15 @@ final class Commands {
         throw new IllegalStateException(
             "this build has no command '" + name + "': build it with 'mvn package'", absent);
       } catch (ReflectiveOperationException wrong) {
-        throw new IllegalStateException("the command '" + name + "' cannot be made", wrong);
+        throw new IllegalStateException("cannot instantiate the command '" + name + "'", wrong);
       }
     }
   }
 
-  private static final String CLUSTER = "A cluster on this machine";
-  private static final String MACHINES = "A cluster of several machines";
+  private static final String CLUSTER = "Local cluster";
+  private static final String MACHINES = "Multi-node cluster";
   private static final String TOOLS = "Tools";
-  private static final String ROLES = "One role, with flags (what 'up' starts)";
+  private static final String ROLES = "Individual components (started by 'up')";
 
   static final List<Row> ROWS =
       List.of(
@@ -91,7 +91,7 @@ final class Commands {
           new Row(
               CLUSTER,
               "status",
-              "Show what runs, and how it is.",
+              "Show the status of each component.",
               "kontiki.node.host.StatusCommand"),
           new Row(
               CLUSTER,
@@ -101,7 +101,7 @@ final class Commands {
           new Row(
               CLUSTER,
               "down",
-              "End the cluster and leave nothing.",
+              "Stop the cluster and delete its data.",
               "kontiki.node.host.DownCommand"),
           new Row(
               CLUSTER, "image", "Load, list and remove images.", "kontiki.node.host.ImageCommand"),
@@ -113,42 +113,39 @@ final class Commands {
           new Row(
               CLUSTER,
               "backup",
-              "Save all of it in one file, and restore it.",
+              "Back up the cluster to a file, or restore it.",
               "kontiki.node.host.BackupCommand"),
           new Row(
               CLUSTER,
               "secrets",
-              "Show and change the key that secrets are encrypted with.",
+              "Show and rotate the encryption key for Secrets.",
               "kontiki.node.host.SecretsCommand"),
           new Row(
               CLUSTER,
               "upgrade",
-              "Let what runs go on with the release that is installed.",
+              "Restart the components on the installed version.",
               "kontiki.node.host.UpgradeCommand"),
           new Row(
               MACHINES,
               "init",
-              "Make this machine the control plane.",
+              "Set up a control plane on this host.",
               "kontiki.node.host.InitCommand"),
           new Row(
-              MACHINES,
-              "join",
-              "Make this machine a node of a cluster.",
-              "kontiki.node.host.JoinCommand"),
+              MACHINES, "join", "Join this host to a cluster.", "kontiki.node.host.JoinCommand"),
           new Row(
               MACHINES,
               "token",
-              "Make, show and delete the tokens to join with.",
+              "Create, list and delete bootstrap tokens.",
               "kontiki.node.host.TokenCommand"),
           new Row(
               MACHINES,
               "config",
-              "Print and check configuration files.",
+              "Print and validate configuration files.",
               "kontiki.node.host.ConfigCommand"),
           new Row(
               MACHINES,
               "reset",
-              "Take this machine out, and leave nothing.",
+              "Undo 'init' or 'join' on this host.",
               "kontiki.node.host.ResetCommand"),
           new Row(
               TOOLS,
@@ -156,23 +153,27 @@ final class Commands {
               "Work with the cluster's objects.",
               "kontiki.orchestrator.cli.CtlCommand"),
           new Row(TOOLS, "kv", "Work with the key-value store.", "kontiki.kvstore.cli.KvCommand"),
-          new Row(TOOLS, "pki", "Make and check certificates.", "kontiki.pki.ca.PkiCommand"),
+          new Row(TOOLS, "pki", "Create and verify certificates.", "kontiki.pki.ca.PkiCommand"),
           new Row(
               TOOLS,
               "chaos",
-              "Break a cluster and check what it promised.",
+              "Inject faults into a cluster and check its guarantees.",
               "kontiki.chaos.ChaosCommand"),
           new Row(
               TOOLS,
               "simulate",
-              "Give a cluster more nodes than there are machines.",
+              "Add simulated nodes to a cluster.",
               "kontiki.orchestrator.cli.simulate.SimulateCommand"),
           new Row(
               TOOLS,
               "completion",
               "Print a completion script for a shell.",
               "kontiki.node.host.CompletionCommand"),
-          new Row(ROLES, "etcd", "A member of the store.", "kontiki.kvstore.server.EtcdCommand"),
+          new Row(
+              ROLES,
+              "etcd",
+              "An etcd-compatible datastore member.",
+              "kontiki.kvstore.server.EtcdCommand"),
           new Row(
               ROLES,
               "apiserver",
@@ -188,34 +189,34 @@ final class Commands {
               "scheduler",
               "The scheduler.",
               "kontiki.orchestrator.scheduler.SchedulerCommand"),
-          new Row(ROLES, "kubelet", "The agent of a node.", "kontiki.node.kubelet.KubeletCommand"),
+          new Row(ROLES, "kubelet", "The node agent.", "kontiki.node.kubelet.KubeletCommand"),
           new Row(
               ROLES,
               "proxy",
-              "Service rules and pod network of a node.",
+              "A node's Service proxy and pod network.",
               "kontiki.node.proxy.ProxyCommand"),
           new Row(
               ROLES,
               "gateway",
-              "The way in from outside, for Ingresses.",
+              "The Ingress gateway for external traffic.",
               "kontiki.node.gateway.GatewayCommand"),
           new Row(
               ROLES,
               "together",
-              "Several roles in one process.",
+              "Several components in one process.",
               "kontiki.node.host.TogetherCommand"),
           new Row(
               "",
               "supervise",
-              "Keep the roles of a cluster running.",
+              "Keep the components of a cluster running.",
               "kontiki.node.host.SuperviseCommand"),
           new Row(
               "",
               "train",
-              "Exercise the roles once, for the AOT cache.",
+              "Exercise the components once, for the AOT cache.",
               "kontiki.node.host.record.TrainCommand"));
 
-  /** Whether a command is a role that can share a process with others. */
+  /** Returns whether the command is a component that can share a process with others. */
   static boolean isRole(String name) {
     return !name.equals(Launcher.TOGETHER)
         && named(name).filter(row -> row.group().equals(ROLES)).isPresent();
@@ -225,7 +226,7 @@ final class Commands {
     return ROWS.stream().filter(row -> row.name().equals(name)).findFirst();
   }
 
-  /** The command whose name differs least from the given one, if it is near enough. */
+  /** Returns the command name with the smallest edit distance, if that is at most 2. */
   static Optional<String> nearest(String name) {
     String best = "";
     int least = 3;
@@ -256,7 +257,7 @@ final class Commands {
     return row[b.length()];
   }
 
-  /** The overview of the top help: the commands by group, then how a first session goes. */
+  /** Renders the command list of the top-level help: the commands by group, then a quick start. */
   static String overview(CommandLine.Help help) {
     if (help.commandSpec().parent() != null) {
       return help.commandList();
@@ -274,12 +275,13 @@ final class Commands {
     return text.append(
             """
 
-            A first session:
+            Quick start:
               sudo ./kontiki up --nodes 2
               ./kontiki ctl create deployment web --image nginx
               ./kontiki ctl get pods
               ./kontiki status
               sudo ./kontiki down
+
             'kontiki COMMAND --help' shows a command's options and examples.
             """
                 .replace("./kontiki", Called.NAME))

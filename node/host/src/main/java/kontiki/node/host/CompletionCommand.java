@@ -8,7 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Prints the script that teaches a shell to complete kontiki's commands and options. */
+/** {@code kontiki completion}: prints a shell completion script for all commands and options. */
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,
@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     })
 public final class CompletionCommand implements Runnable {
 
-  /** The shells that are known. */
+  /** The supported shells. */
   enum Shell {
     bash,
     zsh

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Flags for the components of this machine: a picocli mixin. */
+/** A picocli mixin for the extra flags that are passed to this host's components. */
 final class ComponentFlags {
   private static final String LABEL = "NAME=VALUE";
 
@@ -24,29 +24,35 @@ final class ComponentFlags {
       paramLabel = LABEL,
       description = {
         "A flag for the API server, such as audit-log-path=/var/log/audit.log. Repeatable.",
-        "It is kept for later starts; NAME- removes it."
+        "It is saved for later starts; NAME- removes it."
       })
   private List<String> apiServer = new ArrayList<>();
 
   @Option(
       names = "--controllers-arg",
       paramLabel = LABEL,
-      description = "The same for the controllers.")
+      description = "Like --apiserver-arg, for the controllers.")
   private List<String> controllers = new ArrayList<>();
 
   @Option(
       names = "--scheduler-arg",
       paramLabel = LABEL,
-      description = "The same for the scheduler.")
+      description = "Like --apiserver-arg, for the scheduler.")
   private List<String> scheduler = new ArrayList<>();
 
-  @Option(names = "--kubelet-arg", paramLabel = LABEL, description = "The same for the kubelet.")
+  @Option(
+      names = "--kubelet-arg",
+      paramLabel = LABEL,
+      description = "Like --apiserver-arg, for the kubelet.")
   private List<String> kubelet = new ArrayList<>();
 
-  @Option(names = "--proxy-arg", paramLabel = LABEL, description = "The same for the proxy.")
+  @Option(
+      names = "--proxy-arg",
+      paramLabel = LABEL,
+      description = "Like --apiserver-arg, for the proxy.")
   private List<String> proxy = new ArrayList<>();
 
-  @Option(names = "--etcd-arg", paramLabel = LABEL, description = "The same for the store.")
+  @Option(names = "--etcd-arg", paramLabel = LABEL, description = "Like --apiserver-arg, for etcd.")
   private List<String> etcd = new ArrayList<>();
 
   private List<String> given(ComponentRole role) {
@@ -61,7 +67,7 @@ final class ComponentFlags {
   }
 
   /**
-   * The cluster with these flags added to those that it has.
+   * Returns the spec with these flags merged into its saved flags.
    *
    * @throws ParameterException if a component would not start with them
    */
@@ -69,13 +75,14 @@ final class ComponentFlags {
     ComponentArguments arguments = cluster.arguments();
     boolean isNew = !Files.exists(cluster.layout().spec());
     for (ComponentRole role : ComponentRole.values()) {
-      // Stored flags are not checked again: one missing file must not keep a machine from booting.
+      // Saved flags are not validated again: a missing file must not stop the node from starting at
+      // boot.
       if (given(role).isEmpty() && (!isNew || arguments.of(role.word()).isEmpty())) {
         continue;
       }
       try {
         if (role.isOfControlPlane() && !cluster.hasControlPlane()) {
-          throw new IllegalArgumentException("this machine is not a control plane");
+          throw new IllegalArgumentException("this host is not a control plane");
         }
         arguments =
             arguments.with(

@@ -23,11 +23,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki config}: configuration files for {@code init} and {@code join}, as kubeadm's. */
+/**
+ * {@code kontiki config}: prints and validates kubeadm configuration files for {@code init} and
+ * {@code join}.
+ */
 @Command(
     name = "config",
     mixinStandardHelpOptions = true,
-    description = "Print and check configuration files for 'init' and 'join'.",
+    description = "Print and validate configuration files for 'init' and 'join'.",
     subcommands = {ConfigCommand.Print.class, ConfigCommand.Validate.class},
     footer = {
       "",
@@ -37,14 +40,13 @@ import picocli.CommandLine.Spec;
       "  sudo " + Called.IN_HELP + " init --config cluster.yaml"
     })
 public final class ConfigCommand implements Callable<Integer> {
-  /** What each command reads. */
+  /** The document kinds that each command reads. */
   static final Map<String, Set<KubeadmKind>> READ =
       Map.of(
           "init", Set.of(KubeadmKind.INIT, KubeadmKind.CLUSTER), "join", Set.of(KubeadmKind.JOIN));
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Made by the executable. */
   public ConfigCommand() {}
 
   @Override
@@ -57,7 +59,7 @@ public final class ConfigCommand implements Callable<Integer> {
   @Command(
       name = "print",
       mixinStandardHelpOptions = true,
-      description = "Print what 'init' or 'join' does without a file, as a file to be changed.")
+      description = "Print the defaults of 'init' or 'join' as a configuration file to edit.")
   static final class Print implements Callable<Integer> {
     private static final String JOIN = "join-defaults";
 
@@ -134,8 +136,9 @@ public final class ConfigCommand implements Callable<Integer> {
       name = "validate",
       mixinStandardHelpOptions = true,
       description = {
-        "Check a file, without using it. The exit code is 1 if 'init' or 'join' would not take it,",
-        "or if something in it may be mistyped."
+        "Validate a file without applying it. The exit code is 1 if 'init' or 'join' would reject"
+            + " it,",
+        "or if it has unknown fields."
       })
   static final class Validate implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -144,7 +147,7 @@ public final class ConfigCommand implements Callable<Integer> {
         names = Configured.FLAG,
         required = true,
         paramLabel = "FILE",
-        description = "The file to check.")
+        description = "The file to validate.")
     private Path file = Path.of("");
 
     @Override
@@ -172,7 +175,7 @@ public final class ConfigCommand implements Callable<Integer> {
           .getOut()
           .println(
               file
-                  + ": good for '"
+                  + ": valid for '"
                   + Called.NAME
                   + " "
                   + command
@@ -180,7 +183,9 @@ public final class ConfigCommand implements Callable<Integer> {
       return true;
     }
 
-    /** What must stand on the command line then, because it is not in the file. */
+    /**
+     * Returns the required arguments that the file lacks, which must be given on the command line.
+     */
     private static List<String> missing(String command, Translation translation) {
       List<String> missing =
           new ArrayList<>(command.equals("join") ? JoinCommand.NEEDED : List.of());
@@ -205,7 +210,8 @@ public final class ConfigCommand implements Callable<Integer> {
             .userObject()) {
           case InitCommand init -> init.checkArguments();
           case JoinCommand join -> join.checkValues();
-          default -> throw new IllegalStateException(command + " reads no configuration file");
+          default ->
+              throw new IllegalStateException(command + " does not read a configuration file");
         }
         return ConfigValues.problem(translation).map(problem -> file + ": " + problem);
       } catch (ParameterException | IllegalArgumentException refused) {

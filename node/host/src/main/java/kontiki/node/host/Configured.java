@@ -13,18 +13,18 @@ import kontiki.node.host.configuration.Translation;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Runs a command that was given a configuration file again, with the flags that the file means. */
+/** Re-runs a command that was given {@code --config}, with the file translated into flags. */
 final class Configured {
   static final String FLAG = "--config";
 
   private Configured() {}
 
   /**
-   * Does it. What the command line says itself counts, whatever the file says.
+   * Runs the command with the file's settings. Flags on the command line override the file.
    *
-   * @param kinds the documents that the command reads
+   * @param kinds the document kinds that the command reads
    * @return the exit code
-   * @throws IOException the file cannot be used; nothing was run
+   * @throws IOException if the file is invalid; nothing has been run
    */
   static int run(CommandSpec spec, Path file, Set<KubeadmKind> kinds) throws IOException {
     Translation translation = KubeadmFile.read(file).translate(kinds);
@@ -48,21 +48,21 @@ final class Configured {
     if (!given.hasMatchedOption(flag.name())) {
       return false;
     }
-    // Flags of components are replaced one by one.
+    // Component flags are overridden individually, by name.
     return !flag.name().endsWith("-arg")
         || given.matchedOption(flag.name()).stringValues().stream()
             .map(ComponentArguments::name)
             .anyMatch(ComponentArguments.name(flag.value())::equals);
   }
 
-  /** What a person should know of a file before it is used. */
+  /** Returns warnings about the ignored and unknown fields of a file. */
   static List<String> warnings(Path file, Translation translation) {
     List<String> warnings = new ArrayList<>();
     if (!translation.withoutMeaning().isEmpty()) {
       warnings.add(
           "warning: "
               + file
-              + ": these have no meaning here, and were left out: "
+              + ": ignoring unsupported fields: "
               + String.join(", ", translation.withoutMeaning()));
     }
     if (!translation.unknown().isEmpty()) {
@@ -73,7 +73,7 @@ final class Configured {
 
   static String unknown(Path file, Translation translation) {
     return file
-        + ": nothing is known of these, which may be mistyped: "
+        + ": unknown fields (check the spelling): "
         + String.join(", ", translation.unknown());
   }
 

@@ -3,12 +3,12 @@ package kontiki.node.host;
 import java.io.Console;
 import java.util.Locale;
 
-/** Asks the person at the terminal. */
+/** Asks the user for confirmation on the terminal. */
 final class Consent {
 
   private Consent() {}
 
-  /** Whether they say yes; nobody does where there is no terminal. */
+  /** Returns whether the user confirms; false if there is no terminal. */
   static boolean given(String question) {
     Console console = System.console();
     if (console == null || !console.isTerminal()) {

@@ -45,8 +45,7 @@ public final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description =
-          "The cluster's directory (default: the running cluster's, or /var/lib/kontiki).")
+      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
   @Option(

@@ -29,14 +29,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Ends the cluster of this machine. */
+/** {@code kontiki down}: stops the cluster on this host and removes it. */
 @Command(
     name = "down",
     mixinStandardHelpOptions = true,
     description = {
-      "End the cluster and leave nothing: no process, namespace, link, rule, mount, control group,",
-      "file, or kubeconfig context. Pods get SIGTERM and their grace period first.",
-      "Works on a half-made or a dead cluster too. Needs root."
+      "Stop the cluster and remove its processes, namespaces, interfaces, rules, mounts, cgroups,",
+      "files and kubeconfig context. Pods get SIGTERM and their grace period first.",
+      "Also works on a partly created or crashed cluster. Requires root."
     },
     footer = {
       "",
@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
       "  sudo " + Called.IN_HELP + " down",
       "  sudo "
           + Called.IN_HELP
-          + " down --keep-data   the next 'up' goes on with all objects, volumes and images"
+          + " down --keep-data   keep objects, volumes and images for the next 'up'"
     })
 public final class DownCommand implements Callable<Integer> {
 
@@ -53,7 +53,7 @@ public final class DownCommand implements Callable<Integer> {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Where the cluster lives (default: where one runs, or /var/lib/kontiki).")
+      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
   @Option(
@@ -65,8 +65,8 @@ public final class DownCommand implements Callable<Integer> {
       names = "--grace-period",
       paramLabel = "SECONDS",
       description =
-          "Give no pod longer than this to stop; 0 kills at once (default: each pod's own grace"
-              + " period).")
+          "The longest grace period for any pod; 0 kills pods immediately (default: each pod's own"
+              + " grace period).")
   private long gracePeriod = Long.MAX_VALUE;
 
   @Override
@@ -112,9 +112,9 @@ public final class DownCommand implements Callable<Integer> {
   private int end(ClusterSpec cluster, Timeline timeline) throws IOException, InterruptedException {
     if (cluster.site().isMachine() && !keepData) {
       throw new IOException(
-          "this machine is part of a cluster: 'down --keep-data' stops it until the next 'up', '"
+          "this host is part of a cluster: 'down --keep-data' stops it until the next 'up', and '"
               + Called.NAME
-              + " reset' takes it out for good");
+              + " reset' removes it permanently");
     }
     ServiceControl.release();
     Teardown teardown = new Teardown(cluster, timeline::step);
@@ -129,12 +129,15 @@ public final class DownCommand implements Callable<Integer> {
         .getOut()
         .println(
             cluster.site().isMachine()
-                ? "This machine has stopped; '" + Called.NAME + " up' brings it back."
-                : "The cluster is gone.");
+                ? "This node is stopped; '" + Called.NAME + " up' starts it again."
+                : "The cluster is removed.");
     return isForgotten ? 0 : Main.FAILED;
   }
 
-  /** Takes the context away; a file that somebody broke meanwhile does not keep the cluster. */
+  /**
+   * Removes the kubeconfig context. A corrupt kubeconfig is reported but does not stop the
+   * teardown.
+   */
   private boolean forget(Path kubeconfig) {
     try {
       new UserKubeconfig(kubeconfig).remove(Kubeconfigs.CONTEXT);
@@ -143,15 +146,18 @@ public final class DownCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .println(
-              "error: the context " + Kubeconfigs.CONTEXT + " stays: " + ErrorLine.text(broken));
+              "error: cannot remove the context "
+                  + Kubeconfigs.CONTEXT
+                  + ": "
+                  + ErrorLine.text(broken));
       return false;
     }
   }
 
-  /** Without a description of the cluster: the network, if it is one of ours. */
+  /** Cleans up when there is no cluster spec: removes the node network if Kontiki created it. */
   private void endUnknown(Path folder, Timeline timeline) throws IOException, InterruptedException {
     Clusters.checkFolder(folder);
-    // What is on the machine may be another cluster's, which is not meant.
+    // The resources on this host may belong to a cluster in another data directory.
     Clusters.checkOnlyHere(folder);
     if (Fabric.isOurs()) {
       ClusterSpec nameless =

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Says in one line what went wrong: {@code error: WHAT}. */
+/** Formats an exception as one line: {@code error: MESSAGE}. */
 final class ErrorLine {
 
   private ErrorLine() {}
@@ -19,14 +19,14 @@ final class ErrorLine {
     return "error: " + text(failure);
   }
 
-  /** The message alone, on one line. */
+  /** Returns the message on one line, without the prefix. */
   static String text(Throwable failure) {
     Throwable cause = unwrap(failure);
     String message = cause.getMessage();
     return switch (cause) {
       case NoSuchFileException file -> "there is no file " + file.getFile();
-      case AccessDeniedException file -> "no permission for " + file.getFile();
-      case FileAlreadyExistsException file -> file.getFile() + " is there already";
+      case AccessDeniedException file -> "permission denied: " + file.getFile();
+      case FileAlreadyExistsException file -> file.getFile() + " already exists";
       case FileSystemException file -> file.getFile() + ": " + plain(file.getReason(), file);
       case ConnectException connect -> "cannot connect: " + plain(message, connect);
       default -> plain(message, cause);

@@ -9,12 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds a role's garbage, and says in one line of the log that what it keeps will soon not fit
- * into its heap any more.
+ * Limits the garbage in a component's heap, and logs a warning when the live data nearly fills the
+ * heap.
  *
- * <p>The serial collector looks at the old generation only when that has reached its bound, a
- * quarter of the machine's memory: under a steady load a process would come to that, whatever it
- * keeps. So the whole heap is collected when there may be as much garbage as what is kept.
+ * <p>The serial collector collects the old generation only when it reaches its limit, a quarter of
+ * the host's memory. Under steady load a process would grow to that size however little live data
+ * it has, so this class triggers a full GC once there may be as much garbage as live data.
  */
 final class HeapWatch {
   private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
@@ -23,12 +23,15 @@ final class HeapWatch {
   private static final double ENOUGH_LESS = 0.75;
   private static final int MB = 1 << 20;
 
-  /** So much garbage is not worth a pause, which takes longer the more there is to keep. */
+  /** Less garbage than this is not worth a GC pause, which grows with the live data. */
   private static final long LITTLE = 256L * MB;
 
   private boolean told;
 
-  /** Looks now and then, for as long as the process lives; begins when the start is over. */
+  /**
+   * Starts a thread that polls the heap for the life of the process. The first poll is delayed
+   * until after startup.
+   */
   static void start() {
     Thread.ofVirtual()
         .name("heap-watch")
@@ -57,22 +60,24 @@ final class HeapWatch {
   }
 
   /**
-   * @param left by the last collection of the whole heap
+   * Returns whether there may be enough garbage for a full GC.
+   *
+   * @param left the bytes in use after the last full GC
    */
   static boolean isWorthCollecting(long used, long left) {
     return used > 2 * left + LITTLE;
   }
 
-  /** The line to log, once until there is room again. */
+  /** Returns the warning to log, only once until heap usage has dropped again. */
   Optional<String> warning(long used, long most) {
     boolean much = most > 0 && used > MUCH * most;
     boolean tells = much && !told;
     told = much || (told && used > ENOUGH_LESS * most);
     return tells
         ? Optional.of(
-            ("event=heap-nearly-full used=%dMB limit=%dMB: the API server soon takes no more"
-                 + " objects, and a process whose heap is full ends; give the machine more memory,"
-                 + " or the process a larger -Xmx in KONTIKI_JVM_OPTIONS, or delete objects")
+            ("event=heap-nearly-full used=%dMB limit=%dMB: the API server will soon reject new"
+                 + " objects, and a process exits when its heap is full; add memory to the host,"
+                 + " set a larger -Xmx in KONTIKI_JVM_OPTIONS, or delete objects")
                 .formatted(used / MB, most / MB))
         : Optional.empty();
   }

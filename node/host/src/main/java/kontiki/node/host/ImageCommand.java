@@ -22,11 +22,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki image}: the images of all nodes on this machine. */
+/** {@code kontiki image}: manages the images of all nodes on this host. */
 @Command(
     name = "image",
     mixinStandardHelpOptions = true,
-    description = "Load, list and remove the images of all nodes on this machine. Needs root.",
+    description = "Load, list and remove the images of all nodes on this host. Requires root.",
     subcommands = {ImageCommand.Load.class, ImageCommand.Ls.class, ImageCommand.Rm.class},
     footer = {
       "",
@@ -42,10 +42,9 @@ public final class ImageCommand implements Callable<Integer> {
       names = "--data-dir",
       scope = ScopeType.INHERIT,
       paramLabel = "DIR",
-      description = "The cluster's directory (default: the running cluster's).")
+      description = "The data directory (default: the running cluster's).")
   private @Nullable Path dataDirectory;
 
-  /** Made by the executable. */
   public ImageCommand() {}
 
   @Override
@@ -70,7 +69,7 @@ public final class ImageCommand implements Callable<Integer> {
       name = "load",
       mixinStandardHelpOptions = true,
       description = {
-        "Load images into all nodes on this machine. Pods use a loaded image without pulling it,",
+        "Load images into all nodes on this host. Pods use a loaded image without pulling it,",
         "whatever their pull policy, and it is never garbage-collected."
       },
       footer = {
@@ -95,7 +94,7 @@ public final class ImageCommand implements Callable<Integer> {
     @Option(
         names = {"--name", "--tag", "-t"},
         paramLabel = "NAME[:TAG]",
-        description = "Name the image this way, instead of as the archive does. Repeatable.")
+        description = "Use this name instead of the one in the archive. Repeatable.")
     private List<String> names = List.of();
 
     @Override
@@ -122,7 +121,7 @@ public final class ImageCommand implements Callable<Integer> {
       return 0;
     }
 
-    /** {@link System#console} is of no use here: there is none when the archive is piped in. */
+    /** {@link System#console} does not work here: it returns null when the archive is piped in. */
     private static boolean isTerminal(int descriptor) throws IOException {
       Path link = Path.of("/proc/self/fd/" + descriptor);
       return Files.isSymbolicLink(link)
@@ -163,7 +162,7 @@ public final class ImageCommand implements Callable<Integer> {
       name = "rm",
       aliases = "remove",
       mixinStandardHelpOptions = true,
-      description = "Remove images from all nodes on this machine.",
+      description = "Remove images from all nodes on this host.",
       footer = {"", "Example:", "  sudo " + Called.IN_HELP + " image rm app:1 3f57d9401f8d"})
   static final class Rm implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();

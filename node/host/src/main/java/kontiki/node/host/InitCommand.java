@@ -38,14 +38,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Makes this machine the control plane of a cluster that others can join. */
+/**
+ * {@code kontiki init}: sets up this host as the control plane of a cluster that others can join.
+ */
 @Command(
     name = "init",
     mixinStandardHelpOptions = true,
     subcommands = PhaseCommand.class,
     description = {
-      "Make this machine the control plane of a cluster, and its first node.",
-      "Prints the command with which other machines join. Needs root."
+      "Set up this host as the control plane and first node of a cluster.",
+      "Prints the command that joins other hosts. Requires root."
     },
     footer = {
       "",
@@ -56,12 +58,12 @@ import picocli.CommandLine.Spec;
           + " init --apiserver-advertise-address 10.0.0.5 --apiserver-cert-extra-sans"
           + " k8s.example.org",
       "  sudo " + Called.IN_HELP + " init --upload-certs      for several control planes",
-      "  sudo " + Called.IN_HELP + " init --config FILE        as 'kontiki config print' shows it",
+      "  sudo " + Called.IN_HELP + " init --config FILE        see 'kontiki config print'",
       "",
-      "A second run changes nothing. 'sudo " + Called.IN_HELP + " reset' takes all of it away."
+      "Running it again changes nothing. 'sudo " + Called.IN_HELP + " reset' undoes it."
     })
 public final class InitCommand implements Callable<Integer> {
-  /** The label by which people see that a node is a control plane. */
+  /** The label that marks a node as a control plane. */
   static final String ROLE = "node-role.kubernetes.io/control-plane";
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -69,7 +71,8 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--apiserver-advertise-address",
       paramLabel = "ADDRESS",
-      description = "Where other machines reach this one (default: that of the default route).")
+      description =
+          "The address at which other nodes reach this host (default: that of the default route).")
   private @Nullable String address;
 
   @Option(
@@ -82,38 +85,38 @@ public final class InitCommand implements Callable<Integer> {
       names = "--apiserver-cert-extra-sans",
       split = ",",
       paramLabel = "NAME",
-      description = "Further names and addresses by which the API server is reached.")
+      description = "Extra DNS names and IP addresses (SANs) for the API server's certificate.")
   private @Nullable List<String> names;
 
   @Option(
       names = "--control-plane-endpoint",
       paramLabel = "HOST[:PORT]",
       description = {
-        "What you have put before the API servers, such as a load balancer. It is not needed:",
-        "nodes, and kubectl on control planes, find a server that lives by themselves."
+        "A shared endpoint for the API servers, such as a load balancer. Optional:",
+        "nodes, and kubectl on control planes, fail over between API servers without it."
       })
   private @Nullable String endpoint;
 
   @Option(
       names = "--upload-certs",
       description = {
-        "Let further control planes in for two hours, and print how they join.",
-        "Later: 'init phase upload-certs'."
+        "Upload the certificates that other control planes need to join (valid for 2 hours).",
+        "To do this later, run 'init phase upload-certs'."
       })
   private boolean uploadCerts;
 
   @Option(
       names = "--certificate-key",
       paramLabel = "KEY",
-      description = "For --upload-certs: 64 hexadecimal digits (default: random ones).")
+      description = "The key for --upload-certs: 64 hexadecimal digits (default: random).")
   private @Nullable String certificateKey;
 
   @Option(
       names = "--pod-network-cidr",
       paramLabel = "RANGE",
       description = {
-        "The addresses of all pods (default: " + Addresses.CLUSTER_RANGE + "); with a comma and",
-        "a range of IPv6 behind it, pods have both."
+        "The pod CIDR (default: " + Addresses.CLUSTER_RANGE + "). For dual-stack, add a comma",
+        "and an IPv6 CIDR."
       })
   private @Nullable String podRange;
 
@@ -127,39 +130,38 @@ public final class InitCommand implements Callable<Integer> {
       names = "--service-cidr",
       paramLabel = "RANGE",
       description =
-          "The addresses of services, in the same families (default: "
-              + Addresses.SERVICE_RANGE
-              + ").")
+          "The Service CIDR, in the same IP families (default: " + Addresses.SERVICE_RANGE + ").")
   private @Nullable String serviceRange;
 
   @Option(
       names = "--service-dns-domain",
       paramLabel = "NAME",
-      description = "The DNS domain of services (default: " + Addresses.DOMAIN + ").")
+      description = "The DNS domain of Services (default: " + Addresses.DOMAIN + ").")
   private @Nullable String domain;
 
   @Option(
       names = "--load-balancer-pool",
       paramLabel = "RANGES",
       description = {
-        "Free addresses of the machines' network, for services of type LoadBalancer:",
-        "192.168.1.240-192.168.1.250; of both families with a comma (default: none)."
+        "Unused addresses in the nodes' network for LoadBalancer Services, such as",
+        "192.168.1.240-192.168.1.250. For dual-stack, separate two ranges with a comma (default:"
+            + " none)."
       })
   private @Nullable String balancerPool;
 
-  @Option(names = "--gateway", description = "Serve Ingresses on this machine's ports 80 and 443.")
+  @Option(names = "--gateway", description = "Serve Ingresses on ports 80 and 443 of this host.")
   private boolean gateway;
 
   @Option(
       names = "--node-name",
       paramLabel = "NAME",
-      description = "The name of this machine as a node (default: its host name).")
+      description = "The node name (default: the host name).")
   private @Nullable String node;
 
   @Option(
       names = "--token",
       paramLabel = "TOKEN",
-      description = "The token with which machines join (default: a random one).")
+      description = "The bootstrap token for joining nodes (default: random).")
   private @Nullable String token;
 
   @Option(
@@ -167,29 +169,33 @@ public final class InitCommand implements Callable<Integer> {
       defaultValue = "24h",
       paramLabel = "DURATION",
       converter = DurationFlag.class,
-      description = "How long the token is good; 0s for ever (default: 24h).")
+      description = "How long the token is valid; 0s never expires (default: 24h).")
   private Duration tokenLife = Duration.ofHours(24);
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Where the cluster lives (default: /var/lib/kontiki).")
+      description = "The data directory (default: /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
   @Option(
       names = "--certificate-validity-period",
       paramLabel = "DURATION",
       converter = DurationFlag.class,
-      description = "How long certificates are good; they are renewed in time (default: a year).")
+      description =
+          "How long certificates are valid; they are renewed automatically (default: 1 year).")
   private @Nullable Duration certificateLife;
 
   @Option(
       names = Configured.FLAG,
       paramLabel = "FILE",
-      description = "A configuration file of kubeadm; flags count before it.")
+      description = "A kubeadm configuration file. Flags override it.")
   private @Nullable Path config;
 
-  @Option(names = KubeadmFile.KUBELET_FLAG, hidden = true, description = "What --config has of it.")
+  @Option(
+      names = KubeadmFile.KUBELET_FLAG,
+      hidden = true,
+      description = "The KubeletConfiguration from --config.")
   private String kubelet = "";
 
   @Mixin private InitPhases phases = new InitPhases();
@@ -197,7 +203,6 @@ public final class InitCommand implements Callable<Integer> {
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
 
-  /** Made by the executable. */
   public InitCommand() {}
 
   @Override
@@ -225,9 +230,9 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   /**
-   * Checks what the flags say, without looking at this machine.
+   * Validates the flags without inspecting this host.
    *
-   * @throws ParameterException or IllegalArgumentException, with what is wrong
+   * @throws ParameterException or IllegalArgumentException if a flag is invalid
    */
   void checkArguments() {
     if (token != null) {
@@ -242,7 +247,9 @@ public final class InitCommand implements Callable<Integer> {
     if (endpoint != null && !endpoint.matches(ApiServers.HOST + "(:[0-9]{1,5})?")) {
       throw new ParameterException(
           spec.commandLine(),
-          "--control-plane-endpoint " + endpoint + " is no HOST:PORT, as k8s.example.org:6443");
+          "--control-plane-endpoint "
+              + endpoint
+              + " is not HOST:PORT, such as k8s.example.org:6443");
     }
   }
 
@@ -296,14 +303,17 @@ public final class InitCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** What the flags ask for; what is here already stays, and they must not say otherwise. */
+  /**
+   * Returns the network spec from the flags. For an existing cluster, the flags must match its
+   * spec.
+   */
   private Site site(Optional<ClusterSpec> known) throws IOException {
     Site before = known.map(ClusterSpec::site).orElse(null);
     if (known.isPresent() && !(known.get().hasControlPlane() && known.get().site().isMachine())) {
       throw new IOException(
-          "this machine has another cluster in "
+          "this host has another cluster in "
               + known.get().dataDirectory()
-              + ": end it with '"
+              + ": remove it with '"
               + Called.NAME
               + " "
               + known.get().ending()
@@ -337,9 +347,9 @@ public final class InitCommand implements Callable<Integer> {
             Site.second(own));
     if (!wanted.equals(before)) {
       throw new IOException(
-          "the control plane of this machine was made with other flags, as "
+          "this control plane was created with different flags (see "
               + known.get().layout().spec()
-              + " says: leave them out, or begin anew with '"
+              + "): omit them, or start over with '"
               + Called.NAME
               + " reset'");
     }
@@ -351,8 +361,8 @@ public final class InitCommand implements Callable<Integer> {
     if (gateway && !ways.gateway()
         || balancerPool != null && !balancerPool.equals(ways.balancerPool())) {
       throw new IOException(
-          "the control plane of this machine was made with other values of --gateway and"
-              + " --load-balancer-pool: leave them out, or begin anew with '"
+          "this control plane was created with different values for --gateway and"
+              + " --load-balancer-pool: omit them, or start over with '"
               + Called.NAME
               + " reset'");
     }

@@ -6,10 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The steps of {@code init} in their order, with kubeadm's names. */
+/** The phases of {@code init} in execution order, named as in kubeadm. */
 enum InitPhase {
   PREFLIGHT(true),
-  /** What is there is kept, so there is nothing to skip in it; so it is with the next two. */
+  /**
+   * Keeps existing files, so there is no need to skip it. The same holds for the next two phases.
+   */
   CERTS(false),
   KUBECONFIG(false),
   CONTROL_PLANE(false),
@@ -20,7 +22,7 @@ enum InitPhase {
   BOOTSTRAP_TOKEN(true),
   SHOW_JOIN_COMMAND(true);
 
-  /** Steps of kubeadm that Kontiki does within others, or has no need of. */
+  /** kubeadm phases that Kontiki performs as part of other phases, or does not need. */
   private static final Set<String> WITHIN_OTHERS =
       Set.of("etcd", "kubelet-start", "wait-control-plane", "kubelet-finalize", "addon");
 
@@ -30,12 +32,12 @@ enum InitPhase {
     this.isOptional = isOptional;
   }
 
-  /** Whether a cluster can be made without it. */
+  /** Returns whether the phase can be skipped. */
   boolean isOptional() {
     return isOptional;
   }
 
-  /** As people write it. */
+  /** Returns the name used on the command line. */
   String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -44,7 +46,7 @@ enum InitPhase {
     return Arrays.stream(values()).filter(phase -> phase.word().equals(word)).findFirst();
   }
 
-  /** Whether kubeadm has a step of this name, or a part of one, that is none here. */
+  /** Returns whether this is a kubeadm phase or sub-phase that has no counterpart here. */
   static boolean isOfKubeadm(String word) {
     return WITHIN_OTHERS.contains(word.replaceFirst("/.*", ""));
   }

@@ -10,9 +10,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Which steps of {@code init} are wanted. */
+/** A picocli mixin that selects the phases of {@code init} to run. */
 final class InitPhases {
-  /** How {@code init phase NAME} says it to {@code init}. */
+  /** The hidden flag with which {@code init phase NAME} invokes {@code init}. */
   static final String ONLY = "--only-phase";
 
   @Spec(Spec.Target.MIXEE)
@@ -22,21 +22,21 @@ final class InitPhases {
       names = "--skip-phases",
       split = ",",
       paramLabel = "PHASE",
-      description = "Steps that are left out: 'init phase --help' lists them.")
+      description = "Phases to skip. 'init phase --help' lists them.")
   private List<String> skipped = List.of();
 
-  @Option(names = ONLY, hidden = true, description = "The one step that is done.")
+  @Option(names = ONLY, hidden = true, description = "Run only this phase.")
   private @Nullable String only;
 
-  /** The one that is to be done alone; empty for a whole {@code init}. */
+  /** Returns the phase to run on its own; empty for a full {@code init}. */
   Optional<InitPhase> single() {
     return Optional.ofNullable(only).flatMap(InitPhase::named);
   }
 
   /**
-   * All that are to be done.
+   * Returns the phases to run.
    *
-   * @throws ParameterException one that is to be skipped cannot be, or is none
+   * @throws ParameterException if a skipped phase is unknown or required
    */
   Set<InitPhase> wanted() {
     if (single().isPresent()) {
@@ -50,14 +50,14 @@ final class InitPhases {
       } else if (InitPhase.isOfKubeadm(word)) {
         spec.commandLine()
             .getErr()
-            .println("warning: --skip-phases " + word + ": this is no step of its own here");
+            .println("warning: --skip-phases " + word + ": not a separate phase in Kontiki");
       } else {
         throw new ParameterException(
             spec.commandLine(),
             "--skip-phases "
                 + word
                 + (phase.isPresent()
-                    ? ": a cluster needs it, and what is there already is kept"
+                    ? ": the phase is required, and keeps whatever already exists"
                     : ": there is no such phase")
                 + "; these can be skipped: "
                 + InitPhase.optional());

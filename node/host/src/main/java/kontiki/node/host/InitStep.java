@@ -16,17 +16,17 @@ import kontiki.pki.ca.Renewal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of {@code init} that is done alone.
+ * Runs a single phase of {@code init}.
  *
- * @param isKnown whether the cluster is there already, or planned only
+ * @param isKnown whether the cluster already exists, rather than being only planned
  */
 record InitStep(ClusterSpec cluster, boolean isKnown, Start start, Timeline timeline) {
 
   /**
-   * Does it.
+   * Runs the phase.
    *
-   * @param certificateLife null: a year
-   * @return whether the machine can do it; if not, what is missing was told
+   * @param certificateLife null for one year
+   * @return false if preflight checks failed; the problems have been printed
    */
   boolean run(InitPhase phase, @Nullable Duration certificateLife, ClusterOpening opening)
       throws IOException, InterruptedException {
@@ -35,7 +35,7 @@ record InitStep(ClusterSpec cluster, boolean isKnown, Start start, Timeline time
         if (!start.isPossible(cluster, isKnown)) {
           return false;
         }
-        timeline.step("this machine has what a control plane needs");
+        timeline.step("preflight checks passed");
       }
       case CERTS -> {
         certify(cluster, certificateLife);
@@ -44,7 +44,7 @@ record InitStep(ClusterSpec cluster, boolean isKnown, Start start, Timeline time
       case KUBECONFIG -> {
         requireKnown(phase);
         new Kubeconfigs(PkiDirectory.open(cluster.layout().pki()), cluster.site()).write(cluster);
-        timeline.step("kubeconfigs are written, " + cluster.layout().adminKubeconfig() + " first");
+        timeline.step("wrote the kubeconfigs, including " + cluster.layout().adminKubeconfig());
       }
       case CONTROL_PLANE -> {
         if (!isKnown || !start.isUnneeded(cluster, false)) {
@@ -66,18 +66,18 @@ record InitStep(ClusterSpec cluster, boolean isKnown, Start start, Timeline time
   private void requireKnown(InitPhase phase) throws IOException {
     if (!isKnown) {
       throw new IOException(
-          "there is no control plane on this machine yet: 'init phase "
+          "there is no control plane on this host yet: 'init phase "
               + phase.word()
-              + "' comes after '"
+              + "' requires '"
               + Called.NAME
-              + " init'");
+              + " init' first");
     }
   }
 
   /**
-   * Makes the certificates that are missing.
+   * Creates the missing certificates.
    *
-   * @param life of those that are new, and of those that follow them; null: a year
+   * @param life the validity of new certificates and of their renewals; null for one year
    */
   static void certify(ClusterSpec cluster, @Nullable Duration life) throws IOException {
     Files.createDirectories(cluster.dataDirectory());

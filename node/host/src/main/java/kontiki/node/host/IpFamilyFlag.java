@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Which families of addresses pods and services have: a picocli mixin. */
+/** A picocli mixin for {@code --ip-family}, which selects the IP families of pods and Services. */
 final class IpFamilyFlag {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
@@ -20,14 +20,14 @@ final class IpFamilyFlag {
       names = "--ip-family",
       paramLabel = "FAMILY",
       description =
-          "The addresses of nodes, pods and services: ipv4, ipv6, or dual for one of each, IPv4"
-              + " first, or ipv6,ipv4 for IPv6 first (default: ipv4).")
+          "The IP families of nodes, pods and Services: ipv4, ipv6, dual (IPv4 first),"
+              + " or ipv6,ipv4 (IPv6 first) (default: ipv4).")
   private @Nullable String word;
 
   /**
-   * The addresses of a new cluster.
+   * Returns the network spec for a new cluster.
    *
-   * @throws ParameterException if there is no such choice
+   * @throws ParameterException if the value is invalid
    */
   Site site() {
     try {
@@ -37,18 +37,18 @@ final class IpFamilyFlag {
     }
   }
 
-  /** Refuses another choice than that with which a cluster was made. */
+  /** Rejects a value that differs from the one the cluster was created with. */
   void check(ClusterSpec cluster) throws IOException {
     if (word != null && !site().equals(cluster.site())) {
       throw new IOException(
           "the cluster in "
               + cluster.dataDirectory()
-              + " was made with another --ip-family, which stays: leave the flag out, or end the"
-              + " cluster with '"
+              + " was created with another --ip-family, which cannot be changed: omit the flag, or"
+              + " remove the cluster with '"
               + Called.NAME
               + " "
               + cluster.ending()
-              + "' and begin anew");
+              + "' and start over");
     }
   }
 }

@@ -49,28 +49,26 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes this machine a node of a cluster whose control plane is elsewhere. */
+/** {@code kontiki join}: joins this host to a cluster whose control plane runs elsewhere. */
 @Command(
     name = "join",
     subcommands = StepCommand.class,
     mixinStandardHelpOptions = true,
     description = {
-      "Make this machine a node of a cluster that '"
-          + Called.IN_HELP
-          + " init' has made elsewhere.",
-      "Needs root. A second run changes nothing, and needs neither address nor token."
+      "Join this host to a cluster that was created with '" + Called.IN_HELP + " init'.",
+      "Requires root. Running it again changes nothing and needs no address or token."
     },
     footer = {
       "",
-      "Example, as 'kontiki token create --print-join-command' prints it on the control plane:",
+      "Example, as printed by 'kontiki token create --print-join-command' on the control plane:",
       "  sudo " + Called.IN_HELP + " join 10.0.0.5:6443 --token abcdef.0123456789abcdef \\",
       "    --discovery-token-ca-cert-hash sha256:...",
-      "With --control-plane --certificate-key ... behind it, the machine is a control plane, too.",
+      "Add --control-plane --certificate-key ... to join as an additional control plane.",
       "",
-      "'sudo " + Called.IN_HELP + " reset' takes all of it away."
+      "'sudo " + Called.IN_HELP + " reset' undoes it."
     })
 public final class JoinCommand implements Callable<Integer> {
-  /** Without these nobody joins a cluster; a file may have them. */
+  /** The arguments that a first join needs, from the command line or a configuration file. */
   static final List<String> NEEDED =
       List.of("HOST:PORT", "--token", "--discovery-token-ca-cert-hash");
 
@@ -79,54 +77,62 @@ public final class JoinCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "HOST:PORT",
-      description = "Where the cluster's API server is.")
+      description = "The address of the cluster's API server.")
   private @Nullable String endpoint;
 
-  @Option(names = "--token", paramLabel = "TOKEN", description = "Made on the control plane.")
+  @Option(
+      names = "--token",
+      paramLabel = "TOKEN",
+      description = "A bootstrap token created on the control plane.")
   private @Nullable String token;
 
   @Option(
       names = "--discovery-token-ca-cert-hash",
       paramLabel = "sha256:HASH",
-      description = "The key of the cluster's authority, so that nobody else can pass for it.")
+      description = "The hash of the cluster CA's public key, used to verify the API server.")
   private List<String> pins = List.of();
 
   @Option(
       names = "--node-name",
       paramLabel = "NAME",
-      description = "The name of this machine as a node (default: its host name).")
+      description = "The node name (default: the host name).")
   private @Nullable String node;
 
   @Option(
       names = "--control-plane",
-      description = "Make this machine a control plane, too: a member of the store, an API server.")
+      description = "Join as a control plane, with an etcd member and an API server.")
   private boolean controlPlane;
 
   @Option(
       names = "--certificate-key",
       paramLabel = "KEY",
-      description = "For --control-plane, as 'init phase upload-certs' prints it there.")
+      description = "The key for --control-plane, as printed by 'init phase upload-certs'.")
   private @Nullable String certificateKey;
 
   @Option(
       names = "--apiserver-advertise-address",
       paramLabel = "ADDRESS",
-      description = "Where other machines reach this one (default: that towards the cluster).")
+      description =
+          "The address at which other nodes reach this host (default: that of the route to the"
+              + " cluster).")
   private @Nullable String address;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Where the node lives (default: /var/lib/kontiki).")
+      description = "The data directory (default: /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
   @Option(
       names = Configured.FLAG,
       paramLabel = "FILE",
-      description = "A JoinConfiguration of kubeadm; flags count before it.")
+      description = "A kubeadm JoinConfiguration file. Flags override it.")
   private @Nullable Path config;
 
-  @Option(names = KubeadmFile.KUBELET_FLAG, hidden = true, description = "What --config has of it.")
+  @Option(
+      names = KubeadmFile.KUBELET_FLAG,
+      hidden = true,
+      description = "The KubeletConfiguration from --config.")
   private String kubelet = "";
 
   @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
@@ -138,7 +144,6 @@ public final class JoinCommand implements Callable<Integer> {
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
 
-  /** Made by the executable. */
   public JoinCommand() {}
 
   @Override
@@ -150,7 +155,8 @@ public final class JoinCommand implements Callable<Integer> {
     proxyMode.check();
     registries.check();
     if (controlPlane && wants(Step.CERTS) && !wants(Step.START)) {
-      throw wrong("a control plane gets its certificates as it enters the store: run 'join' whole");
+      throw wrong(
+          "a control plane gets its certificates while it joins etcd: run all phases of 'join'");
     }
     Timeline timeline = new Timeline(out());
     Start start =
@@ -187,11 +193,11 @@ public final class JoinCommand implements Callable<Integer> {
             || (node != null && !node.equals(known.site().node()));
     if (isOther && (hasBegun || Clusters.hasJoined(known))) {
       throw new IOException(
-          "this machine is "
+          "this host is already "
               + (known.site().isMachine() ? "node " + known.site().node() + " of" : "used by")
-              + " a cluster already, in "
+              + " the cluster in "
               + known.dataDirectory()
-              + ": end that with '"
+              + ": run '"
               + Called.NAME
               + " "
               + known.ending()
@@ -224,7 +230,7 @@ public final class JoinCommand implements Callable<Integer> {
   private int join(Path folder, Start start, Timeline timeline)
       throws IOException, InterruptedException {
     if (!wants(Step.PREFLIGHT) && !wants(Step.CERTS)) {
-      throw new IOException("this machine has not joined yet: 'join phase certs' comes first");
+      throw new IOException("this host has not joined yet: run 'join phase certs' first");
     }
     BootstrapToken secret = checkArguments();
     String server = Objects.requireNonNull(endpoint);
@@ -233,7 +239,7 @@ public final class JoinCommand implements Callable<Integer> {
         MachineAddress.towards(IpAddresses.text(InetAddress.getByName(ApiServers.host(server)))));
     String name = node == null ? MachineAddress.hostName() : node;
     JoinTarget target = new Discovery(server, secret, pins).find();
-    timeline.step("found the cluster at " + server + "; token and authority are right");
+    timeline.step("found the cluster at " + server + "; verified the token and the CA");
     try (ApiClient api = ApiClient.connect(target.asNewcomer(secret, server))) {
       ClusterSettings settings = ClusterSettings.read(api);
       Site site = site(name, named, URI.create(api.server()).getAuthority(), settings);
@@ -296,27 +302,29 @@ public final class JoinCommand implements Callable<Integer> {
     if (endpoint == null || token == null || pins.isEmpty()) {
       throw wrong(
           String.join(", ", NEEDED)
-              + " are needed: '"
+              + " are required: '"
               + Called.NAME
-              + " token create --print-join-command' on the control plane prints the whole line");
+              + " token create --print-join-command' on the control plane prints the full command");
     }
     checkValues();
     if (controlPlane != (certificateKey != null)) {
       throw wrong(
-          "--control-plane and --certificate-key belong together: " + SealedAuthorities.NEW_KEY);
+          "--control-plane and --certificate-key must be used together: "
+              + SealedAuthorities.NEW_KEY);
     }
     return BootstrapToken.parse(token);
   }
 
-  /** Checks the form of the arguments that are given. */
+  /** Validates the format of the arguments that are present. */
   void checkValues() {
     if (endpoint != null && !endpoint.matches(ApiServers.HOST + ":[0-9]{1,5}")) {
-      throw wrong("'" + endpoint + "' is no HOST:PORT, as 10.0.0.5:6443 or [fd00::5]:6443");
+      throw wrong("'" + endpoint + "' is not HOST:PORT, such as 10.0.0.5:6443 or [fd00::5]:6443");
     }
     UploadCertsCommand.check(spec, certificateKey);
     for (String pin : pins) {
       if (!KeyPin.isOne(pin)) {
-        throw wrong("'" + pin + "' is no hash: it is sha256: and 64 hexadecimal digits");
+        throw wrong(
+            "'" + pin + "' is not a valid hash: expected sha256: and 64 hexadecimal digits");
       }
     }
     try {
@@ -330,7 +338,10 @@ public final class JoinCommand implements Callable<Integer> {
     return new ParameterException(spec.commandLine(), what);
   }
 
-  /** Gets the node's certificates: the first one by the token, the second one by the first. */
+  /**
+   * Requests the node's client certificate with the bootstrap token, then its other certificates
+   * with the client certificate.
+   */
   private static void order(
       ClusterSpec cluster,
       JoinTarget target,
@@ -359,15 +370,15 @@ public final class JoinCommand implements Callable<Integer> {
   private void farewell(ClusterSpec cluster) {
     out()
         .println(
-            "This machine is node "
+            "This host is node "
                 + cluster.site().node()
                 + (cluster.hasControlPlane()
                     ? " and a control plane of the cluster. '"
                         + Called.NAME
-                        + " status' shows what the store can survive."
+                        + " status' shows how many failures etcd tolerates."
                     : " of the cluster at "
                         + cluster.site().server()
-                        + ". 'kubectl get nodes' on the control plane shows it."));
+                        + ". Run 'kubectl get nodes' on the control plane to see it."));
   }
 
   private PrintWriter out() {

@@ -17,16 +17,16 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 
 /**
- * The executable: finds the command that the first word names, runs it, and turns what goes wrong
- * into one line and an exit code (0 done, 1 failed, 2 not understood). Only the class of the
- * command that runs is loaded, so that a short command starts quickly.
+ * The entry point. Runs the command named by the first argument, and reports a failure as one line
+ * and an exit code (0 success, 1 failure, 2 usage error). Only that command's class is loaded, so
+ * that short commands start quickly.
  */
 public final class Main implements Runnable {
 
   /**
-   * Whoever waits for a class that another thread prepares keeps the processor's thread below it.
-   * With one for each of two processors, as is Java's default, a role could stand still for ever
-   * while it started: those two waited, and who held them up had no thread to go on with.
+   * A virtual thread that waits for another thread to initialize a class pins its carrier thread.
+   * With Java's default of one carrier per CPU, a component could deadlock at startup on two CPUs:
+   * both carriers were pinned, and the initializing thread had none to run on.
    */
   private static final String CARRIERS = "jdk.virtualThreadScheduler.parallelism";
 
@@ -35,7 +35,7 @@ public final class Main implements Runnable {
   static final int FAILED = 1;
   static final int NOT_UNDERSTOOD = 2;
 
-  /** Declared in code, because reading annotations takes longer than most short commands. */
+  /** Built in code, because reading annotations takes longer than most short commands. */
   private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this).name("kontiki");
 
   private final OptionSpec verbose =
@@ -44,7 +44,7 @@ public final class Main implements Runnable {
   private Main() {
     spec.usageMessage()
         .description(
-            "A Raft-replicated key-value store that speaks etcd, and a Kubernetes on top of it.")
+            "An etcd-compatible, Raft-replicated key-value store, and a Kubernetes on top of it.")
         .synopsisSubcommandLabel("COMMAND");
     spec.addOption(
         option("Show this help message and exit.", "-h", "--help").usageHelp(true).build());
@@ -63,7 +63,7 @@ public final class Main implements Runnable {
         .description(description);
   }
 
-  /** The command line without any command. */
+  /** Returns the root command line, without subcommands. */
   static CommandLine line() {
     return new CommandLine(new Main().spec);
   }
@@ -90,7 +90,7 @@ public final class Main implements Runnable {
   public static int run(PrintWriter rawOut, PrintWriter rawErr, String... words) {
     PrintWriter out = TerminalWriter.over(rawOut);
     PrintWriter err = TerminalWriter.over(rawErr);
-    // As kubectl, kubeadm and etcdctl are asked.
+    // Accepts "version" as a command, like kubectl, kubeadm and etcdctl.
     String[] arguments = List.of(words).equals(List.of("version")) ? VERSION : words;
     Optional<Commands.Row> named = namedCommand(arguments);
     CommandLine line = line();
@@ -102,11 +102,11 @@ public final class Main implements Runnable {
       err.println(ErrorLine.of(missing));
       return FAILED;
     }
-    // Picocli's own goes through reflection, which costs a short command some milliseconds.
+    // Picocli's built-in converter uses reflection, which costs a few milliseconds.
     line.registerConverter(Path.class, Path::of);
     line.setOut(out);
     line.setErr(err);
-    // The writers would escape the colors of the help.
+    // The terminal writers would escape the help's color codes.
     line.setColorScheme(
         new CommandLine.Help.ColorScheme.Builder(CommandLine.Help.Ansi.OFF).build());
     line.setExitCodeExceptionMapper(
@@ -155,7 +155,7 @@ public final class Main implements Runnable {
   private static String unknownCommand(String message, String... arguments) {
     for (String argument : arguments) {
       if (!argument.startsWith("-") && Commands.named(argument).isEmpty()) {
-        return "there is no command '"
+        return "unknown command '"
             + argument
             + "'"
             + Commands.nearest(argument).map(name -> "; did you mean '" + name + "'?").orElse("");
@@ -164,13 +164,13 @@ public final class Main implements Runnable {
     return message;
   }
 
-  /** Without a command: the help. */
+  /** Prints the help when no command is given. */
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
   }
 
-  /** The version that the build wrote. */
+  /** Provides the version recorded by the build. */
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

@@ -6,28 +6,31 @@ import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** By which addresses this machine is known as a node: a picocli mixin. */
+/** A picocli mixin for {@code --node-ip}, the IP addresses of this node. */
 final class NodeIpFlag {
   @Option(
       names = "--node-ip",
       split = ",",
       paramLabel = "ADDRESS",
       description = {
-        "This machine's address as a node; one of each family where the cluster has both",
-        "(default: those by which it speaks to others)."
+        "The node's IP address; one of each IP family in a dual-stack cluster",
+        "(default: the source addresses of its outgoing traffic)."
       })
   private List<String> chosen = List.of();
 
   /**
-   * The addresses that people have named.
+   * Returns the addresses that the user specified.
    *
-   * @param advertised named by a flag of its own, which counts first; null if it was not
+   * @param advertised the value of {@code --apiserver-advertise-address}, which takes precedence;
+   *     null if not set
    */
   List<String> named(@Nullable String advertised) {
     return Stream.concat(Stream.ofNullable(advertised), chosen.stream()).toList();
   }
 
-  /** The same where a machine has some already: of each family what was named, or else what is. */
+  /**
+   * Returns, for each IP family of an existing node, the specified address or else the current one.
+   */
   List<String> named(@Nullable String advertised, List<String> present) {
     List<String> named = named(advertised);
     return present.stream()

@@ -9,14 +9,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
-/** Single steps of {@code init}, with kubeadm's words. */
+/** {@code kontiki init phase}: runs single phases of {@code init}, named as in kubeadm. */
 @Command(
     name = "phase",
     mixinStandardHelpOptions = true,
     description = {
-      "Do one step of 'init' alone. They are listed in their order; each takes the flags of"
-          + " 'init',",
-      "and 'init --skip-phases' leaves steps out."
+      "Run a single phase of 'init'. The phases are listed in order and take the flags of 'init'.",
+      "Use 'init --skip-phases' to skip phases."
     },
     subcommands = {
       PhaseCommand.Preflight.class,
@@ -46,7 +45,7 @@ final class PhaseCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Runs {@code init} with its flags, up to this step of it. */
+  /** Runs {@code init} with the given flags, limited to this phase. */
   private abstract static class Single implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Unmatched private List<String> flags = new ArrayList<>();
@@ -63,57 +62,57 @@ final class PhaseCommand implements Callable<Integer> {
   @Command(
       name = "preflight",
       mixinStandardHelpOptions = true,
-      description = "Check whether this machine can be a control plane; install what is missing.")
+      description = "Check that this host can run a control plane, and install missing packages.")
   static final class Preflight extends Single {}
 
   @Command(
       name = "certs",
       mixinStandardHelpOptions = true,
       description = {
-        "Make the authorities and certificates that are missing, and start nothing.",
-        "An authority of your own is brought before, with 'kontiki pki import'."
+        "Generate the missing CAs and certificates, without starting anything.",
+        "To use your own CA, run 'kontiki pki import' first."
       })
   static final class Certs extends Single {}
 
   @Command(
       name = "kubeconfig",
       mixinStandardHelpOptions = true,
-      description = "Write the kubeconfigs again: admin.kubeconfig, and those of the components.")
+      description = "Rewrite admin.kubeconfig and the components' kubeconfigs.")
   static final class Kubeconfig extends Single {}
 
   @Command(
       name = "control-plane",
       mixinStandardHelpOptions = true,
-      description = "Start the store, the API server and all else that belongs to this machine.")
+      description = "Start etcd, the API server and this host's other components.")
   static final class ControlPlane extends Single {}
 
   @Command(
       name = "service",
       mixinStandardHelpOptions = true,
-      description = "Enable the service that starts all this when the machine boots.")
+      description = "Enable the systemd service that starts the components at boot.")
   static final class Service extends Single {}
 
   @Command(
       name = "upload-config",
       mixinStandardHelpOptions = true,
-      description = "Write into the cluster what machines read that join it.")
+      description = "Upload the cluster configuration that joining nodes read.")
   static final class UploadConfig extends Single {}
 
   @Command(
       name = "mark-control-plane",
       mixinStandardHelpOptions = true,
-      description = "Label this machine's node as a control plane.")
+      description = "Label this node as a control plane.")
   static final class MarkControlPlane extends Single {}
 
   @Command(
       name = "bootstrap-token",
       mixinStandardHelpOptions = true,
-      description = "Make a token with which machines join, and print it.")
+      description = "Create a bootstrap token and print it.")
   static final class BootstrapToken extends Single {}
 
   @Command(
       name = "show-join-command",
       mixinStandardHelpOptions = true,
-      description = "Make a token, and print the whole line with which machines join.")
+      description = "Create a bootstrap token and print the full join command.")
   static final class ShowJoinCommand extends Single {}
 }

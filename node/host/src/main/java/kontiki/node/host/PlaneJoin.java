@@ -37,9 +37,10 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 
 /**
- * Makes a machine a further control plane. What can fail by itself comes first: the store is told
- * only when the machine is prepared, and depends on the new member only when that has caught up. A
- * machine that stops before that is none of the cluster's, and may join anew.
+ * Joins this host to a cluster as an additional control plane. Steps that can fail locally run
+ * first: the etcd member is added only when the host is prepared, and counts toward quorum only
+ * once it has caught up. A host that fails before then is not part of the cluster and can join
+ * again.
  */
 final class PlaneJoin {
   private final Start start;
@@ -51,12 +52,13 @@ final class PlaneJoin {
   }
 
   /**
-   * Does it.
+   * Performs the join.
    *
-   * @param node the machine as a node; its {@code server} is one that has answered
-   * @param newcomer the cluster, with a token
-   * @param key opens what another control plane has handed on
-   * @return the machine as it is now
+   * @param node this host's spec as a worker; its {@code server} is an API server that has
+   *     responded
+   * @param newcomer a client that uses the bootstrap token
+   * @param key decrypts the certificates that another control plane has uploaded
+   * @return the updated spec
    */
   ClusterSpec run(ClusterSpec node, ClusterSettings settings, ApiClient newcomer, String key)
       throws IOException, InterruptedException {
@@ -64,7 +66,7 @@ final class PlaneJoin {
     ClusterSpec planned = planned(node, settings);
     Map<String, byte[]> files = SealedAuthorities.open(handedOn(newcomer), key);
     if (start.report(planned.site().problems()) || !start.isPossible(planned, false)) {
-      throw new IOException("this machine cannot be a control plane yet; nothing was changed");
+      throw new IOException("this host cannot be a control plane yet; nothing was changed");
     }
     Layout layout = node.layout();
     Files.createDirectories(layout.root());
@@ -82,7 +84,7 @@ final class PlaneJoin {
       ApiServers.write(layout, servers);
       List<String> stores =
           servers.stream().map(ApiServers::host).map(StoreMembers::clientUrl).toList();
-      // One for all: the service kubernetes leads to the same port everywhere.
+      // All API servers use the same port, because the kubernetes Service has one target port.
       ClusterSpec entering = planned(node, settings, portOf(servers.getFirst()));
       try (StoreMembers members = StoreMembers.connect(stores, pki)) {
         return enter(entering, members, fresh, api);
@@ -90,7 +92,10 @@ final class PlaneJoin {
     }
   }
 
-  /** Where certificates are still to be brought, the machine is left with those that it had. */
+  /**
+   * Creates the certificates in a staging directory. If externally issued certificates are still
+   * missing, the host keeps those it had.
+   */
   private static PkiDirectory certify(ClusterSpec planned, Path fresh) throws IOException {
     Layout layout = planned.layout();
     if (Files.isDirectory(layout.pki())) {
@@ -110,7 +115,10 @@ final class PlaneJoin {
     return server.substring(server.lastIndexOf(':') + 1);
   }
 
-  /** What the machine is to be, as far as it can know before it has asked the other servers. */
+  /**
+   * Returns this host's spec as a control plane, as far as it is known before the other API servers
+   * are listed.
+   */
   static ClusterSpec planned(ClusterSpec node, ClusterSettings settings) {
     String port =
         settings.endpoint().isEmpty()
@@ -156,7 +164,7 @@ final class PlaneJoin {
     } catch (ApiException refused) {
       if (refused.isNotFound() || refused.isForbidden()) {
         throw new IOException(
-            "no control plane has let others in within the last two hours: "
+            "the uploaded control-plane certificates are missing or expired (they last 2 hours): "
                 + SealedAuthorities.NEW_KEY,
             refused);
       }
@@ -164,18 +172,21 @@ final class PlaneJoin {
     }
   }
 
-  /** Two machines of one name would take each other's pods. */
+  /**
+   * Rejects a node name that is in use, because two hosts with one name would run each other's
+   * pods.
+   */
   private static void checkName(ApiClient api, Site site) throws IOException {
     String name = site.node();
     Optional<Node> other = api.resource(Node.class).find(name);
     if (other.filter(one -> Departure.livesElsewhere(one, site.address())).isPresent()) {
       throw new IOException(
-          "a node "
+          "a node named "
               + name
-              + " lives in this cluster: choose another name with --node-name, or 'kubectl delete"
-              + " node "
+              + " already exists: choose another name with --node-name, or run 'kubectl delete node"
+              + " "
               + name
-              + "' if it was this machine");
+              + "' if it was this host");
     }
   }
 
@@ -189,7 +200,7 @@ final class PlaneJoin {
     Trees.delete(layout.pki());
     Files.move(fresh, layout.pki(), StandardCopyOption.ATOMIC_MOVE);
     joined.write(layout.spec());
-    timeline.step("the store expects this machine; certificates are in " + layout.pki());
+    timeline.step("added this host to etcd; certificates are in " + layout.pki());
 
     CompletableFuture<Boolean> vote = new CompletableFuture<>();
     Thread voting =
@@ -205,8 +216,9 @@ final class PlaneJoin {
       start.run(joined);
       timeline.step(
           vote.join()
-              ? "the store has one vote more"
-              : "the store's member here follows, and gets a vote with the third control plane");
+              ? "this etcd member is now a voter"
+              : "this etcd member is a learner, and becomes a voter when a third control plane"
+                    + " joins");
     } catch (CompletionException failed) {
       throw new IOException(String.valueOf(failed.getCause()), failed);
     } finally {

@@ -5,21 +5,21 @@ import kontiki.node.proxy.network.PodNetworkMode;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How pods of different nodes reach each other: a picocli mixin. */
+/** A picocli mixin for {@code --pod-network}, which selects how pod traffic crosses nodes. */
 final class PodNetworkFlag {
   @Option(
       names = "--pod-network",
       paramLabel = "MODE",
       description =
-          "How pods reach those of other nodes: routes, where all nodes are on one network segment;"
-              + " vxlan, wherever they are; encrypted, by WireGuard (default: routes). Changes a"
-              + " running cluster, too.")
+          "How pod traffic crosses nodes: routes (all nodes on one network segment), vxlan (any"
+              + " network) or encrypted (WireGuard) (default: routes). Also applies to a running"
+              + " cluster.")
   private @Nullable String word;
 
   /**
-   * The choice; empty to leave it as it is.
+   * Returns the selected mode; empty to leave it unchanged.
    *
-   * @throws IllegalArgumentException if there is no such mode
+   * @throws IllegalArgumentException if the mode is unknown
    */
   Optional<PodNetworkMode> mode() {
     return Optional.ofNullable(word).map(PodNetworkMode::of);

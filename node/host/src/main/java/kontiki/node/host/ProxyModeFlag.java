@@ -11,7 +11,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** How the nodes of this machine lead connections to services: a picocli mixin. */
+/**
+ * A picocli mixin for {@code --proxy-mode}, which selects how this host's nodes route Service
+ * traffic.
+ */
 final class ProxyModeFlag {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
@@ -20,14 +23,14 @@ final class ProxyModeFlag {
       names = "--proxy-mode",
       paramLabel = "MODE",
       description =
-          "How connections to services are led on this machine: nftables, iptables, ipvs,"
-              + " userspace (default: nftables).")
+          "How this host routes Service traffic: nftables, iptables, ipvs or userspace (default:"
+              + " nftables).")
   private @Nullable String word;
 
   /**
-   * Refuses a word that is none, before anything is done.
+   * Validates the flag before anything is changed.
    *
-   * @throws ParameterException with what to use instead
+   * @throws ParameterException if the mode is invalid; the message suggests alternatives
    */
   void check() {
     try {
@@ -40,9 +43,10 @@ final class ProxyModeFlag {
   }
 
   /**
-   * A cluster with this choice; what runs stays as it is.
+   * Returns the spec with the selected mode.
    *
-   * @throws IOException if it runs with another one, or has addresses that this one does not lead
+   * @throws IOException if the cluster is running in another mode, or uses an IP family that this
+   *     mode does not support
    */
   ClusterSpec choose(ClusterSpec cluster) throws IOException {
     if (word == null || ProxyMode.of(word) == cluster.proxyMode()) {
@@ -50,15 +54,15 @@ final class ProxyModeFlag {
     }
     if (cluster.site().families().contains(IpFamily.IPV6)) {
       throw new IOException(
-          "--proxy-mode " + word + " leads no IPv6, and pods here have it: use nftables");
+          "--proxy-mode " + word + " does not support IPv6, which this cluster uses: use nftables");
     }
     if (Start.runs(cluster)) {
       throw new IOException(
           "the cluster in "
               + cluster.dataDirectory()
-              + " runs with --proxy-mode "
+              + " is running with --proxy-mode "
               + cluster.proxyMode().word()
-              + ": end it with '"
+              + ": stop it with '"
               + Called.NAME
               + " down --keep-data' first");
     }

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Show and change how nodes reach image registries, on a running or stopped cluster.",
-      "Needs root. Containers keep running."
+      "Requires root. Containers keep running."
     },
     subcommands = {
       RegistryCommand.Show.class,
@@ -59,7 +59,7 @@ public final class RegistryCommand implements Callable<Integer> {
   private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final String LOCAL =
-      "Change only this machine's additions, as flags of 'join' do.";
+      "Change only this host's settings, as the flags of 'join' do.";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -67,11 +67,9 @@ public final class RegistryCommand implements Callable<Integer> {
       names = "--data-dir",
       scope = ScopeType.INHERIT,
       paramLabel = "DIR",
-      description =
-          "The cluster's directory (default: the running cluster's, or /var/lib/kontiki).")
+      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
-  /** Made by the executable. */
   public RegistryCommand() {}
 
   @Override
@@ -83,12 +81,12 @@ public final class RegistryCommand implements Callable<Integer> {
       out.println("No registry settings: nodes pull directly, over verified HTTPS.");
     }
     print("All nodes:", files.ofCluster());
-    print("This machine only:", files.ofMachine());
+    print("This host only:", files.ofMachine());
     if (!files.effective().all(Kind.PROXY).isEmpty()) {
       out.println("Never proxied: " + String.join(",", ProxyVariables.direct(cluster.site())));
     }
     if (!files.pending().isEmpty()) {
-      out.println("Other machines get the latest changes once this one reaches an API server.");
+      out.println("Other hosts get the latest changes once this one reaches an API server.");
     }
     warn(cluster);
     return 0;
@@ -150,7 +148,7 @@ public final class RegistryCommand implements Callable<Integer> {
     }
   }
 
-  /** Stores a change, waits until it is in effect on this machine, and shows the result. */
+  /** Saves a change, waits until it takes effect on this host, and prints the result. */
   private int apply(ClusterSpec cluster, boolean local, RegistrySettings change)
       throws IOException, InterruptedException {
     RegistryFiles files = new RegistryFiles(cluster.layout());
@@ -160,17 +158,17 @@ public final class RegistryCommand implements Callable<Integer> {
       files.changeCluster(cluster, change);
     } else {
       throw new IOException(
-          "this machine is a worker: run the command on a control plane to change all nodes, or"
-              + " add --local to change only this one");
+          "this host is a worker: run the command on a control plane to change all nodes, or add"
+              + " --local to change only this one");
     }
     Optional<String> running =
         Clusters.supervisor(cluster).map(process -> process.variable(Release.VARIABLE).orElse(""));
     if (running.isPresent() && !running.get().equals(Release.own().toString())) {
-      // Its supervisor may not provide the sandbox image that this release would configure.
+      // The running supervisor may not provide the sandbox image that this release would configure.
       spec.commandLine()
           .getErr()
           .println(
-              "warning: this machine runs another release: to be sure that the settings take"
+              "warning: this host is running another release: to make sure that the settings take"
                   + " effect, run '"
                   + Called.NAME
                   + " upgrade apply'");
@@ -245,7 +243,7 @@ public final class RegistryCommand implements Callable<Integer> {
         change = change.followedBy(variables);
       }
       if (change.isEmpty()) {
-        throw new ParameterException(spec.commandLine(), "name at least one setting");
+        throw new ParameterException(spec.commandLine(), "specify at least one setting");
       }
       return parent(spec).apply(cluster, local, change);
     }
@@ -274,13 +272,16 @@ public final class RegistryCommand implements Callable<Integer> {
         description = "Require verified HTTPS for this registry again.")
     private List<String> insecure = List.of();
 
-    @Option(names = RegistryFlags.CA, paramLabel = "HOST", description = "Remove its CA.")
+    @Option(
+        names = RegistryFlags.CA,
+        paramLabel = "HOST",
+        description = "Remove the CA for this registry.")
     private List<String> cas = List.of();
 
     @Option(
         names = RegistryFlags.CREDENTIALS,
         paramLabel = "HOST",
-        description = "Remove its credentials.")
+        description = "Remove the credentials for this registry.")
     private List<String> credentials = List.of();
 
     @Option(names = "--proxy", description = "Pull without a proxy.")
@@ -304,7 +305,7 @@ public final class RegistryCommand implements Callable<Integer> {
         change = change.withoutProxy();
       }
       if (change.isEmpty()) {
-        throw new ParameterException(spec.commandLine(), "name at least one setting");
+        throw new ParameterException(spec.commandLine(), "specify at least one setting");
       }
       return parent(spec).apply(cluster, local, change);
     }
@@ -332,8 +333,8 @@ public final class RegistryCommand implements Callable<Integer> {
     private void require(boolean exists, String what) throws IOException {
       if (!exists) {
         throw new IOException(
-            "%s has no %s: '%s registry show' lists the settings (--local is for one machine's)"
-                .formatted(local ? "this machine" : "the cluster", what, Called.NAME));
+            "%s has no %s: '%s registry show' lists the settings (use --local for this host's)"
+                .formatted(local ? "this host" : "the cluster", what, Called.NAME));
       }
     }
   }

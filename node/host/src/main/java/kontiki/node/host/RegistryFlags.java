@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** How nodes reach registries: a picocli mixin. Call {@link #check} first, then {@link #save}. */
+/** A picocli mixin for the image registry flags. Call {@link #check} first, then {@link #save}. */
 final class RegistryFlags {
   static final String MIRROR = "--registry-mirror";
   static final String INSECURE = "--insecure-registry";
@@ -61,9 +61,9 @@ final class RegistryFlags {
   private RegistrySettings change = RegistrySettings.NONE;
 
   /**
-   * Reads the flags and the files that they name, before anything is done.
+   * Reads and validates the flags and the files they name, before anything is changed.
    *
-   * @throws ParameterException if one is invalid
+   * @throws ParameterException if a flag is invalid
    */
   void check() throws IOException {
     check(System.in);
@@ -94,10 +94,10 @@ final class RegistryFlags {
   }
 
   /**
-   * Stores the flags, and the proxy of this command's environment. Other settings are kept. A
-   * running cluster applies them within seconds.
+   * Saves the flags and the proxy variables of this command's environment. Other settings are kept.
+   * A running cluster applies them within seconds.
    *
-   * @return whether the settings of this machine have changed
+   * @return whether this host's settings have changed
    */
   boolean save(ClusterSpec cluster) throws IOException {
     RegistrySettings all = change(cluster);
@@ -121,7 +121,7 @@ final class RegistryFlags {
     return !files.effective().equals(before);
   }
 
-  /** What the flags change. */
+  /** Returns the change that the flags describe. */
   RegistrySettings change(ClusterSpec cluster) {
     for (String mirror : change.mirrors()) {
       Optional<String> problem = unreachable(cluster, mirror);
@@ -137,9 +137,9 @@ final class RegistryFlags {
   }
 
   /**
-   * The change that stores the proxy of an environment.
+   * Returns the change that saves an environment's proxy variables.
    *
-   * @throws IllegalArgumentException if the nodes cannot use it
+   * @throws IllegalArgumentException if the nodes cannot use the proxy
    */
   static RegistrySettings proxy(ClusterSpec cluster, Map<String, String> environment) {
     RegistrySettings proxy = ProxyVariables.capture(environment);

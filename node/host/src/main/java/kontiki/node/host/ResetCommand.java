@@ -31,27 +31,27 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Takes away what {@code init} or {@code join} has put on this machine. */
+/**
+ * {@code kontiki reset}: reverts the changes that {@code init} or {@code join} made to this host.
+ */
 @Command(
     name = "reset",
     subcommands = StepCommand.class,
     mixinStandardHelpOptions = true,
     description = {
-      "Undo 'init' or 'join' on this machine: ends its pods and deletes all data of the cluster"
-          + " here,",
-      "on the only control plane that of the whole cluster. One of several leaves the store first.",
-      "Leaves no process, mount, rule, link or file, and needs no restart. Needs root."
+      "Undo 'init' or 'join' on this host: stop its pods and delete its cluster data. On the only",
+      "control plane this deletes the whole cluster; one of several leaves etcd first.",
+      "Removes all processes, mounts, rules, interfaces and files, without a reboot. Requires root."
     },
     footer = {
       "",
       "Examples:",
-      "  kubectl drain NODE --ignore-daemonsets     before it, where pods are to go elsewhere",
+      "  kubectl drain NODE --ignore-daemonsets     first, to move its pods to other nodes",
       "  sudo " + Called.IN_HELP + " reset",
-      "  kubectl delete node NODE                   after it, on the control plane",
+      "  kubectl delete node NODE                   afterwards, on the control plane",
       "  sudo "
           + Called.IN_HELP
-          + " reset --lost NODE     on another control plane: NODE's machine is"
-          + " gone"
+          + " reset --lost NODE     on another control plane, if NODE is lost"
     })
 public final class ResetCommand implements Callable<Integer> {
 
@@ -60,36 +60,35 @@ public final class ResetCommand implements Callable<Integer> {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Where it lives (default: where it runs, or /var/lib/kontiki).")
+      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
-  @Option(names = "--yes", description = "Do not ask.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
   @Option(
       names = {"-f", "--force"},
-      description = "Do not ask, and go on where the store does not let this machine go.")
+      description = "Do not ask for confirmation, and continue if this host cannot leave etcd.")
   private boolean force;
 
   @Option(
       names = "--lost",
       paramLabel = "NODE",
       description = {
-        "Leave this machine as it is, and take out another control plane whose machine is lost:",
-        "its member of the store, and its node."
+        "Instead of resetting this host, remove another control plane that is permanently lost:",
+        "its etcd member and its Node object."
       })
   private @Nullable String lost;
 
   @Mixin private Steps steps = new Steps();
 
-  /** Made by the executable. */
   public ResetCommand() {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     Set<Step> wanted = steps.wanted();
     if (lost != null && !wanted.containsAll(Step.of(spec))) {
-      throw new ParameterException(spec.commandLine(), "--lost has no phases: leave them out");
+      throw new ParameterException(spec.commandLine(), "--lost cannot be combined with phases");
     }
     PrintWriter out = spec.commandLine().getOut();
     Timeline timeline = new Timeline(out);
@@ -103,7 +102,7 @@ public final class ResetCommand implements Callable<Integer> {
       Clusters.checkOnlyHere(folder);
       Optional<ClusterSpec> known = Clusters.in(folder);
       if (known.isEmpty()) {
-        out.println("This machine is in no cluster: there is none in " + folder + ".");
+        out.println("There is no cluster in " + folder + "; nothing to do.");
         return 0;
       }
       ClusterSpec cluster = known.get();
@@ -111,24 +110,24 @@ public final class ResetCommand implements Callable<Integer> {
         throw new IOException(
             "the cluster in "
                 + folder
-                + " is one of '"
+                + " was created by '"
                 + Called.NAME
-                + " up': '"
+                + " up': remove it with '"
                 + Called.NAME
-                + " down' ends it");
+                + " down'");
       }
       if (lost != null) {
         return takeOut(cluster, lost, out);
       }
       if (!yes && !force && !Consent.given(question(cluster, wanted))) {
-        throw new IOException("nothing was changed: confirm it, or use --yes");
+        throw new IOException("nothing was changed: confirm the prompt, or use --yes");
       }
       out.println(reset(cluster, wanted, timeline));
       return 0;
     }
   }
 
-  /** Does the steps; gives what is so then. */
+  /** Runs the selected phases and returns a summary for the user. */
   private String reset(ClusterSpec cluster, Set<Step> wanted, Timeline timeline)
       throws IOException, InterruptedException {
     boolean leaves = cluster.hasControlPlane() && wanted.contains(Step.LEAVE);
@@ -136,14 +135,14 @@ public final class ResetCommand implements Callable<Integer> {
         cluster.hasControlPlane() && !leaves && new Departure(cluster).hasOthers();
     Optional<KubeConfig> others = leaves ? leave(cluster) : Optional.empty();
     if (others.isPresent()) {
-      timeline.step("the store goes on without this machine");
+      timeline.step("removed this host's etcd member");
     }
     if (wanted.contains(Step.DISABLE) && BootService.HERE.isAvailable()) {
       BootService.HERE.disable();
-      timeline.step("the service kontiki is disabled");
+      timeline.step("disabled kontiki.service");
     }
     if (!wanted.contains(Step.CLEAN)) {
-      return "Pods and data are still here: '" + Called.NAME + " reset' does the rest.";
+      return "Pods and data are still here: run '" + Called.NAME + " reset' to remove them.";
     }
     ServiceControl.release();
     Teardown teardown = new Teardown(cluster, timeline::step);
@@ -152,7 +151,7 @@ public final class ResetCommand implements Callable<Integer> {
     String node = cluster.site().node();
     others.ifPresent(servers -> forget(servers, node));
     return staysMember
-        ? "This machine is empty. If the store still has it: 'reset --lost "
+        ? "This host is reset. If it is still an etcd member, run 'reset --lost "
             + node
             + "' on another control plane."
         : farewell(cluster, others.isPresent());
@@ -161,17 +160,17 @@ public final class ResetCommand implements Callable<Integer> {
   private static int takeOut(ClusterSpec cluster, String node, PrintWriter out)
       throws IOException, InterruptedException {
     if (!cluster.hasControlPlane() || node.equals(cluster.site().node())) {
-      throw new IOException("--lost names another control plane, and is for control planes");
+      throw new IOException("--lost must be run on a control plane and name a different one");
     }
     new Departure(cluster).remove(node);
-    out.println(node + " is out of the cluster: its member of the store, and its node.");
+    out.println("Removed " + node + " from the cluster: its etcd member and its Node object.");
     return 0;
   }
 
   /**
-   * Takes this machine out of the store, if that has members elsewhere.
+   * Removes this host's etcd member, if there are members on other hosts.
    *
-   * @return how the control planes that remain are reached; empty if there are none
+   * @return a kubeconfig for the remaining control planes; empty if there are none
    */
   private Optional<KubeConfig> leave(ClusterSpec cluster) throws IOException, InterruptedException {
     Departure departure = new Departure(cluster);
@@ -190,19 +189,20 @@ public final class ResetCommand implements Callable<Integer> {
       if (!force) {
         throw new IOException(
             refused.getMessage()
-                + "; nothing was changed. If this machine is to go all the same: 'reset --force'"
-                + " here, and then "
+                + "; nothing was changed. To remove this host anyway, run 'reset --force' here, and"
+                + " then "
                 + out,
             refused);
       }
       spec.commandLine()
           .getErr()
-          .println("warning: " + refused.getMessage() + "; " + out + " takes this machine out");
+          .println(
+              "warning: " + refused.getMessage() + "; to finish removing this host, run " + out);
       return Optional.empty();
     }
   }
 
-  /** What is not told now can be told later. */
+  /** Deletes the Node object. A failure is only a warning, because the user can delete it later. */
   private void forget(KubeConfig others, String node) {
     try (ApiClient api = ApiClient.connect(others)) {
       boolean unused = api.resource(Node.class).deleteIfPresent(node, DeleteOptions.DEFAULT);
@@ -210,17 +210,17 @@ public final class ResetCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .println(
-              "warning: " + silent.getMessage() + "; 'kubectl delete node " + node + "' is left");
+              "warning: " + silent.getMessage() + "; run 'kubectl delete node " + node + "' later");
     }
   }
 
   private static String farewell(ClusterSpec cluster, boolean hasOthers) {
     if (hasOthers) {
-      return "This machine is out of the cluster, which goes on with its other control planes.";
+      return "This host has left the cluster, which keeps running on its other control planes.";
     }
     return cluster.hasControlPlane()
-        ? "The cluster is gone. 'reset' on the machines that had joined it, too."
-        : "This machine is in no cluster any more. Tell the cluster: 'kubectl delete node "
+        ? "The cluster is removed. Run 'reset' on the hosts that had joined it, too."
+        : "This host has left the cluster. On a control plane, run 'kubectl delete node "
             + cluster.site().node()
             + "'.";
   }
@@ -228,16 +228,16 @@ public final class ResetCommand implements Callable<Integer> {
   private static String question(ClusterSpec cluster, Set<Step> wanted) throws IOException {
     if (!wanted.contains(Step.CLEAN)) {
       return wanted.stream().map(step -> step.description() + " ").collect(Collectors.joining())
-          + "Go on?";
+          + "Continue?";
     }
     return cluster.hasControlPlane() && !new Departure(cluster).hasOthers()
-        ? "This ends the whole cluster and deletes all its data in "
+        ? "This stops the whole cluster and deletes all its data in "
             + cluster.dataDirectory()
-            + ". Go on?"
-        : "This ends the pods of node "
+            + ". Continue?"
+        : "This stops the pods of node "
             + cluster.site().node()
             + " and deletes their data in "
             + cluster.dataDirectory()
-            + ". Go on?";
+            + ". Continue?";
   }
 }

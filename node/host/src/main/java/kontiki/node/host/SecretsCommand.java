@@ -28,13 +28,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The key with which secrets lie encrypted in the store. */
+/** {@code kontiki secrets}: manages the key that encrypts Secrets at rest. */
 @Command(
     name = "secrets",
     mixinStandardHelpOptions = true,
     description = {
-      "Secrets lie encrypted in the store. These commands show with which key, and give them",
-      "another one while the cluster runs."
+      "Secrets are encrypted at rest. These commands show which key is in use, and rotate it",
+      "while the cluster is running."
     },
     subcommands = {SecretsCommand.Status.class, SecretsCommand.Rotate.class},
     footer = {
@@ -46,7 +46,6 @@ import picocli.CommandLine.Spec;
 public final class SecretsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Made by the executable. */
   public SecretsCommand() {}
 
   @Override
@@ -55,30 +54,29 @@ public final class SecretsCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Which cluster is meant. */
+  /** A picocli mixin that selects the cluster. */
   static final class Place {
     @Option(
         names = "--data-dir",
         paramLabel = "DIR",
-        description = "Where the cluster lives (default: where one runs, or /var/lib/kontiki).")
+        description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
     private @Nullable Path dataDirectory;
 
     ClusterSpec cluster() throws IOException {
       Path folder = Clusters.folder(dataDirectory);
       return Clusters.in(folder)
           .filter(ClusterSpec::hasControlPlane)
-          .orElseThrow(
-              () -> new IOException("there is no control plane of a cluster in " + folder));
+          .orElseThrow(() -> new IOException("there is no control plane in " + folder));
     }
   }
 
-  /** Shows it. */
+  /** {@code kontiki secrets status}. */
   @Command(
       name = "status",
       mixinStandardHelpOptions = true,
       description = {
-        "Count the secrets in the store by the key that they are encrypted with. Needs root.",
-        "Exit code 1 if any lies there as it is."
+        "Count the stored Secrets by encryption key. Requires root.",
+        "The exit code is 1 if any Secret is not encrypted."
       },
       footer = {"", "Example:", "  sudo " + Called.IN_HELP + " secrets status"})
   static final class Status implements Callable<Integer> {
@@ -103,22 +101,22 @@ public final class SecretsCommand implements Callable<Integer> {
           out.println((key.equals(StoredSecrets.PLAIN) ? "not encrypted" : key) + ": " + secrets));
       boolean hasPlain = count.containsKey(StoredSecrets.PLAIN);
       if (hasPlain) {
-        out.println("'" + Called.NAME + " secrets rotate' encrypts all.");
+        out.println("Run '" + Called.NAME + " secrets rotate' to encrypt them all.");
       }
       out.flush();
       return hasPlain ? Main.FAILED : 0;
     }
   }
 
-  /** Gives all secrets another key. */
+  /** {@code kontiki secrets rotate}. */
   @Command(
       name = "rotate",
       mixinStandardHelpOptions = true,
       description = {
-        "Encrypt all secrets with a new key, without an interruption: first every API server knows"
-            + " it, then all encrypt with it, then each secret is written again. Also encrypts"
-            + " those of a cluster that an earlier release has founded. Needs root.",
-        "If it was interrupted, run it again: it goes on."
+        "Re-encrypt all Secrets with a new key, without downtime: add the key to every API server,"
+            + " switch them to it, then rewrite each Secret. Also encrypts the Secrets of a cluster"
+            + " created by an earlier release. Requires root.",
+        "If it is interrupted, run it again to resume."
       },
       footer = {"", "Example:", "  sudo " + Called.IN_HELP + " secrets rotate"})
   static final class Rotate implements Callable<Integer> {

@@ -21,7 +21,7 @@ import kontiki.node.host.service.ServiceControl;
 import kontiki.node.host.supervise.SupervisorProcess;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Starts what a description says: what every command that starts something has in common. */
+/** Starts a cluster from its spec. Shared by all commands that start components. */
 final class Start {
   private final CommandSpec command;
   private final Timeline timeline;
@@ -30,10 +30,10 @@ final class Start {
   private final boolean service;
 
   /**
-   * A start.
+   * Creates a starter.
    *
-   * @param command whose output it is
-   * @param yes packages are installed without a question
+   * @param command the command whose output streams are used
+   * @param yes whether to install packages without prompting
    */
   Start(CommandSpec command, Timeline timeline, boolean yes) {
     this(command, timeline, yes, true, true);
@@ -48,17 +48,20 @@ final class Start {
     this.checks = checks;
   }
 
-  /** The same, which checks the machine before or does not: {@code --skip-phases preflight}. */
+  /** Returns a copy that runs or skips preflight checks ({@code --skip-phases preflight}). */
   Start checking(boolean wanted) {
     return new Start(command, timeline, yes, wanted, service);
   }
 
-  /** The same, which sets up the systemd unit of a machine or does not. */
+  /** Returns a copy that does or does not set up the systemd unit. */
   Start withService(boolean wanted) {
     return new Start(command, timeline, yes, checks, wanted);
   }
 
-  /** Starts the cluster: on a machine of {@code init} or {@code join}, under the systemd unit. */
+  /**
+   * Starts the cluster. On a host set up by {@code init} or {@code join}, it runs under the systemd
+   * unit.
+   */
   void run(ClusterSpec cluster) throws IOException, InterruptedException {
     if (service && cluster.site().isMachine()) {
       enableService(cluster);
@@ -67,10 +70,11 @@ final class Start {
   }
 
   /**
-   * Whether the cluster runs already. Then it gets the settings of {@code wanted}, and certificates
-   * that have expired are renewed.
+   * If the cluster is already running, applies the settings of {@code wanted} or renews expired
+   * certificates, and returns true.
    *
-   * @param hasNewRegistries registry settings were just stored, which containerd is to follow
+   * @param hasNewRegistries whether registry settings were just saved, which containerd must pick
+   *     up
    */
   boolean isUnneeded(ClusterSpec wanted, boolean hasNewRegistries)
       throws IOException, InterruptedException {
@@ -85,7 +89,9 @@ final class Start {
         Engine.refresh(changed, place.name());
       }
       RuntimeRestart.await(changed);
-      out().println("The cluster in " + known.dataDirectory() + " runs with the new settings.");
+      out()
+          .println(
+              "The cluster in " + known.dataDirectory() + " is running with the new settings.");
       return true;
     }
     boolean isRenewed = new Bringup(known, timeline).renewCertificates();
@@ -93,9 +99,9 @@ final class Start {
         .println(
             "The cluster in "
                 + known.dataDirectory()
-                + " runs already; "
-                + (isRenewed ? "what had expired is renewed." : "nothing was changed."));
-    out().println("'" + Called.NAME + " status' shows its parts.");
+                + " is already running; "
+                + (isRenewed ? "expired certificates were renewed." : "nothing was changed."));
+    out().println("'" + Called.NAME + " status' shows its components.");
     return true;
   }
 
@@ -104,9 +110,10 @@ final class Start {
   }
 
   /**
-   * Whether the machine has what it needs; if not, what is missing was told.
+   * Installs missing packages and runs the preflight checks. Prints the problems and returns false
+   * if they fail.
    *
-   * @param isKnown it was here before, so what is there may be its own
+   * @param isKnown whether the cluster already exists, so that resources on the host may be its own
    */
   boolean isPossible(ClusterSpec cluster, boolean isKnown)
       throws IOException, InterruptedException {
@@ -118,7 +125,8 @@ final class Start {
     }
     Preflight.warnings().forEach(this::warn);
     if (isKnown) {
-      // A full disk is no reason to stay down: the kubelet frees space, and pods may be needed.
+      // A full disk must not prevent a restart: the kubelet frees space, and the pods may be
+      // needed.
       Preflight.resources(cluster).forEach(this::warn);
     }
     FirewallAdvice.internal(cluster).forEach(advice -> warn(advice.text()));
@@ -137,17 +145,17 @@ final class Start {
   }
 
   private void enableService(ClusterSpec cluster) {
-    String byHand = "after a boot '" + Called.NAME + " up' brings this machine back";
+    String byHand = "run '" + Called.NAME + " up' after a reboot";
     if (!Called.isInstalled() || !BootService.HERE.isAvailable()) {
-      timeline.step("no service without systemd and the package: " + byHand);
+      timeline.step("starting at boot requires systemd and the installed package: " + byHand);
       return;
     }
     try {
       if (BootService.HERE.enable(cluster.layout())) {
-        timeline.step("the service kontiki is enabled: this machine comes back when it boots");
+        timeline.step("enabled kontiki.service: this node starts at boot");
       }
     } catch (IOException refused) {
-      warn("the service kontiki is not enabled (" + refused.getMessage() + "): " + byHand);
+      warn("cannot enable kontiki.service (" + refused.getMessage() + "): " + byHand);
     }
   }
 
@@ -155,7 +163,7 @@ final class Start {
     command.commandLine().getErr().println("warning: " + warning);
   }
 
-  /** Of the machine, if there is something to start; parts that run on need nothing more. */
+  /** Returns the host's preflight problems; none if the cluster's processes are already running. */
   private static List<String> problems(ClusterSpec cluster, boolean isKnown) throws IOException {
     if (isKnown && runs(cluster)) {
       return List.of();
@@ -165,7 +173,7 @@ final class Start {
     return problems;
   }
 
-  /** Whether everything that is needed is there now. */
+  /** Installs missing packages, and returns whether all required packages are now present. */
   private boolean installPackages(boolean isKnown) throws IOException, InterruptedException {
     List<String> missing = isKnown ? Packages.missingToRun() : Packages.missing();
     if (missing.isEmpty()) {
@@ -176,7 +184,7 @@ final class Start {
       report(List.of(Packages.advice(missing)));
       return false;
     }
-    out().println("A cluster needs these packages of your distribution: " + names);
+    out().println("The cluster requires these distribution packages: " + names);
     if (!yes && !Consent.given("Install them with apt-get?")) {
       report(
           List.of(
@@ -184,11 +192,11 @@ final class Start {
       return false;
     }
     Packages.install(missing);
-    timeline.step("packages are installed: " + names);
+    timeline.step("installed packages: " + names);
     return true;
   }
 
-  /** Prints problems, one a line; whether there was any. */
+  /** Prints each problem on its own line, and returns whether there were any. */
   boolean report(List<String> problems) {
     problems.forEach(problem -> command.commandLine().getErr().println("error: " + problem));
     return !problems.isEmpty();

@@ -40,16 +40,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Shows the parts of the cluster of this machine. */
+/** {@code kontiki status}: shows the components of the cluster on this host. */
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,
     description = {
-      "Show what runs, since when, how often it was restarted, and where its log is.",
-      "For a part that is not healthy: its last error line. Exit code 1 if there is such a part.",
+      "Show each component's state, uptime, restart count and log file.",
+      "Prints the last error of any unhealthy component, and then exits with code 1.",
       "Warns before a disk is full.",
-      "On a control plane also who the members of the store are, and how many may be lost.",
-      "With --network: which nodes of the cluster reach each other, and what cannot and why."
+      "On a control plane, also lists the etcd members and how many failures they tolerate.",
+      "With --network, shows the connectivity between nodes and the cause of any failure."
     },
     footer = {
       "",
@@ -61,7 +61,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   private static final String DEAD = "dead";
 
-  /** One line of the table. */
+  /** A row of the status table. */
   private record Line(
       String name,
       String state,
@@ -92,10 +92,10 @@ public final class StatusCommand implements Callable<Integer> {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Where the cluster lives (default: where one runs, or /var/lib/kontiki).")
+      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
-  @Option(names = "--network", description = "Show which nodes of the cluster reach each other.")
+  @Option(names = "--network", description = "Show the connectivity between nodes.")
   private boolean network;
 
   @Option(
@@ -184,7 +184,7 @@ public final class StatusCommand implements Callable<Integer> {
             supervisor.map(StatusCommand::uptime).orElse("-"),
             0,
             layout.log(Topology.SUPERVISOR),
-            supervisor.isPresent() ? "" : "it has ended: '" + Called.NAME + " up' starts it again",
+            supervisor.isPresent() ? "" : "not running: '" + Called.NAME + " up' restarts it",
             ""));
     for (ComponentReport report : StateFile.read(layout.state())) {
       lines.add(line(report, layout.log(report.processName()), supervisor.isPresent()));
@@ -216,7 +216,7 @@ public final class StatusCommand implements Callable<Integer> {
         .orElse("-");
   }
 
-  /** As kubectl shows an age: the two largest units. */
+  /** Formats an age as kubectl does, with the two largest units. */
   static String words(Duration age) {
     long seconds = Math.max(0, age.toSeconds());
     if (seconds < 120) {
@@ -253,7 +253,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  /** Why what runs again had ended: once for what shares a process. */
+  /** Prints why each restarted process last exited, once for components that share a process. */
   private static void tellRestarts(List<Line> lines, PrintWriter out) {
     Map<String, List<Line>> again =
         lines.stream()
@@ -267,7 +267,7 @@ public final class StatusCommand implements Callable<Integer> {
         .forEach(together -> {
           String names = together.stream().map(Line::name).collect(Collectors.joining(", "));
           Line one = together.getFirst();
-          out.println(names + ": started again " + one.uptime() + " ago: " + one.lastEnd());
+          out.println(names + ": restarted " + one.uptime() + " ago: " + one.lastEnd());
         });
   }
 }

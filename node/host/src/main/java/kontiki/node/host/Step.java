@@ -4,16 +4,16 @@ import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The phases of {@code join}, {@code reset} and {@code upgrade apply}, each in their order. */
+/** The phases of {@code join}, {@code reset} and {@code upgrade apply}, in execution order. */
 enum Step {
-  PREFLIGHT("join", "preflight", "Check token, authority and machine; install what is missing."),
-  CERTS("join", "certs", "Get the certificates of a worker, and start nothing."),
-  START("join", "kubelet-start", "Start all that belongs to this machine."),
-  ENABLE("join", "service", "Enable the service that starts it when the machine boots."),
-  LEAVE("reset", "remove-etcd-member", "Take this control plane out of a store that has others."),
-  DISABLE("reset", "service", "Disable the service that starts with the machine."),
-  CLEAN("reset", "cleanup-node", "End pods and processes; delete network and data."),
-  CONTROL_PLANE("apply", "control-plane", "Restart store, API server, controllers and scheduler."),
+  PREFLIGHT("join", "preflight", "Check the token, CA and host; install missing packages."),
+  CERTS("join", "certs", "Request a worker's certificates, without starting it."),
+  START("join", "kubelet-start", "Start this host's components."),
+  ENABLE("join", "service", "Enable the systemd service that starts them at boot."),
+  LEAVE("reset", "remove-etcd-member", "Remove this host's etcd member, if there are others."),
+  DISABLE("reset", "service", "Disable the systemd service."),
+  CLEAN("reset", "cleanup-node", "Stop pods and processes; delete the network and data."),
+  CONTROL_PLANE("apply", "control-plane", "Restart etcd, API server, controllers and scheduler."),
   KUBELET("apply", "kubelet", "Restart kubelet, proxy and gateway.");
 
   private final String command;
@@ -30,7 +30,7 @@ enum Step {
     return Arrays.stream(values()).filter(step -> step.command.equals(command.name())).toList();
   }
 
-  /** As people write it. */
+  /** Returns the name used on the command line. */
   String word() {
     return word;
   }
@@ -39,7 +39,7 @@ enum Step {
     return description;
   }
 
-  /** Whether its command can do without it. */
+  /** Returns whether the phase can be skipped. */
   boolean isOptional() {
     return this != CERTS && this != START;
   }

@@ -10,14 +10,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
-/** Lists the {@link Step}s of the command above it, or runs that command for one of them. */
-@Command(name = "phase", description = "List the steps, or do one alone, with the same flags.")
+/**
+ * The {@code phase} subcommand: lists the {@link Step}s of its parent command, or runs one of them.
+ */
+@Command(name = "phase", description = "List the phases, or run a single one with the same flags.")
 final class StepCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = {"-h", "--help"},
-      description = "List the steps.")
+      description = "List the phases.")
   private boolean help;
 
   @Unmatched private List<String> rest = new ArrayList<>();
@@ -27,13 +29,13 @@ final class StepCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     if (help || rest.isEmpty()) {
       out.println("Usage: " + spec.qualifiedName() + " PHASE [FLAG...]");
-      out.println("Do one step alone; --skip-phases leaves steps out. In their order:");
+      out.println("Run a single phase; use --skip-phases to skip phases. The phases, in order:");
       Step.of(spec.parent())
           .forEach(step -> out.printf("  %-20s%s%n", step.word(), step.description()));
       out.flush();
       return 0;
     }
-    // Flags may stand before the word, too.
+    // Flags may also come before "phase".
     List<String> words = new ArrayList<>(spec.root().commandLine().getParseResult().expandedArgs());
     int own = words.indexOf(spec.name());
     String name = words.remove(own + 1);

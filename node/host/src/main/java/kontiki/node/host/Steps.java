@@ -12,9 +12,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Which {@link Step}s of a command are wanted: a picocli mixin. */
+/** A picocli mixin that selects which {@link Step}s of a command to run. */
 final class Steps {
-  /** Steps of kubeadm's {@code join} that Kontiki does within others. */
+  /** Phases of {@code kubeadm join} that Kontiki performs as part of other phases. */
   private static final Set<String> WITHIN_JOIN =
       Set.of(
           "control-plane-prepare",
@@ -30,16 +30,16 @@ final class Steps {
       names = "--skip-phases",
       split = ",",
       paramLabel = "PHASE",
-      description = "Steps that are left out: 'phase' lists them.")
+      description = "Phases to skip. 'phase' lists them.")
   private List<String> skipped = List.of();
 
-  @Option(names = InitPhases.ONLY, hidden = true, description = "The one step that is done.")
+  @Option(names = InitPhases.ONLY, hidden = true, description = "Run only this phase.")
   private @Nullable String only;
 
   /**
-   * All that are to be done.
+   * Returns the phases to run.
    *
-   * @throws ParameterException one that is named is none, or cannot be skipped
+   * @throws ParameterException if a named phase is unknown or cannot be skipped
    */
   Set<Step> wanted() {
     Set<Step> wanted =
@@ -58,7 +58,7 @@ final class Steps {
 
   private ParameterException noSuchPhase() {
     return new ParameterException(
-        spec.commandLine(), "there is no phase " + only + "; there are: " + words(_ -> true));
+        spec.commandLine(), "unknown phase " + only + "; the phases are: " + words(_ -> true));
   }
 
   private ParameterException notToSkip(String word) {
@@ -70,7 +70,7 @@ final class Steps {
         "--skip-phases "
             + word
             + (isNeeded
-                ? ": a node needs it, and what is done already is not done again"
+                ? ": the phase is required, and does not repeat completed work"
                 : ": there is no such phase")
             + "; these can be skipped: "
             + words(Step::isOptional));

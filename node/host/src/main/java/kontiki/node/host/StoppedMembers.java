@@ -7,7 +7,10 @@ import kontiki.kvstore.cli.StoppedStore;
 import kontiki.kvstore.mvcc.Checksum;
 import kontiki.kvstore.server.StoppedMember;
 
-/** Lets the commands of the store work with the server's data directories. */
+/**
+ * Gives the kv commands access to the data directory of a stopped member, using the server's
+ * classes.
+ */
 final class StoppedMembers implements StoppedStore {
   @Override
   public boolean isDataDirectory(Path directory) {

@@ -30,26 +30,27 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Keeps the roles of a cluster running, once a byte on its standard input says that all is prepared
- * for them; {@code up} starts it, and it is not for people.
+ * Keeps a cluster's components running. It waits for a byte on standard input, which signals that
+ * the cluster is prepared. Internal: started by {@code up}, not by users.
  */
 @Command(
     name = "supervise",
     mixinStandardHelpOptions = true,
-    description = "Keep the roles of a cluster running (started by 'kontiki up').")
+    description = "Keep the components of a cluster running (started by 'kontiki up').")
 public final class SuperviseCommand implements Callable<Integer> {
 
   @Option(
       names = "--data-dir",
       required = true,
       paramLabel = "DIR",
-      description = "Of the cluster.")
+      description = "The data directory.")
   private Path dataDirectory = Layout.DEFAULT_ROOT;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (System.in.read() < 0) {
-      throw new IOException("nobody says that the cluster is prepared: start it with 'kontiki up'");
+      throw new IOException(
+          "no start signal on standard input: start the cluster with 'kontiki up'");
     }
     Layout layout = new Layout(dataDirectory.toAbsolutePath().normalize());
     ClusterSpec spec =
@@ -63,7 +64,7 @@ public final class SuperviseCommand implements Callable<Integer> {
             FileChannel.open(layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = channel.tryLock()) {
       if (lock == null) {
-        throw new IOException("the cluster in " + layout.root() + " has a supervisor already");
+        throw new IOException("the cluster in " + layout.root() + " already has a supervisor");
       }
       PkiDirectory pki = PkiDirectory.open(layout.pki());
       InstantSource clock = InstantSource.system();
@@ -101,7 +102,7 @@ public final class SuperviseCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Components inherit the score, which is that of Kubernetes' node components. */
+  /** Sets the OOM score adjustment of Kubernetes' node components. Child processes inherit it. */
   private static void protectFromOomKiller() {
     try {
       Files.writeString(Path.of("/proc/self/oom_score_adj"), "-999", StandardOpenOption.WRITE);

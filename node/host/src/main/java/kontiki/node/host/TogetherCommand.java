@@ -19,16 +19,16 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs several roles in this process, each as its own command would on a thread of its own. Nothing
- * but their protocols passes between them. They share their end: when one of them fails or ends,
- * the process ends with a line that names it, and whoever keeps the process running starts all.
+ * Runs several components in this process, each on its own thread as its own command would. They
+ * communicate only through their network protocols. When one fails or exits, the process exits with
+ * a message that names it, and the supervisor restarts them all.
  */
 @Command(
     name = Launcher.TOGETHER,
     mixinStandardHelpOptions = true,
     description = {
-      "Run several roles in one process, which takes less memory and starts sooner.",
-      "When one of them ends, the process ends."
+      "Run several components in one process, which uses less memory and starts faster.",
+      "When one of them exits, the process exits."
     },
     footer = {
       "",
@@ -39,7 +39,7 @@ public final class TogetherCommand implements Callable<Integer> {
 
   private static final Logger LOG = LoggerFactory.getLogger(TogetherCommand.class);
 
-  /** How one role came to its end. */
+  /** The reason a component exited. */
   private record End(String role, String reason) {}
 
   private CommandSpec spec = CommandSpec.create();
@@ -47,10 +47,10 @@ public final class TogetherCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..*",
       paramLabel = "ROLE [FLAG...] [+ ROLE...]",
-      description = "Roles with their flags, and a + between them.")
+      description = "Components with their flags, separated by +.")
   private List<String> words = List.of();
 
-  /** What follows the first role is the roles', not this command's. */
+  /** Stops option parsing at the first component, because later flags belong to the components. */
   @Spec
   void in(CommandSpec itself) {
     spec = itself;
@@ -60,7 +60,7 @@ public final class TogetherCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     List<List<String>> roles = roles();
-    // Also makes the log ready before several threads want it.
+    // Also initializes logging before several threads use it.
     LOG.info("one process for {}", roles.stream().map(List::getFirst).toList());
     AtomicBoolean isToldToEnd = new AtomicBoolean();
     Runtime.getRuntime()
@@ -74,7 +74,7 @@ public final class TogetherCommand implements Callable<Integer> {
       return 0;
     }
     throw new IllegalStateException(
-        first.role() + " has ended, and this process with it: " + first.reason());
+        first.role() + " exited, stopping this process: " + first.reason());
   }
 
   private List<List<String>> roles() {
@@ -91,7 +91,7 @@ public final class TogetherCommand implements Callable<Integer> {
       String name = role.isEmpty() ? "" : role.getFirst();
       if (!Commands.isRole(name)) {
         throw new ParameterException(
-            spec.commandLine(), "'" + name + "' is not a role: write ROLE FLAGS + ROLE FLAGS");
+            spec.commandLine(), "'" + name + "' is not a component: use ROLE FLAGS + ROLE FLAGS");
       }
     }
     return roles;
@@ -105,7 +105,7 @@ public final class TogetherCommand implements Callable<Integer> {
         .handle((said, fault) -> new End(name, fault == null ? said : describe(fault)));
   }
 
-  /** Runs a role to its end; returns what it said of it. */
+  /** Runs a component until it exits, and returns its error message or exit code. */
   private static String run(String... role) {
     StringWriter said = new StringWriter();
     int code =

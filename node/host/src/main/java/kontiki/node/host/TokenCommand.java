@@ -43,16 +43,22 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The tokens by which machines join a cluster, with the words of {@code kubeadm token}. */
+/**
+ * {@code kontiki token}: manages bootstrap tokens, with the same interface as {@code kubeadm
+ * token}.
+ */
 @Command(
     name = "token",
     mixinStandardHelpOptions = true,
-    description = "Make, show and delete the tokens by which machines join this cluster.",
+    description =
+        "Create, list and delete the bootstrap tokens that nodes use to join this cluster.",
     subcommands = {TokenCommand.Create.class, TokenCommand.Show.class, TokenCommand.Delete.class},
     footer = {
       "",
       "Examples:",
-      "  sudo " + Called.IN_HELP + " token create --print-join-command   run its output elsewhere",
+      "  sudo "
+          + Called.IN_HELP
+          + " token create --print-join-command   run its output on the new node",
       "  sudo " + Called.IN_HELP + " token list",
       "  sudo " + Called.IN_HELP + " token delete abcdef"
     })
@@ -63,7 +69,6 @@ public final class TokenCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Made by the executable. */
   public TokenCommand() {}
 
   @Override
@@ -72,7 +77,7 @@ public final class TokenCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** A new token, with this machine's randomness. */
+  /** Generates a token with a random ID and secret. */
   static BootstrapToken random(
       String description, List<String> usages, List<String> groups, Optional<Instant> expiration) {
     SecureRandom random = new SecureRandom();
@@ -93,7 +98,9 @@ public final class TokenCommand implements Callable<Integer> {
     return text.toString();
   }
 
-  /** Whom the commands talk to: who is named, or the control plane of this machine. */
+  /**
+   * Returns the kubeconfig that the user specified, or else this control plane's admin kubeconfig.
+   */
   private static KubeConfig config(CommandSpec command, KubeconfigOptions options)
       throws IOException {
     String named = System.getenv("KUBECONFIG");
@@ -105,7 +112,7 @@ public final class TokenCommand implements Callable<Integer> {
     return isNamed || own.isEmpty() ? options.load() : KubeConfig.load(own.get());
   }
 
-  /** The cluster of which this machine is a control plane. */
+  /** Returns the running cluster, if this host is one of its control planes. */
   private static Optional<ClusterSpec> controlPlane() throws IOException {
     return Clusters.running().filter(ClusterSpec::hasControlPlane);
   }
@@ -114,11 +121,11 @@ public final class TokenCommand implements Callable<Integer> {
     return api.resource(Secret.class).inNamespace(BootstrapToken.NAMESPACE);
   }
 
-  /** Makes one. */
+  /** {@code kontiki token create}. */
   @Command(
       name = "create",
       mixinStandardHelpOptions = true,
-      description = "Make a token and print it.",
+      description = "Create a token and print it.",
       footer = {
         "",
         "Example:",
@@ -131,7 +138,7 @@ public final class TokenCommand implements Callable<Integer> {
     @Parameters(
         arity = "0..1",
         paramLabel = "TOKEN",
-        description = "The token to make, as abcdef.0123456789abcdef (default: a random one).")
+        description = "The token to create, such as abcdef.0123456789abcdef (default: random).")
     private @Nullable String token;
 
     @Option(
@@ -139,7 +146,7 @@ public final class TokenCommand implements Callable<Integer> {
         defaultValue = "24h",
         paramLabel = "DURATION",
         converter = DurationFlag.class,
-        description = "How long it is good; 0s for ever (default: 24h).")
+        description = "How long the token is valid; 0s never expires (default: 24h).")
     private Duration life = Duration.ofHours(24);
 
     @Option(
@@ -153,22 +160,26 @@ public final class TokenCommand implements Callable<Integer> {
         names = "--groups",
         split = ",",
         paramLabel = "GROUP",
-        description = "Whose rights its bearer has (default: " + Introduction.NEWCOMERS + ").")
+        description =
+            "Extra groups that the token authenticates as (default: "
+                + Introduction.NEWCOMERS
+                + ").")
     private List<String> groups = List.of(Introduction.NEWCOMERS);
 
-    @Option(names = "--description", paramLabel = "TEXT", description = "What it is for.")
+    @Option(
+        names = "--description",
+        paramLabel = "TEXT",
+        description = "A description of how the token is used.")
     private String description = "";
 
-    @Option(
-        names = "--print-join-command",
-        description = "Print the whole command that joins a machine.")
+    @Option(names = "--print-join-command", description = "Print the full join command.")
     private boolean printCommand;
 
     @Option(
         names = "--certificate-key",
         paramLabel = "KEY",
         description = {
-          "With --print-join-command: the machine becomes a control plane, too.",
+          "With --print-join-command: print the command to join as a control plane.",
           "'init phase upload-certs' prints the key."
         })
     private @Nullable String certificateKey;
@@ -199,7 +210,7 @@ public final class TokenCommand implements Callable<Integer> {
       UploadCertsCommand.check(spec, certificateKey);
       if (certificateKey != null && !printCommand) {
         throw new ParameterException(
-            spec.commandLine(), "--certificate-key is for --print-join-command: add that");
+            spec.commandLine(), "--certificate-key requires --print-join-command");
       }
       for (String usage : usages) {
         if (!List.of(BootstrapToken.SIGNING, BootstrapToken.AUTHENTICATION).contains(usage)) {
@@ -211,7 +222,7 @@ public final class TokenCommand implements Callable<Integer> {
         if (!group.matches("system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]")) {
           throw new ParameterException(
               spec.commandLine(),
-              "--groups " + group + ": a group of newcomers begins with system:bootstrappers:");
+              "--groups " + group + ": a bootstrap group must start with system:bootstrappers:");
         }
       }
     }
@@ -223,7 +234,7 @@ public final class TokenCommand implements Callable<Integer> {
               .find(ClusterInfo.NAME)
               .orElseThrow(() ->
                   new IOException(
-                      "no machine can join this cluster: make one for several machines with '"
+                      "nodes cannot join this cluster: create a multi-node cluster with '"
                           + Called.NAME
                           + " init'"));
       JoinTarget target = JoinTarget.of(info.getData().getOrDefault(ClusterInfo.KUBECONFIG, ""));
@@ -232,7 +243,7 @@ public final class TokenCommand implements Callable<Integer> {
           && Files.readString(
                   PkiDirectory.open(own.get().layout().pki()).authority(CertificateSet.API_SERVER))
               .equals(target.authority())) {
-        // The server that the cluster names may be away, and this one is not.
+        // The API server in cluster-info may be down, but the local one is up.
         return new JoinTarget(own.get().site().published(), target.authority());
       }
       return target;
@@ -248,16 +259,15 @@ public final class TokenCommand implements Callable<Integer> {
     } catch (ApiException refused) {
       if (refused.isAlreadyExists()) {
         throw new IOException(
-            "there is a token " + token.id() + " already: delete it, or choose another id",
-            refused);
+            "token " + token.id() + " already exists: delete it, or choose another ID", refused);
       }
       throw refused;
     }
   }
 
   /**
-   * Machines can come with it at once: the controllers sign for it too, but not while they have no
-   * leader, for a minute after the loss of a control plane.
+   * Signs cluster-info so that nodes can use the token immediately. The controllers sign it too,
+   * but not while they have no leader, which lasts a minute after a control plane is lost.
    */
   private static void sign(ApiClient api, BootstrapToken token) {
     Resource<ConfigMap> maps = api.resource(ConfigMap.class).inNamespace(ClusterInfo.NAMESPACE);
@@ -272,11 +282,11 @@ public final class TokenCommand implements Callable<Integer> {
     }
   }
 
-  /** Shows all. */
+  /** {@code kontiki token list}. */
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "Show the tokens, with how long they are still good.",
+      description = "List the tokens and their remaining TTL.",
       footer = {"", "Example:", "  sudo " + Called.IN_HELP + " token list"})
   static final class Show implements Callable<Integer> {
     private static final int GAP = 3;
@@ -316,7 +326,7 @@ public final class TokenCommand implements Callable<Integer> {
       return text.isEmpty() ? "<none>" : text;
     }
 
-    /** The largest unit alone, as kubeadm has it. */
+    /** Formats a duration as kubeadm does, with only the largest unit. */
     static String age(Duration left) {
       if (left.isNegative()) {
         return "<invalid>";
@@ -348,17 +358,17 @@ public final class TokenCommand implements Callable<Integer> {
     }
   }
 
-  /** Deletes some. */
+  /** {@code kontiki token delete}. */
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
-      description = "Delete tokens. Machines that have joined with them stay.",
+      description = "Delete tokens. Nodes that joined with them are not affected.",
       footer = {"", "Example:", "  sudo " + Called.IN_HELP + " token delete abcdef"})
   static final class Delete implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
 
-    @Parameters(arity = "1..*", paramLabel = "TOKEN", description = "Tokens, or their ids.")
+    @Parameters(arity = "1..*", paramLabel = "TOKEN", description = "Tokens or token IDs.")
     private List<String> tokens = List.of();
 
     @Override
@@ -367,7 +377,7 @@ public final class TokenCommand implements Callable<Integer> {
         for (String token : tokens) {
           String id = token.matches("[a-z0-9]{6}") ? token : BootstrapToken.parse(token).id();
           if (!secrets(api).deleteIfPresent(BootstrapToken.secretName(id), DeleteOptions.DEFAULT)) {
-            throw new IOException("there is no token " + id);
+            throw new IOException("token " + id + " not found");
           }
           spec.commandLine().getOut().println("bootstrap token \"" + id + "\" deleted");
         }

@@ -37,23 +37,23 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Starts a cluster on this machine. */
+/** {@code kontiki up}: starts a cluster on this host. */
 @Command(
     name = "up",
     mixinStandardHelpOptions = true,
     description = {
-      "Start a cluster on this machine: a store, a control plane, and nodes in network namespaces.",
-      "Needs root. Starts a stopped cluster again; a running one only gets the settings that you"
-          + " give."
+      "Start a cluster on this host: etcd, a control plane, and nodes in network namespaces.",
+      "Requires root. Restarts a stopped cluster; on a running one, only applies the given"
+          + " settings."
     },
     footer = {
       "",
       "Examples:",
-      "  sudo " + Called.IN_HELP + " up                        one node, one store member",
+      "  sudo " + Called.IN_HELP + " up                        one node, one etcd member",
       "  sudo " + Called.IN_HELP + " up --nodes 3 --members 3  three of each",
-      "  sudo " + Called.IN_HELP + " up --processes separate   each role can be killed alone",
+      "  sudo " + Called.IN_HELP + " up --processes separate   one process per component",
       "  sudo " + Called.IN_HELP + " up --gateway              serve Ingresses at 10.200.0.11",
-      "  sudo " + Called.IN_HELP + " up --isolated             no route out of this machine",
+      "  sudo " + Called.IN_HELP + " up --isolated             no outbound network access",
       "  sudo " + Called.IN_HELP + " up --kubelet-arg system-reserved=memory=1Gi",
       "  sudo "
           + Called.IN_HELP
@@ -61,35 +61,35 @@ import picocli.CommandLine.Spec;
       "",
       "'"
           + Called.IN_HELP
-          + " status' shows what runs; 'sudo "
+          + " status' shows the components; 'sudo "
           + Called.IN_HELP
-          + " down' ends it and leaves nothing."
+          + " down' removes the cluster."
     })
 public final class UpCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--nodes", paramLabel = "N", description = "How many nodes (default: 1).")
+  @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes (default: 1).")
   private @Nullable Integer nodes;
 
   @Option(
       names = "--members",
       paramLabel = "N",
-      description = "How many store members: 1 or 3 (default: 1).")
+      description = "The number of etcd members: 1 or 3 (default: 1).")
   private @Nullable Integer members;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Where the cluster lives (default: /var/lib/kontiki).")
+      description = "The data directory (default: /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
   @Option(
       names = "--processes",
       paramLabel = "HOW",
       description = {
-        "shared: the control plane is one process, and each node another (default).",
-        "separate: each role is a process of its own."
+        "shared: one process for the control plane and one per node (default).",
+        "separate: one process per component."
       })
   private @Nullable String processes;
 
@@ -110,7 +110,7 @@ public final class UpCommand implements Callable<Integer> {
       fallbackValue = "true",
       paramLabel = "BOOL",
       description = {
-        "Give nodes and pods no route out of this machine. An existing cluster keeps its mode;",
+        "Give nodes and pods no route out of this host. An existing cluster keeps its mode;",
         "--isolated=false gives it outbound access."
       })
   private @Nullable Boolean isolated;
@@ -197,10 +197,10 @@ public final class UpCommand implements Callable<Integer> {
             + folder
             + ": "
             + cluster.members()
-            + (cluster.members() == 1 ? " store member, " : " store members, ")
+            + (cluster.members() == 1 ? " etcd member, " : " etcd members, ")
             + cluster.nodes()
             + (cluster.nodes() == 1 ? " node" : " nodes")
-            + " (control groups "
+            + " (cgroup "
             + Cgroups.version().name().toLowerCase(Locale.ROOT)
             + ")");
     try {
@@ -214,14 +214,17 @@ public final class UpCommand implements Callable<Integer> {
     }
     changePodNetwork(cluster);
     if (cluster.site().isMachine()) {
-      out().println("This machine is back in its cluster, as node " + cluster.site().node() + ".");
+      out().println("This host has rejoined its cluster as node " + cluster.site().node() + ".");
       return 0;
     }
     farewell(cluster, timeline);
     return 0;
   }
 
-  /** If this command failed, systemd would stop the supervisor, which keeps trying. */
+  /**
+   * Under systemd, only warns: if this command failed, systemd would stop the supervisor, which is
+   * still retrying.
+   */
   private static void tolerateInService(IOException failure, Start start) throws IOException {
     if (!ServiceControl.isInside()) {
       throw failure;
@@ -229,7 +232,7 @@ public final class UpCommand implements Callable<Integer> {
     start.warn("not ready yet: " + failure.getMessage());
   }
 
-  /** All nodes follow the setting within seconds. */
+  /** Applies {@code --pod-network}. All nodes pick up the change within seconds. */
   private void changePodNetwork(ClusterSpec cluster) throws IOException {
     Optional<PodNetworkMode> mode = podNetwork.mode();
     if (mode.isEmpty()) {
@@ -238,7 +241,7 @@ public final class UpCommand implements Callable<Integer> {
     PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
     try (ApiClient api = ApiClient.connect(new Kubeconfigs(pki, cluster.site()).followed())) {
       PodNetworkSetting.write(api, mode.get());
-      out().println("Pods of different nodes reach each other by: " + mode.get().word());
+      out().println("Pod network mode: " + mode.get().word());
     }
   }
 
@@ -264,13 +267,16 @@ public final class UpCommand implements Callable<Integer> {
     }
     if (cluster.site().isMachine()) {
       throw wrong(
-          "--isolated does not apply to a machine of 'init' or 'join', which uses the host's"
+          "--isolated does not apply to a node set up by 'init' or 'join', which uses the host's"
               + " network");
     }
     return cluster.withOutbound(!isolated);
   }
 
-  /** What runs stays as it is; else there is a choice at each start. */
+  /**
+   * Applies {@code --processes} and {@code --gateway}, which can change only while the cluster is
+   * stopped.
+   */
   private ClusterSpec withChoices(ClusterSpec known) {
     if (Start.runs(known)) {
       return known;
@@ -289,7 +295,7 @@ public final class UpCommand implements Callable<Integer> {
   private void checkSame(ClusterSpec known) throws IOException {
     if (podNetwork.mode().isPresent() && !known.hasControlPlane()) {
       throw new IOException(
-          "--pod-network is for all machines of the cluster: say it on a control plane");
+          "--pod-network applies to the whole cluster: set it on a control plane");
     }
     if (members != null && members != known.members() || nodes != null && nodes != known.nodes()) {
       throw new IOException(
@@ -299,7 +305,7 @@ public final class UpCommand implements Callable<Integer> {
               + known.members()
               + " --nodes "
               + known.nodes()
-              + ": end it with '"
+              + ": remove it with '"
               + Called.NAME
               + " "
               + known.ending()
@@ -311,9 +317,9 @@ public final class UpCommand implements Callable<Integer> {
       throw new IOException(
           "the cluster in "
               + known.dataDirectory()
-              + " runs with --processes "
+              + " is running with --processes "
               + now.word().orElse("")
-              + ": end it with '"
+              + ": stop it with '"
               + Called.NAME
               + " down --keep-data' first");
     }
@@ -321,7 +327,7 @@ public final class UpCommand implements Callable<Integer> {
       throw new IOException(
           "the cluster in "
               + known.dataDirectory()
-              + " runs without a gateway: end it with '"
+              + " is running without a gateway: stop it with '"
               + Called.NAME
               + " down --keep-data' first");
     }
@@ -339,8 +345,9 @@ public final class UpCommand implements Callable<Integer> {
               ./kontiki ctl expose deployment web --type NodePort --port 80 --target-port %d
               ./kontiki ctl get pods,services -o wide
               curl http://%s:NODEPORT/
-            kubectl works too. './kontiki doctor' finds problems of the host and the network.
-            './kontiki status' shows what runs; './kontiki down' ends it and leaves nothing.\
+
+            kubectl works too. './kontiki doctor' diagnoses host and network problems.
+            './kontiki status' shows the components; './kontiki down' removes the cluster.\
             """
                 .formatted(
                     cluster.outbound() ? "nginx" : "kontiki/kubia",

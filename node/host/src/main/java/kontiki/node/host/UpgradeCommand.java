@@ -26,25 +26,24 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Lets what runs on this machine go on with the release that is installed. */
+/** {@code kontiki upgrade}: restarts this host's components on the installed release. */
 @Command(
     name = "upgrade",
     mixinStandardHelpOptions = true,
     description = {
-      "After another release was installed, what runs goes on with the one before. These commands",
-      "show it, and restart it on this machine with the new one, while pods run on."
+      "After a new release is installed, the components keep running the old one. These commands",
+      "show and restart the outdated components on this host. Pods keep running."
     },
     subcommands = {UpgradeCommand.Plan.class, UpgradeCommand.Apply.class},
     footer = {
       "",
-      "Examples, on one machine after the other, control planes first:",
+      "Examples (upgrade one host at a time, control planes first):",
       "  sudo " + Called.IN_HELP + " upgrade plan",
       "  sudo " + Called.IN_HELP + " upgrade apply"
     })
 public final class UpgradeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Made by the executable. */
   public UpgradeCommand() {}
 
   @Override
@@ -53,12 +52,12 @@ public final class UpgradeCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Which machine's part of a cluster is meant. */
+  /** A picocli mixin that selects the cluster. */
   static final class Place {
     @Option(
         names = "--data-dir",
         paramLabel = "DIR",
-        description = "Where the cluster lives (default: where one runs, or /var/lib/kontiki).")
+        description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
     private @Nullable Path dataDirectory;
 
     ClusterSpec cluster() throws IOException {
@@ -70,9 +69,9 @@ public final class UpgradeCommand implements Callable<Integer> {
         throw new IOException(
             "the cluster in "
                 + folder
-                + " does not run: '"
+                + " is not running: '"
                 + Called.NAME
-                + " up' starts it with the release that is installed");
+                + " up' starts it on the installed release");
       }
       return cluster;
     }
@@ -84,15 +83,17 @@ public final class UpgradeCommand implements Callable<Integer> {
   }
 
   private static void tellNothing(UpgradePlan plan, PrintWriter out) {
-    out.println("Everything on this machine runs " + plan.installed() + "; nothing was changed.");
+    out.println(
+        "All components on this host already run " + plan.installed() + "; nothing was changed.");
     out.flush();
   }
 
-  /** Shows what it would do. */
+  /** {@code kontiki upgrade plan}. */
   @Command(
       name = "plan",
       mixinStandardHelpOptions = true,
-      description = "Show of which release each process is, and what would restart. Needs root.",
+      description =
+          "Show which processes would restart, and the release each one runs. Requires root.",
       footer = {"", "Example:", "  sudo " + Called.IN_HELP + " upgrade plan"})
   static final class Plan implements Callable<Integer> {
     private static final String FORMAT = "%-16s %-32s %s";
@@ -108,37 +109,39 @@ public final class UpgradeCommand implements Callable<Integer> {
         tellNothing(plan, out);
         return 0;
       }
-      out.println("Installed is " + plan.installed() + ". These restart, one after another:");
+      out.println(
+          "The installed release is "
+              + plan.installed()
+              + ". These processes will restart, one at a time:");
       out.println();
       out.println(FORMAT.formatted("PROCESS", "RUNS", "ROLES"));
       for (UpgradePlan.Part part : plan.due()) {
         out.println(FORMAT.formatted(part.name(), part.release(), String.join(", ", part.roles())));
       }
       out.println();
-      out.println("Pods run on. '" + Called.NAME + " upgrade apply' does it.");
+      out.println("Pods keep running. To upgrade, run '" + Called.NAME + " upgrade apply'.");
       out.flush();
       return 0;
     }
   }
 
-  /** Does it. */
+  /** {@code kontiki upgrade apply}. */
   @Command(
       name = "apply",
       aliases = "node",
       subcommands = StepCommand.class,
       mixinStandardHelpOptions = true,
       description = {
-        "Restart what runs another release than the installed one: first the supervisor, then the"
-            + " control plane, then the node's parts, each when the one before is healthy.",
-        "Pods run on. Where there are other control planes, clients go on with them meanwhile."
-            + " Needs root."
+        "Restart the processes that do not run the installed release: the supervisor, then the"
+            + " control plane, then the node components, each after the previous one is healthy.",
+        "Pods keep running, and clients fail over to any other control planes. Requires root."
       },
       footer = {
         "",
         "Example:",
         "  sudo " + Called.IN_HELP + " upgrade apply",
         "",
-        "A second run changes nothing; one after a failure goes on."
+        "Running it again changes nothing, or resumes a failed upgrade."
       })
   static final class Apply implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -147,12 +150,12 @@ public final class UpgradeCommand implements Callable<Integer> {
     @Parameters(
         arity = "0..1",
         paramLabel = "VERSION",
-        description = "The one that must be installed (default: whichever is).")
+        description = "The version that must be installed (default: any).")
     private @Nullable String version;
 
     @Option(
         names = {"-y", "--yes"},
-        description = "Do not ask where clients of the API have to wait for some seconds.")
+        description = "Do not ask before making the API unavailable for a few seconds.")
     private boolean yes;
 
     @Mixin private Steps steps = new Steps();
@@ -179,20 +182,22 @@ public final class UpgradeCommand implements Callable<Integer> {
             cluster.hasControlPlane() && others.isEmpty() && wanted.contains(Step.CONTROL_PLANE);
         if (isAway
             && !yes
-            && !Consent.given("Clients of the API wait for some seconds; pods run on. Go on?")) {
-          throw new IOException("nothing was changed: confirm it, or use --yes");
+            && !Consent.given(
+                "The API will be unavailable for a few seconds; pods keep running. Continue?")) {
+          throw new IOException("nothing was changed: confirm the prompt, or use --yes");
         }
         PkiDirectory pki = new Bringup(cluster, timeline).issue();
         UpgradePlan chosen =
             plan.limitedTo(wanted.contains(Step.CONTROL_PLANE), wanted.contains(Step.KUBELET));
         new Upgrade(cluster, pki, timeline::step).run(chosen);
         if (!chosen.due().equals(plan.due())) {
-          out.println("'" + Called.NAME + " upgrade plan' shows what is left on this machine.");
+          out.println(
+              "'" + Called.NAME + " upgrade plan' shows what is left to upgrade on this host.");
           return 0;
         }
-        out.println("This machine runs " + plan.installed() + ".");
+        out.println("This host runs " + plan.installed() + ".");
         if (!others.isEmpty()) {
-          out.println("Go on with the next control plane, and with the other machines after them.");
+          out.println("Upgrade the remaining control planes next, and then the other nodes.");
         }
         out.flush();
       }
@@ -203,7 +208,11 @@ public final class UpgradeCommand implements Callable<Integer> {
       if (version != null && !version.replaceFirst("^v", "").equals(installed)) {
         throw new ParameterException(
             spec.commandLine(),
-            "installed is " + installed + ", not " + version + ": install that first");
+            "the installed version is "
+                + installed
+                + ", not "
+                + version
+                + ": install that version first");
       }
     }
   }

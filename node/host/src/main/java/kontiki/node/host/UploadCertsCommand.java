@@ -28,17 +28,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Hands on, sealed and for two hours, what a further control plane needs. */
+/**
+ * {@code kontiki init phase upload-certs}: uploads the keys that an additional control plane needs,
+ * encrypted and for two hours.
+ */
 @Command(
     name = "upload-certs",
     mixinStandardHelpOptions = true,
     description = {
-      "Let further control planes in for two hours: puts the keys of the cluster's authorities,",
-      "sealed, into the Secret kubeadm-certs, and prints the key that opens it. Needs root."
+      "Let other control planes join for 2 hours: upload the cluster's CA keys, encrypted,",
+      "to the kubeadm-certs Secret, and print the decryption key. Requires root."
     },
     footer = {
       "",
-      "Example, which prints the whole line for another machine:",
+      "Example that prints the full join command for another control plane:",
       "  key=$(sudo " + Called.IN_HELP + " init phase upload-certs | tail -n 1)",
       "  sudo " + Called.IN_HELP + " token create --print-join-command --certificate-key $key"
     })
@@ -50,16 +53,19 @@ final class UploadCertsCommand implements Callable<Integer> {
   @Option(
       names = "--certificate-key",
       paramLabel = "KEY",
-      description = "The key to seal with: 64 hexadecimal digits (default: a random one).")
+      description = "The encryption key: 64 hexadecimal digits (default: random).")
   private @Nullable String key;
 
-  @Option(names = "--upload-certs", hidden = true, description = "As kubeadm wants it.")
+  @Option(
+      names = "--upload-certs",
+      hidden = true,
+      description = "Accepted for compatibility with kubeadm.")
   boolean upload;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Where the cluster lives (default: where it runs, or /var/lib/kontiki).")
+      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
   @Override
@@ -71,36 +77,36 @@ final class UploadCertsCommand implements Callable<Integer> {
             .filter(one -> one.hasControlPlane() && one.site().isMachine())
             .orElseThrow(() ->
                 new IOException(
-                    "this machine is no control plane of '"
+                    "this host is not a control plane created by '"
                         + Called.NAME
-                        + " init': run this on one"));
+                        + " init': run this command on one"));
     PrintWriter out = spec.commandLine().getOut();
     try (ApiClient api = ApiClient.connect(KubeConfig.load(Kubeconfigs.ownOf(cluster)))) {
       new Introduction(api)
           .write(cluster.site(), cluster.waysIn(), PkiDirectory.open(cluster.layout().pki()));
       String made = share(cluster, api, key);
-      out.println("For two hours this key lets further control planes in; keep it secret:");
+      out.println(
+          "Certificate key for joining control planes (valid for 2 hours; keep it secret):");
       out.println(made);
       out.flush();
     }
     return 0;
   }
 
-  /** Refuses what is no key. */
+  /** Rejects a malformed certificate key. */
   static void check(CommandSpec command, @Nullable String key) {
     if (key != null && !SealedAuthorities.isKey(key)) {
       throw new ParameterException(
           command.commandLine(),
-          "--certificate-key is no key: it has 64 hexadecimal digits; "
-              + SealedAuthorities.NEW_KEY);
+          "--certificate-key must be 64 hexadecimal digits; " + SealedAuthorities.NEW_KEY);
     }
   }
 
   /**
-   * Does it.
+   * Encrypts and uploads the certificates.
    *
-   * @param wanted the key; null for a random one
-   * @return the key
+   * @param wanted the encryption key; null for a random one
+   * @return the key used
    */
   static String share(ClusterSpec cluster, ApiClient api, @Nullable String wanted)
       throws IOException, InterruptedException {
@@ -111,7 +117,8 @@ final class UploadCertsCommand implements Callable<Integer> {
       members.move(StoreMembers.peerUrl("127.0.0.1"), StoreMembers.peerUrl(site.address()));
     }
     String key = wanted == null ? SealedAuthorities.newKey() : wanted;
-    // What is handed on goes with this token, which opens nothing: that is how it ends in time.
+    // This token grants no access. It owns the Secret, which is garbage-collected when the token
+    // expires.
     BootstrapToken clock =
         TokenCommand.random(
             "Proxy for managing TTL for the kubeadm-certs secret",

@@ -26,15 +26,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code kontiki ctl why}: why a pod is where it is, or is not. Stands beside the other commands
- * because it needs the scheduler's rules.
+ * {@code kontiki ctl why}: explains why a pod is on its node or is pending. It is kept apart from
+ * the other ctl commands because it needs the scheduler's plugins.
  */
 @Command(
     name = "why",
     mixinStandardHelpOptions = true,
     description =
-        "Tell why a pod is on its node, or waits for one: what the scheduler's rules say of each"
-            + " node now, and what would help.",
+        "Explain why a pod is on its node or is pending: how the scheduler rates each node now,"
+            + " and what would help.",
     footer = {
       "",
       "Examples:",
@@ -60,7 +60,6 @@ public final class WhyCommand implements Callable<Integer> {
   @Parameters(arity = "1..2", paramLabel = "pod/NAME")
   private List<String> words = List.of();
 
-  /** Made by the executable. */
   public WhyCommand() {}
 
   @Override
@@ -90,7 +89,7 @@ public final class WhyCommand implements Callable<Integer> {
     String all = String.join("/", words);
     int slash = all.indexOf('/');
     if (slash < 0 || !List.of("pod", "pods", "po").contains(all.substring(0, slash))) {
-      throw new IllegalArgumentException("only pods have a node: write pod/NAME");
+      throw new IllegalArgumentException("only pods are scheduled: use pod/NAME");
     }
     return all.substring(slash + 1);
   }
@@ -99,12 +98,12 @@ public final class WhyCommand implements Callable<Integer> {
     out.println("pod " + why.pod() + " " + why.state() + ".");
     if (!why.fitting().isEmpty()) {
       out.println();
-      out.println("Nodes that could take it now, and what speaks for them:");
+      out.println("Feasible nodes and their scores:");
       why.fitting().forEach(place -> out.println("  " + line(place)));
     }
     if (!why.refusing().isEmpty()) {
       out.println();
-      out.println("Nodes that cannot:");
+      out.println("Infeasible nodes:");
       for (Explanation.Group group : why.refusing()) {
         String reasons =
             group.reasons().stream()

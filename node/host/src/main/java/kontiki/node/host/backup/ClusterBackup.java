@@ -33,9 +33,9 @@ import kontiki.node.host.teardown.Trees;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * One file that holds a whole cluster: what it is, the authorities of its certificates with their
- * keys and all that they have issued and revoked here, the key of its service accounts, and its
- * store as it was at one revision. All of it is sealed. Volumes and images are not in it.
+ * Reads and writes a cluster backup: one encrypted file with the cluster spec, the CAs with their
+ * keys and all that they have issued and revoked on this host, the service account key, and an etcd
+ * snapshot at one revision. Volumes and images are not included.
  */
 public final class ClusterBackup {
   private static final String SPEC = "cluster.json";
@@ -43,19 +43,19 @@ public final class ClusterBackup {
   private static final String RESOLVER = "resolv.conf";
   private static final String AUTHORITIES = "authorities/";
 
-  /** A file with keys, revocations or a description is never larger; a store may be. */
+  /** The size limit for keys, revocation lists and the spec. The snapshot may be larger. */
   private static final int SMALL_BYTES = 16 << 20;
 
-  /** A store takes no more changes where its disk has less than half of this free. */
+  /** The datastore rejects writes when its disk has less than half of this free. */
   private static final long RESERVE_BYTES = 128L << 20;
 
   /**
-   * A cluster that was read from a backup.
+   * The content of a backup.
    *
-   * @param spec as it was on the machine of the backup
-   * @param authorities by the names of {@link SealedAuthorities}
-   * @param resolver whom its nodes ask for other names; empty for nobody
-   * @param store the file with the store's state
+   * @param spec the spec on the host where the backup was taken
+   * @param authorities the CA files, keyed as in {@link SealedAuthorities}
+   * @param resolver the nodes' custom resolv.conf; empty if there is none
+   * @param store the etcd snapshot file
    */
   public record Content(
       ClusterSpec spec, Map<String, byte[]> authorities, byte[] resolver, Path store) {}
@@ -63,11 +63,11 @@ public final class ClusterBackup {
   private ClusterBackup() {}
 
   /**
-   * Writes one.
+   * Writes a backup.
    *
-   * @param stores where members of its store are
-   * @param file must not exist; it appears when it is whole
-   * @param phrase opens it
+   * @param stores the etcd endpoints
+   * @param file must not exist; it appears only when it is complete
+   * @param phrase the passphrase to encrypt with
    */
   public static void write(ClusterSpec spec, List<String> stores, Path file, char[] phrase)
       throws IOException, InterruptedException {
@@ -82,8 +82,8 @@ public final class ClusterBackup {
       copyStore(stores, pki, snapshot);
       if (!isSame(authorities, SealedAuthorities.read(pki))) {
         throw new IOException(
-            "the keys of the cluster were changed meanwhile, and the store may need others than"
-                + " were saved: run this again");
+            "the cluster's keys changed during the backup, so the snapshot may not match them: run"
+                + " this again");
       }
       authorities.putAll(SealedAuthorities.readLeaves(pki));
       try {
@@ -95,11 +95,11 @@ public final class ClusterBackup {
                 + file
                 + ": "
                 + reason(failed)
-                + "; nothing of it is kept",
+                + "; the partial file was removed",
             failed);
       }
       if (Files.exists(file)) {
-        throw new IOException(file + " is there already: choose another name");
+        throw new IOException(file + " already exists: choose another name");
       }
       Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
       sync(file.resolveSibling("."));
@@ -115,7 +115,7 @@ public final class ClusterBackup {
     }
   }
 
-  /** The copy lies beside the store for a moment, which must not run out of room by it. */
+  /** Downloads a snapshot. It is staged on the datastore's disk, which it must not fill. */
   private static void copyStore(List<String> stores, PkiDirectory pki, Path snapshot)
       throws IOException, InterruptedException {
     try (KvClient client = StoreMembers.client(stores, pki)) {
@@ -124,18 +124,18 @@ public final class ClusterBackup {
       long room = Files.getFileStore(folder).getUsableSpace();
       if (room < needed) {
         throw new IOException(
-            "the store is copied to "
+            "not enough disk space to stage the etcd snapshot in "
                 + folder.getParent()
-                + " first, where "
+                + ": "
                 + (needed >> 20)
-                + " MiB must be free, and "
+                + " MiB needed, "
                 + (room >> 20)
-                + " are: make room there");
+                + " MiB free");
       }
       SnapshotDownload.receive(client.channel(), snapshot, (_, _) -> {});
     } catch (StatusRuntimeException silent) {
       throw new IOException(
-          "the store of this cluster gives no copy of itself ("
+          "cannot take an etcd snapshot ("
               + silent.getStatus().getCode()
               + "): '"
               + Called.NAME
@@ -150,7 +150,7 @@ public final class ClusterBackup {
             .allMatch(one -> Arrays.equals(one.getValue(), others.get(one.getKey())));
   }
 
-  /** As the system says it, without the file's name. */
+  /** Returns the operating system's error message, without the file name. */
   private static String reason(IOException failed) {
     return failed instanceof FileSystemException named && named.getReason() != null
         ? named.getReason()
@@ -184,11 +184,11 @@ public final class ClusterBackup {
   }
 
   /**
-   * Reads one, to its end.
+   * Reads and verifies a whole backup.
    *
-   * @param folder gets the files that are too large for memory
-   * @throws IOException if it is damaged or of another passphrase; says which, as far as one can
-   *     know
+   * @param folder receives the files that are too large for memory
+   * @throws IOException if the file is damaged or the passphrase is wrong; the message says which,
+   *     where that can be determined
    */
   public static Content read(Path file, char[] phrase, Path folder) throws IOException {
     Map<String, byte[]> authorities = new TreeMap<>();
@@ -210,7 +210,7 @@ public final class ClusterBackup {
           authorities.put(name.substring(AUTHORITIES.length()), small(zip));
         }
       }
-      // The last piece says that nothing is missing.
+      // Reading the final chunk verifies that the file is not truncated.
       sealed.transferTo(OutputStream.nullOutputStream());
     } catch (IOException unreadable) {
       throw new IOException(file + ": " + unreadable.getMessage(), unreadable);
@@ -218,7 +218,7 @@ public final class ClusterBackup {
     ClusterSpec read =
         ClusterSpec.read(spec)
             .filter(one -> Files.exists(store))
-            .orElseThrow(() -> new IOException(file + " holds no cluster"));
+            .orElseThrow(() -> new IOException(file + " does not contain a cluster"));
     return new Content(read, authorities, resolver, store);
   }
 
@@ -231,23 +231,24 @@ public final class ClusterBackup {
         } catch (IOException full) {
           throw new UncheckedIOException(
               new IOException(
-                  "the store of the backup cannot be written in " + folder + ": " + reason(full),
-                  full));
+                  "cannot extract the etcd snapshot to " + folder + ": " + reason(full), full));
         }
       }
     }
   }
 
-  /** The command {@code kontiki kv snapshot restore} with these arguments; gives its exit code. */
+  /**
+   * Runs {@code kontiki kv snapshot restore} with the given arguments and returns its exit code.
+   */
   public interface StoreRestore {
     int run(List<String> arguments);
   }
 
   /**
-   * Puts what was read where a cluster on this machine has it. Its store begins here anew; its
-   * description is still to be written.
+   * Restores a backup into the data directory, as a new etcd cluster. The caller writes the spec
+   * afterwards.
    *
-   * @param here what the cluster is to be
+   * @param here the spec of the restored cluster
    */
   public static void unpack(Content content, ClusterSpec here, StoreRestore restore)
       throws IOException {
@@ -272,7 +273,7 @@ public final class ClusterBackup {
                   "--initial-cluster=" + all,
                   "--initial-advertise-peer-urls=" + peerUrl(here, number)));
       if (code != 0) {
-        throw new IOException("the store cannot be restored; nothing was started");
+        throw new IOException("cannot restore the etcd snapshot; nothing was started");
       }
     }
   }
@@ -286,7 +287,7 @@ public final class ClusterBackup {
   private static byte[] small(ZipInputStream zip) throws IOException {
     byte[] content = zip.readNBytes(SMALL_BYTES + 1);
     if (content.length > SMALL_BYTES) {
-      throw new IOException("a part of it is too large");
+      throw new IOException("an entry in the backup is too large");
     }
     return content;
   }

@@ -9,10 +9,11 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The form of a sealed file: {@link #MAGIC}, {@link #SALT_BYTES} of salt, and pieces of {@link
- * #PIECE_BYTES} sealed by AES-256-GCM, each followed by its tag. The key is made of the passphrase
- * and the salt, so it is another one for each file; the number of a piece, and whether it is the
- * last one, are its nonce, so that no piece can be left out, moved or cut off unseen.
+ * Encrypts and decrypts the chunks of a backup file. The file consists of {@link #MAGIC}, {@link
+ * #SALT_BYTES} of salt, and chunks of {@link #PIECE_BYTES} encrypted with AES-256-GCM, each
+ * followed by its tag. The key is derived from the passphrase and the salt, so it is unique to each
+ * file. The nonce is the chunk's index and a last-chunk flag, so omitted, reordered or truncated
+ * chunks are detected.
  */
 final class Passphrase {
   static final String MAGIC = "KONTIKI BACKUP 1";
@@ -24,7 +25,7 @@ final class Passphrase {
   private static final int NONCE_BYTES = 12;
   private static final int KEY_BITS = 256;
 
-  /** OWASP's figure for PBKDF2 with SHA-512 is 210,000; this takes about a second. */
+  /** OWASP recommends 210,000 for PBKDF2 with SHA-512. This count takes about a second. */
   private static final int ITERATIONS = 1_000_000;
 
   private final SecretKeySpec key;
@@ -36,7 +37,7 @@ final class Passphrase {
           SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512").generateSecret(made).getEncoded();
       this.key = new SecretKeySpec(bytes, "AES");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK cannot make keys of passphrases", e);
+      throw new IllegalStateException("this JDK cannot derive keys from passphrases", e);
     }
   }
 
@@ -44,7 +45,7 @@ final class Passphrase {
     try {
       return cipher(Cipher.ENCRYPT_MODE, number, isLast).doFinal(piece, 0, length);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no " + CIPHER, e);
+      throw new IllegalStateException("this JDK does not support " + CIPHER, e);
     }
   }
 
@@ -54,8 +55,8 @@ final class Passphrase {
     } catch (GeneralSecurityException wrong) {
       throw new IOException(
           number == 0
-              ? "the passphrase is another one, or the file is damaged"
-              : "the file is damaged, or a part of it is missing",
+              ? "the passphrase is wrong, or the file is damaged"
+              : "the file is damaged or truncated",
           wrong);
     }
   }

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import kontiki.pki.ca.TextFiles;
 
 /**
- * Reads what {@link SealedOutput} has written. Gives nothing that was changed, and no end that is
- * none: it throws.
+ * Decrypts the output of {@link SealedOutput}. Throws rather than returning modified data or a
+ * premature end of stream.
  */
 final class SealedInput extends InputStream {
   private final PushbackInputStream in;
@@ -26,11 +26,11 @@ final class SealedInput extends InputStream {
     this.in = new PushbackInputStream(in);
     byte[] magic = Passphrase.MAGIC.getBytes(StandardCharsets.US_ASCII);
     if (!Arrays.equals(this.in.readNBytes(magic.length), magic)) {
-      throw new IOException("this is no backup of a cluster");
+      throw new IOException("not a cluster backup");
     }
     byte[] salt = this.in.readNBytes(Passphrase.SALT_BYTES);
     if (salt.length < Passphrase.SALT_BYTES) {
-      throw new EOFException("the file has only its beginning");
+      throw new EOFException("the file is truncated in its header");
     }
     this.passphrase = new Passphrase(phrase, salt);
     this.withBom = () -> new Passphrase(TextFiles.withBom(phrase), salt);

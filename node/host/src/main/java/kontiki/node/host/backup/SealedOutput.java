@@ -5,7 +5,10 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 
-/** Writes what only a passphrase opens; see {@link Passphrase}. The end is written by closing. */
+/**
+ * Encrypts a stream with a passphrase, in the format of {@link Passphrase}. Closing writes the
+ * final chunk.
+ */
 final class SealedOutput extends OutputStream {
   private final OutputStream out;
   private final Passphrase passphrase;
@@ -33,7 +36,7 @@ final class SealedOutput extends OutputStream {
     int done = 0;
     while (done < length) {
       if (filled == piece.length) {
-        // Only now is it known that another piece follows.
+        // A full chunk is written only once it is known not to be the last.
         writePiece(false);
       }
       int count = Math.min(piece.length - filled, length - done);

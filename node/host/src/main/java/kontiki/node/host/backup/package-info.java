@@ -1,3 +1,3 @@
-/** Backups of a whole cluster in one file, and clusters made of them. */
+/** Backup and restore of a whole cluster, using one encrypted file. */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.host.backup;

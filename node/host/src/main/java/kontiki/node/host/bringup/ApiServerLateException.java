@@ -2,7 +2,10 @@ package kontiki.node.host.bringup;
 
 import java.io.IOException;
 
-/** This machine has started, and waits for an API server or a quorum on other machines. */
+/**
+ * Thrown when this host has started but is still waiting for an API server or an etcd quorum on
+ * other hosts.
+ */
 public final class ApiServerLateException extends IOException {
   private static final long serialVersionUID = 1;
 

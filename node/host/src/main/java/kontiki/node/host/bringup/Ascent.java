@@ -35,9 +35,9 @@ import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Watches a cluster come up: tells each component that became healthy and each node that became
- * ready, waits for the built-in images in between, and gives up with the reason when a component
- * does not come up. For one thread.
+ * Waits for a cluster to start. Reports each component that becomes healthy and each node that
+ * becomes Ready, waits for the built-in images, and fails with the reason if a component does not
+ * start. Not thread-safe.
  */
 final class Ascent {
 
@@ -99,7 +99,7 @@ final class Ascent {
       }
     } catch (CompletionException failed) {
       Throwable cause = Objects.requireNonNull(failed.getCause());
-      throw new IOException("images cannot be imported: " + cause.getMessage(), cause);
+      throw new IOException("cannot import images: " + cause.getMessage(), cause);
     }
   }
 
@@ -109,14 +109,16 @@ final class Ascent {
         && (!spec.hasControlPlane() || ApiServers.read(spec).size() > 1);
   }
 
-  /** Who looks at the nodes: on a machine that has joined a cluster, the node itself. */
+  /** Returns the kubeconfig for reading Nodes: the admin's, or the kubelet's on a worker. */
   private KubeConfig access() throws IOException {
     return spec.hasControlPlane()
         ? new Kubeconfigs(pki, spec.site()).admin()
         : KubeConfig.load(layout.kubeconfig(spec.site().node() + "-kubelet"));
   }
 
-  /** What the supervisor says that runs now; what an earlier one said last counts for nothing. */
+  /**
+   * Returns the reports of the running supervisor. A state file left by an earlier one is ignored.
+   */
   private List<ComponentReport> reports() throws IOException {
     boolean isFresh =
         StateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive).isPresent();
@@ -143,7 +145,7 @@ final class Ascent {
     }
   }
 
-  /** Looks through all processes, which costs too much to be done in each round. */
+  /** Rate-limited, because scanning all processes is too expensive for every poll. */
   private void checkSupervisor() throws IOException {
     if (System.nanoTime() < nextSupervisorCheck) {
       return;
@@ -152,7 +154,7 @@ final class Ascent {
     supervisorMissed = Clusters.supervisor(spec).isPresent() ? 0 : supervisorMissed + 1;
     if (supervisorMissed >= SUPERVISOR_MISSED_LIMIT) {
       throw new IOException(
-          "the supervisor has ended; " + LogFile.lastWords(layout.log(Topology.SUPERVISOR)));
+          "the supervisor has exited; " + LogFile.lastWords(layout.log(Topology.SUPERVISOR)));
     }
   }
 
@@ -160,7 +162,7 @@ final class Ascent {
     Path log = layout.log(report.processName());
     String line = LogFile.lastWords(log);
     return report.name()
-        + " does not come up ("
+        + " failed to start ("
         + report.problem()
         + ")"
         + (line.isEmpty() ? "" : "; " + line)
@@ -183,10 +185,11 @@ final class Ascent {
             .filter(node -> !readyNodes.contains(node))
             .toList();
     return missing.isEmpty()
-        ? "the supervisor says nothing; its log is " + layout.log(Topology.SUPERVISOR)
+        ? "the supervisor has not reported any status; its log is "
+            + layout.log(Topology.SUPERVISOR)
         : "node "
             + missing.getFirst()
-            + " does not become ready; its logs are "
+            + " did not become Ready; its logs are "
             + reports.stream()
                 .filter(report -> report.name().startsWith(missing.getFirst() + "/"))
                 .map(report -> layout.log(report.processName()).toString())
@@ -200,7 +203,7 @@ final class Ascent {
         .allMatch(told::contains);
   }
 
-  /** The supervisor imports them. */
+  /** Waits in the background for the supervisor to import the built-in images. */
   private void awaitImport(Bringup.Awaited<List<Path>> images, CompletableFuture<Void> imports) {
     Thread.ofVirtual()
         .start(() -> {
@@ -235,7 +238,7 @@ final class Ascent {
       apiServerResponded = true;
     } catch (ApiException notYet) {
       apiServerResponded |= !notYet.isRetriable();
-      // It is asked again in a moment; a failure that stays ends at the limit.
+      // The next poll retries; a persistent failure runs into the timeout.
     }
   }
 

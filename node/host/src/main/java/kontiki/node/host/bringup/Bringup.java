@@ -39,8 +39,8 @@ import kontiki.node.proxy.program.Program;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Makes a cluster, or makes a dead one live again: certificates, network and images at the same
- * time, then the supervisor, then it watches until every node is ready.
+ * Creates a cluster or restarts a stopped one. Prepares certificates, network and images in
+ * parallel, starts the supervisor, and waits until every node is Ready.
  */
 public final class Bringup {
 
@@ -54,19 +54,22 @@ public final class Bringup {
     this.timeline = timeline;
   }
 
-  /** Runs it all. Ends when every node is ready. */
+  /** Starts the cluster and returns when every node is Ready. */
   public void run() throws IOException, InterruptedException {
     run(failure -> {
       throw failure;
     });
   }
 
-  /** What is done when the supervisor runs and the cluster does not become ready. */
+  /** Handles the case where the supervisor is running but the cluster does not become ready. */
   public interface NotReady {
     void handle(IOException failure) throws IOException;
   }
 
-  /** The same, for a caller that can do without a ready cluster: the supervisor keeps trying. */
+  /**
+   * Starts the cluster for a caller that tolerates it not becoming ready; the supervisor keeps
+   * retrying.
+   */
   public void run(NotReady notReady) throws IOException, InterruptedException {
     Files.createDirectories(layout.temporary());
     Files.createDirectories(layout.logs());
@@ -101,8 +104,8 @@ public final class Bringup {
   }
 
   /**
-   * A network that is not whole means that nothing on it can be kept: the machine has restarted.
-   * Images stay, and containerd finds its containers stopped.
+   * Removes stale state. An incomplete network means that the host has rebooted, so nothing on it
+   * can be kept. Images are kept, and containerd finds its containers stopped.
    */
   private void clearRemains() throws IOException, InterruptedException {
     new Teardown(spec, what -> timeline.step("cleared: " + what)).run();
@@ -111,29 +114,30 @@ public final class Bringup {
       Trees.delete(engine.resolve("state"));
       Trees.delete(engine.resolve("runc"));
       Trees.delete(layout.cniData(place.name()));
-      // No pod starts without it, and the proxy writes it once network policies count again.
+      // No pod starts without this file, and the proxy writes it once NetworkPolicies are enforced
+      // again.
       Trees.delete(layout.cniConfiguration(place.name()));
     }
   }
 
   /**
-   * Issues again what has expired or is missing, while the cluster runs: its parts read new files
-   * by themselves.
+   * Reissues expired or missing certificates while the cluster is running; components reload the
+   * files automatically.
    *
-   * @return whether anything was issued
+   * @return whether any certificate was issued
    */
   public boolean renewCertificates() throws IOException {
     Map<Path, FileTime> before = certificateTimes();
     PkiDirectory pki = issue();
     if (certificateTimes().equals(before)) {
-      // 'kontiki pki' may have issued that of the kubeconfig again.
+      // 'kontiki pki' may have reissued the kubeconfig's client certificate.
       if (spec.kubeconfig().isPresent()) {
         new UserKubeconfig(spec.kubeconfig().get())
             .renew(new Kubeconfigs(pki, spec.site()).admin());
       }
       return false;
     }
-    timeline.step("certificates are issued again in " + layout.pki());
+    timeline.step("reissued certificates in " + layout.pki());
     if (!spec.site().isMachine()) {
       mergeKubeconfig(pki);
     }
@@ -151,13 +155,13 @@ public final class Bringup {
   }
 
   /**
-   * Makes the certificates that are missing or outdated, all kubeconfigs and the kubelets'
-   * defaults. A machine that has joined a cluster has got its certificates from there.
+   * Creates missing or outdated certificates, all kubeconfigs and the kubelets' defaults. A worker
+   * keeps the certificates it received when it joined.
    */
   public PkiDirectory issue() throws IOException {
     if (!spec.hasControlPlane() && !Clusters.hasJoined(spec)) {
       throw new IOException(
-          "this machine has not joined its cluster yet: run '"
+          "this host has not joined its cluster yet: run '"
               + Called.NAME
               + " join' again, with a token");
     }
@@ -211,7 +215,7 @@ public final class Bringup {
     return null;
   }
 
-  /** Fails early where a firewall keeps the nodes from the API server's port. */
+  /** Fails early if a firewall blocks the nodes from the API server's port. */
   private void checkFirewall() throws IOException {
     List<FirewallAdvice> advice = FirewallAdvice.internal(spec);
     if (advice.isEmpty()) {
@@ -225,8 +229,8 @@ public final class Bringup {
     // Before the API server listens, an open port refuses the connection.
     if (probe.errors().matches("(?s).*(timed out|No route to host|Permission denied).*")) {
       throw new IOException(
-          "the host's firewall keeps the nodes from the API server: run the commands in the warning"
-              + " above, then '"
+          "the host's firewall blocks the nodes from the API server: run the commands in the"
+              + " warning above, then '"
               + Called.NAME
               + " up' again");
     }
@@ -241,7 +245,7 @@ public final class Bringup {
     timeline.step("context " + Kubeconfigs.CONTEXT + " is in " + file);
   }
 
-  /** The result of a task; its failure as it was. */
+  /** Returns a task's result, or rethrows its original exception. */
   private static <T> T result(Future<T> task) throws IOException, InterruptedException {
     try {
       return task.get();
@@ -254,7 +258,7 @@ public final class Bringup {
     }
   }
 
-  /** Something that may take its time. */
+  /** Supplies a value, blocking until it is available. */
   interface Awaited<T> {
     T value() throws IOException, InterruptedException;
   }

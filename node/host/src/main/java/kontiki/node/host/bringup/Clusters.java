@@ -17,12 +17,12 @@ import kontiki.node.host.teardown.Trees;
 import kontiki.pki.ca.CertificateSet;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the clusters of this machine, and refuses folders that are none. */
+/** Finds the cluster on this host and validates data directories. */
 public final class Clusters {
 
   private Clusters() {}
 
-  /** The folder that is meant: the given one, or that of the running cluster, or the default. */
+  /** Returns the given data directory, or else the running cluster's, or else the default. */
   public static Path folder(@Nullable Path given) throws IOException {
     if (given != null) {
       return given.toAbsolutePath().normalize();
@@ -30,12 +30,12 @@ public final class Clusters {
     return running().map(ClusterSpec::dataDirectory).orElse(Layout.DEFAULT_ROOT);
   }
 
-  /** The cluster of which there is something on this machine now. */
+  /** Returns the cluster that currently has processes or a network on this host. */
   public static Optional<ClusterSpec> running() throws IOException {
     return ClusterSpec.read(Layout.POINTER).filter(Clusters::isPresent);
   }
 
-  /** Throws if there is a cluster on this machine that lives elsewhere than in the folder. */
+  /** Throws if a cluster with a different data directory is running on this host. */
   public static void checkOnlyHere(Path folder) throws IOException {
     checkOnlyHere(folder, running());
   }
@@ -43,7 +43,7 @@ public final class Clusters {
   static void checkOnlyHere(Path folder, Optional<ClusterSpec> running) throws IOException {
     if (running.isPresent() && !running.get().dataDirectory().equals(folder)) {
       throw new IOException(
-          "the cluster on this machine is in "
+          "the cluster on this host is in "
               + running.get().dataDirectory()
               + ", not in "
               + folder
@@ -53,7 +53,7 @@ public final class Clusters {
               + running.get().ending()
               + " --data-dir "
               + running.get().dataDirectory()
-              + "' ends it; nothing was touched");
+              + "' removes it; nothing was changed");
     }
   }
 
@@ -61,7 +61,10 @@ public final class Clusters {
     return Fabric.isPresent(spec) || !new ClusterProcesses(spec.id()).all().isEmpty();
   }
 
-  /** The cluster whose data directory this is, also if its files are gone and it still runs. */
+  /**
+   * Returns the cluster with this data directory, even if it is still running after its files were
+   * deleted.
+   */
   public static Optional<ClusterSpec> in(Path folder) throws IOException {
     Optional<ClusterSpec> written = ClusterSpec.read(new Layout(folder).spec());
     if (written.isPresent()) {
@@ -70,7 +73,7 @@ public final class Clusters {
     return running().filter(spec -> spec.dataDirectory().equals(folder));
   }
 
-  /** Throws unless the folder is free to be, or is, the data directory of a cluster. */
+  /** Throws unless the directory is a cluster's data directory or can become one. */
   public static void checkFolder(Path folder) throws IOException {
     if (!Files.exists(folder)) {
       return;
@@ -82,23 +85,23 @@ public final class Clusters {
     if (spec.isEmpty() && holdsOthers(folder)) {
       throw new IOException(
           folder
-              + " is not empty and holds no cluster of Kontiki: nothing was touched; choose another"
-              + " one with --data-dir");
+              + " is not empty and is not a Kontiki data directory: nothing was changed; choose"
+              + " another one with --data-dir");
     }
     if (spec.isPresent() && !spec.get().machine().equals(ClusterSpec.thisMachine())) {
       throw new IOException(
-          folder + " belongs to a cluster of another machine: choose another one with --data-dir");
+          folder + " belongs to a cluster on another host: choose another one with --data-dir");
     }
     if (spec.isPresent() && !spec.get().dataDirectory().equals(folder)) {
       throw new IOException(
           folder
-              + " was made as "
+              + " was created as "
               + spec.get().dataDirectory()
-              + " and holds that path in its files: move it back");
+              + " and its files refer to that path: move it back");
     }
   }
 
-  /** Authorities that people bring, and settings of nodes, may be there before their cluster. */
+  /** Ignores imported CAs and node settings, which may exist before the cluster does. */
   private static boolean holdsOthers(Path folder) throws IOException {
     Path pki = new Layout(folder).pki();
     boolean isOurs =
@@ -116,7 +119,7 @@ public final class Clusters {
     return false;
   }
 
-  /** Whether a machine that joins a cluster has all that it gets from there. */
+  /** Returns whether a joining host has received all its certificates from the cluster. */
   public static boolean hasJoined(ClusterSpec spec) {
     return Files.exists(
         spec.layout()

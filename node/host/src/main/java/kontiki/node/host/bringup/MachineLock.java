@@ -14,8 +14,8 @@ import kontiki.node.host.teardown.Trees;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a second {@code up} or {@code down} of this machine out while one is at work. The file goes
- * with its holder, if there is no cluster then.
+ * A file lock that prevents commands such as {@code up} and {@code down} from running concurrently
+ * on this host. The file is deleted on release if there is no cluster.
  */
 public final class MachineLock implements AutoCloseable {
 
@@ -28,7 +28,7 @@ public final class MachineLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Takes the lock, or throws if somebody has it. */
+  /** Acquires the lock, or throws if another process holds it. */
   public static MachineLock take() throws IOException {
     while (true) {
       Files.createDirectories(FOLDER);
@@ -39,9 +39,9 @@ public final class MachineLock implements AutoCloseable {
       if (lock == null) {
         channel.close();
         throw new IOException(
-            "another 'kontiki up' or 'kontiki down' is at work: wait for its end");
+            "another 'kontiki up' or 'kontiki down' is in progress: wait for it to finish");
       }
-      // The holder before may have removed the file after it was opened here.
+      // The previous holder may have deleted the file after it was opened here.
       if (opened != null && opened.equals(key())) {
         return new MachineLock(channel);
       }

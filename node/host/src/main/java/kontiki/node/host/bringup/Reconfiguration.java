@@ -29,7 +29,7 @@ public final class Reconfiguration {
   private static final Duration TIMEOUT = Duration.ofSeconds(150);
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /** The planned one, and two failures. */
+  /** The planned restart plus two failures. */
   private static final int RESTARTS_LIMIT = 3;
 
   private final Timeline timeline;
@@ -38,14 +38,17 @@ public final class Reconfiguration {
     this.timeline = timeline;
   }
 
-  /** Whether the supervisor is of this release, and so follows the settings as they are written. */
+  /**
+   * Returns whether the supervisor runs this release, and therefore understands the settings that
+   * it writes.
+   */
   public static boolean isPossible(ClusterSpec cluster) {
     return Clusters.supervisor(cluster)
         .flatMap(process -> process.variable(Release.VARIABLE))
         .equals(Optional.of(Release.own().toString()));
   }
 
-  /** Returns when every component runs as {@code wanted} says. */
+  /** Applies the change and returns when every component runs with the desired settings. */
   public void run(ClusterSpec before, ClusterSpec wanted) throws IOException, InterruptedException {
     if (!isPossible(before)) {
       throw new IOException(

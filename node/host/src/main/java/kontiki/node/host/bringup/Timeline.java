@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 
-/** Prints what was done and when, counted from the start of the command. Any thread. */
+/** Prints each completed step with the time elapsed since the command started. Thread-safe. */
 public final class Timeline {
 
   private final PrintWriter out;
@@ -16,7 +16,7 @@ public final class Timeline {
     this.start = ProcessHandle.current().info().startInstant().orElseGet(Instant::now);
   }
 
-  /** Prints one line. */
+  /** Prints a line for a completed step. */
   public synchronized void step(String what) {
     out.println(String.format(Locale.ROOT, "%6.1f s  %s", seconds(), what));
     out.flush();

@@ -4,38 +4,38 @@ import java.util.List;
 import java.util.stream.IntStream;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** Addresses, names and ports of the development cluster. */
+/** The default CIDRs, addresses, interface names and ports of a cluster. */
 public final class Addresses {
 
   public static final String CLUSTER_RANGE = "10.244.0.0/16";
   public static final String SERVICE_RANGE = "10.96.0.0/16";
   public static final String DNS = "10.96.0.10";
 
-  /** The same in IPv6. */
+  /** The IPv6 defaults. */
   private static final String CLUSTER_RANGE_V6 = "fd00:10:244::/56";
 
   private static final String SERVICE_RANGE_V6 = "fd00:10:96::/112";
 
   public static final String DOMAIN = "cluster.local";
 
-  /** The machine itself, on the bridge between the nodes. */
+  /** The host's address on the bridge that connects the nodes. */
   public static final String MACHINE = "10.200.0.1";
 
-  /** How the addresses of IPv6 on that bridge begin: fd00:10:200::11 is beside 10.200.0.11. */
+  /** The prefix of IPv6 addresses on that bridge: fd00:10:200::11 corresponds to 10.200.0.11. */
   private static final String BRIDGE_V6 = "fd00:10:200::";
 
   public static final int API_PORT = 6443;
   public static final int KUBELET_PORT = 10250;
 
-  /** Of health, where Kubernetes' components have it. */
+  /** The proxy's health port, the same as kube-proxy's. */
   public static final int PROXY_PORT = 10256;
 
-  /** Where the host answers DNS queries of the nodes; port 53 is redirected there. */
+  /** The port on which the host serves the nodes' DNS queries; port 53 is redirected to it. */
   public static final int DNS_FORWARDER_PORT = 10053;
 
   public static final int GATEWAY_PORT = 10254;
 
-  /** Where clients of a gateway come in. */
+  /** The ports on which a gateway accepts clients. */
   public static final int HTTP_PORT = 80;
 
   public static final int HTTPS_PORT = 443;
@@ -46,19 +46,19 @@ public final class Addresses {
   public static final String BRIDGE = "kbr0";
   public static final String MACHINE_LINK = "khost0";
 
-  /** Nodes that fit into the addresses 10.200.0.11 and up, with room in a small machine. */
+  /** Limited by the addresses from 10.200.0.11 up, and by the resources of a small host. */
   public static final int NODES_LIMIT = 50;
 
   private static final int FIRST_STORE_PORT = 2379;
 
   private Addresses() {}
 
-  /** The name of node {@code number}, counted from 1; also of its network namespace. */
+  /** Returns the name of a node and of its network namespace. Nodes are numbered from 1. */
   public static String nodeName(int number) {
     return "kn" + number;
   }
 
-  /** The machine itself by a family of addresses. */
+  /** Returns the host's bridge address in an IP family. */
   static String machine(IpFamily family) {
     return of(family, MACHINE);
   }
@@ -71,7 +71,7 @@ public final class Addresses {
     return family == IpFamily.IPV4 ? SERVICE_RANGE : SERVICE_RANGE_V6;
   }
 
-  /** The network that the host and the nodes share. */
+  /** Returns the CIDR that the host and the nodes share. */
   public static String nodeCidr(IpFamily family) {
     return family == IpFamily.IPV4 ? "10.200.0.0/24" : BRIDGE_V6 + "/64";
   }
@@ -80,7 +80,7 @@ public final class Addresses {
     return "10.200.0." + (10 + number);
   }
 
-  /** The address of a family that belongs to one of any on the bridge. */
+  /** Converts a bridge address to the corresponding address in an IP family. */
   public static String of(IpFamily family, String address) {
     String number =
         address.substring(Math.max(address.lastIndexOf('.'), address.lastIndexOf(':')) + 1);
@@ -99,14 +99,14 @@ public final class Addresses {
     return clientPort(member) + 1;
   }
 
-  /** The store's endpoints, for {@code --etcd-servers}. */
+  /** Returns the endpoints for {@code --etcd-servers}. */
   public static List<String> storeEndpoints(int members) {
     return IntStream.rangeClosed(1, members)
         .mapToObj(member -> "https://127.0.0.1:" + clientPort(member))
         .toList();
   }
 
-  /** Every port that a cluster needs on the machine's own addresses. */
+  /** Returns all ports that a cluster needs on the host's addresses. */
   public static List<Integer> machinePorts(int members) {
     return IntStream.concat(
             IntStream.of(API_PORT, CONTROLLERS_PORT, SCHEDULER_PORT),

@@ -10,19 +10,21 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * The API servers of a cluster of several machines, host and port each, as this machine last heard
- * of them: what its parts go by when they start while a server is away.
+ * The last known API servers (host and port) of a multi-node cluster, saved on disk so that
+ * components can start while one server is down.
  */
 public final class ApiServers {
 
-  /** A pattern of a host before its port: a name or an address, of IPv6 in brackets. */
+  /**
+   * Matches the host part of host:port: a name, an IPv4 address, or an IPv6 address in brackets.
+   */
   public static final String HOST = "(\\[[0-9a-fA-F:.]+]|[A-Za-z0-9.-]+)";
 
   private ApiServers() {}
 
   /**
-   * Those that this machine knows, in the order in which it asks them: its own first, or else one
-   * that chance has given it, so that machines spread over all.
+   * Returns the known servers in the order to try them. A control plane lists its own first; a
+   * worker starts at a position derived from its name, which spreads the load.
    */
   public static List<String> read(ClusterSpec spec) throws IOException {
     Path file = spec.layout().servers();
@@ -35,7 +37,7 @@ public final class ApiServers {
     } else {
       Collections.rotate(known, Math.floorMod(site.node().hashCode(), Math.max(1, known.size())));
       if (!known.contains(site.server())) {
-        // The way by which this machine joined: perhaps to a balancer, perhaps to a server of old.
+        // The address used to join, which may be a load balancer or a former server.
         known.add(site.server());
       }
     }
@@ -43,9 +45,9 @@ public final class ApiServers {
   }
 
   /**
-   * Keeps what was heard.
+   * Saves the list.
    *
-   * @return whether that is news
+   * @return whether it has changed
    */
   public static boolean write(Layout layout, List<String> servers) throws IOException {
     Path file = layout.servers();
@@ -58,7 +60,7 @@ public final class ApiServers {
     return true;
   }
 
-  /** The host of a server, without the brackets of an address of IPv6. */
+  /** Returns the host of a host:port, without the brackets of an IPv6 address. */
   public static String host(String server) {
     return server.substring(0, server.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
   }

@@ -1,17 +1,20 @@
 package kontiki.node.host.cluster;
 
-/** How people call this executable: an installed one by its name, that of a source tree there. */
+/**
+ * The name by which the user invokes this program: {@code kontiki} if installed, {@code ./kontiki}
+ * in a source tree.
+ */
 public final class Called {
 
-  /** For messages, which people copy. */
+  /** The name for messages, which users copy and paste. */
   public static final String NAME = System.getProperty("kontiki.called", "./kontiki");
 
-  /** The same for annotations, in picocli's words. */
+  /** The name for help annotations, as a picocli variable. */
   public static final String IN_HELP = "${sys:kontiki.called:-./kontiki}";
 
   private Called() {}
 
-  /** Whether it is that of the package. */
+  /** Returns whether the program runs from the installed package. */
   public static boolean isInstalled() {
     return NAME.equals("kontiki");
   }

@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.pki.ca.ClusterPlan;
 
-/** For whom a control plane issues certificates, and for which names. */
+/** Determines the certificates that a control plane issues, and their SANs. */
 public final class CertificateNames {
 
   private CertificateNames() {}
 
   /**
-   * The plan for this machine. Its API server's certificate is good for the addresses of the other
-   * servers too: what is sent to one that is away may be led here.
+   * Returns the plan for this host. Its API server certificate also covers the other servers'
+   * addresses, because traffic for an unreachable server may be redirected here.
    */
   public static ClusterPlan plan(ClusterSpec spec) throws IOException {
     Site site = spec.site();

@@ -15,18 +15,18 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * What a cluster on this machine is: written into its data directory before anything else, so that
- * even a half-made cluster is known as one.
+ * Describes the cluster on this host. It is written to the data directory before anything else, so
+ * that even a partly created cluster is recognized.
  *
- * @param id random, of this cluster alone: every process of it bears it
- * @param machine the machine that it was made on
- * @param dataDirectory absolute
- * @param processes how its roles are spread over processes
- * @param kubeconfig the file of the user that bears the context; empty if none was written
- * @param site where it is reached, and what addresses it has
- * @param waysIn how it is reached from outside
- * @param joined how this machine's member came into the store; empty where the store began here
- * @param proxyMode how its nodes lead connections to services
+ * @param id a random ID that every process of the cluster carries
+ * @param machine the ID of the host it was created on
+ * @param dataDirectory an absolute path
+ * @param processes how its components are grouped into processes
+ * @param kubeconfig the user's kubeconfig that holds its context; empty if none was written
+ * @param site its addresses and CIDRs
+ * @param waysIn how external traffic reaches it
+ * @param joined how this host's member joined etcd; empty if etcd was bootstrapped here
+ * @param proxyMode how its nodes route Service traffic
  * @param outbound whether the nodes of {@code up} reach other networks through the host
  * @param arguments the flags that the user has added to its components
  */
@@ -48,13 +48,13 @@ public record ClusterSpec(
   private static final String PROXY_MODE = "proxyMode";
   private static final String IP_FAMILY = "ipFamily";
 
-  /** Environment variable that says to which cluster a process belongs. */
+  /** The environment variable that identifies a process's cluster. */
   public static final String CLUSTER_VARIABLE = "KONTIKI_CLUSTER";
 
-  /** Environment variable that says which component a process is. */
+  /** The environment variable that identifies a process's component. */
   public static final String COMPONENT_VARIABLE = "KONTIKI_COMPONENT";
 
-  /** An isolated one, with no flags of the user's. */
+  /** Creates the spec of an isolated cluster without extra component flags. */
   public ClusterSpec(
       String id,
       String machine,
@@ -83,7 +83,7 @@ public record ClusterSpec(
         ComponentArguments.NONE);
   }
 
-  /** One with the usual proxy. */
+  /** Creates a spec with the default proxy mode. */
   public ClusterSpec(
       String id,
       String machine,
@@ -109,7 +109,7 @@ public record ClusterSpec(
         ProxyMode.NFTABLES);
   }
 
-  /** A cluster of {@code up}. */
+  /** Creates the spec of a cluster started by {@code up}. */
   public ClusterSpec(
       String id,
       String machine,
@@ -131,7 +131,10 @@ public record ClusterSpec(
         Optional.empty());
   }
 
-  /** One with no ways in but the ports of its nodes, whose store, if it has one, began here. */
+  /**
+   * Creates a spec without a gateway or load balancer pool, whose etcd, if any, was bootstrapped
+   * here.
+   */
   public ClusterSpec(
       String id,
       String machine,
@@ -154,7 +157,7 @@ public record ClusterSpec(
         Optional.empty());
   }
 
-  /** The nodes on this machine. */
+  /** Returns the nodes on this host. */
   public List<NodePlace> places() {
     return site.isMachine()
         ? List.of(new NodePlace(site.node(), site.address()))
@@ -166,19 +169,19 @@ public record ClusterSpec(
             .toList();
   }
 
-  /** The addresses of a node of this machine, one of each family that the cluster has. */
+  /** Returns a local node's addresses, one for each of the cluster's IP families. */
   public List<String> addresses(NodePlace place) {
     return site.isMachine()
         ? site.addresses()
         : site.families().stream().map(family -> Addresses.of(family, place.address())).toList();
   }
 
-  /** Whether the API server and all that belongs to it are on this machine. */
+  /** Returns whether this host runs the control plane components. */
   public boolean hasControlPlane() {
     return members > 0;
   }
 
-  /** Every port that it needs on the machine's own addresses. */
+  /** Returns all ports that the cluster needs on the host's addresses. */
   public List<Integer> ports() {
     if (!site.isMachine()) {
       return Addresses.machinePorts(members);
@@ -195,7 +198,7 @@ public record ClusterSpec(
     return ports;
   }
 
-  /** The command that ends what there is of it here, and deletes it. */
+  /** Returns the name of the command that stops the cluster on this host and deletes its data. */
   public String ending() {
     return site.isMachine() ? "reset" : "down";
   }
@@ -249,7 +252,7 @@ public record ClusterSpec(
     return with(processes, waysIn, Optional.of(store), proxyMode);
   }
 
-  /** The same cluster in another place, where its store begins anew. */
+  /** Returns the spec for restoring this cluster elsewhere, with a newly bootstrapped etcd. */
   public ClusterSpec movedTo(String otherMachine, Path directory, Site there) {
     return new ClusterSpec(
         id,
@@ -302,7 +305,7 @@ public record ClusterSpec(
         flags);
   }
 
-  /** Reads a specification; empty if the file is not there. */
+  /** Reads a spec; empty if the file does not exist. */
   public static Optional<ClusterSpec> read(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
@@ -329,19 +332,19 @@ public record ClusterSpec(
               json.bool("outbound"),
               ComponentArguments.of(json.ensureObject("arguments"))));
     } catch (IllegalArgumentException wrong) {
-      throw new IOException(file + " is not a cluster's description: " + wrong.getMessage(), wrong);
+      throw new IOException(file + " is not a valid cluster spec: " + wrong.getMessage(), wrong);
     }
   }
 
   static String required(JsonObject json, String key) {
     String value = json.string(key);
     if (value == null || value.isEmpty()) {
-      throw new IllegalArgumentException("it has no " + key);
+      throw new IllegalArgumentException("missing field " + key);
     }
     return value;
   }
 
-  /** Writes it, whole or not at all. */
+  /** Writes the spec atomically. */
   public void write(Path file) throws IOException {
     JsonObject json =
         JsonObject.of(
@@ -376,14 +379,14 @@ public record ClusterSpec(
     writeWhole(file, new String(Json.writeIndented(json), StandardCharsets.UTF_8));
   }
 
-  /** Replaces a file by one move. */
+  /** Replaces a file by an atomic rename. */
   public static void writeWhole(Path file, String text) throws IOException {
     Path fresh = file.resolveSibling("." + file.getFileName() + ".new");
     Files.writeString(fresh, text);
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** What tells this machine from others: survives a restart. */
+  /** Returns an ID for this host that is stable across reboots. */
   public static String thisMachine() throws IOException {
     for (Path file : new Path[] {Path.of("/etc/machine-id"), Path.of("/etc/hostname")}) {
       if (Files.isReadable(file)) {

@@ -11,10 +11,10 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * The flags that the user has added to the components of this machine. Immutable.
+ * The flags that the user has added to this host's components. Immutable.
  *
- * @param byRole flags such as {@code audit-log-path=/var/log/audit.log}, without leading dashes, by
- *     the name of the role's command
+ * @param byRole flags such as {@code audit-log-path=/var/log/audit.log}, without leading dashes,
+ *     keyed by the component's command name
  */
 public record ComponentArguments(Map<String, List<String>> byRole) {
   public static final ComponentArguments NONE = new ComponentArguments(Map.of());
@@ -33,17 +33,19 @@ public record ComponentArguments(Map<String, List<String>> byRole) {
     return byRole.getOrDefault(role, List.of());
   }
 
-  /** The name in {@code name=value}, {@code --name=value}, {@code name} or {@code name-}. */
+  /**
+   * Returns the name in {@code name=value}, {@code --name=value}, {@code name} or {@code name-}.
+   */
   public static String name(String flag) {
     return flag.split("=", 2)[0].replaceAll("^-+|-$", "");
   }
 
-  /** Whether it has the form {@code name-}, which removes a flag. */
+  /** Returns whether the flag has the form {@code name-}, which removes it. */
   public static boolean isRemoval(String flag) {
     return !flag.contains("=") && flag.endsWith("-");
   }
 
-  /** Each given flag replaces all earlier ones of its name; the others stay. */
+  /** Returns a copy in which each given flag replaces all earlier flags with the same name. */
   public ComponentArguments with(String role, List<String> given) {
     List<String> names = given.stream().map(ComponentArguments::name).toList();
     List<String> flags = new ArrayList<>(of(role));
@@ -51,7 +53,7 @@ public record ComponentArguments(Map<String, List<String>> byRole) {
     given.stream()
         .filter(flag -> !isRemoval(flag))
         .forEach(flag -> flags.add(flag.replaceFirst("^-+", "")));
-    // In a fixed order, so that the same flags given again change nothing.
+    // Sorted, so that giving the same flags again is not a change.
     flags.sort(Comparator.comparing(ComponentArguments::name));
     Map<String, List<String>> changed = new TreeMap<>(byRole);
     changed.put(role, flags);

@@ -4,11 +4,11 @@ import java.util.Arrays;
 import java.util.List;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** The families of addresses that nodes, pods and services of {@code up} have. */
+/** The IP families of nodes, pods and Services in a cluster started by {@code up}. */
 public enum IpFamilies {
   IPV4("ipv4", IpFamily.IPV4),
   IPV6("ipv6", IpFamily.IPV6),
-  /** An address of each, IPv4 first. */
+  /** Dual-stack, IPv4 first. */
   DUAL("dual", IpFamily.IPV4, IpFamily.IPV6),
   DUAL_IPV6_FIRST("ipv6,ipv4", IpFamily.IPV6, IpFamily.IPV4);
 
@@ -21,9 +21,9 @@ public enum IpFamilies {
   }
 
   /**
-   * Those of this name; IPv4 alone without one.
+   * Parses a flag value; the empty string means IPv4.
    *
-   * @throws IllegalArgumentException if there are none, with what to use instead
+   * @throws IllegalArgumentException if the value is unknown; the message lists the valid ones
    */
   public static IpFamilies of(String word) {
     return Arrays.stream(values())
@@ -36,17 +36,17 @@ public enum IpFamilies {
                     + ": use ipv4, ipv6 or dual, or ipv6,ipv4 for both with IPv6 first"));
   }
 
-  /** Those of a cluster of {@code up}. */
+  /** Returns the mode of a cluster started by {@code up}. */
   static IpFamilies of(Site site) {
     return Arrays.stream(values()).filter(one -> one.site.equals(site)).findFirst().orElseThrow();
   }
 
-  /** The name in flags. */
+  /** Returns the value used with {@code --ip-family}. */
   public String word() {
     return word;
   }
 
-  /** The cluster of {@code up} that has them. */
+  /** Returns the network spec that {@code up} uses in this mode. */
   public Site site() {
     return site;
   }

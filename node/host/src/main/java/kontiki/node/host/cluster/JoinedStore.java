@@ -4,11 +4,12 @@ import java.util.Optional;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * How this machine's member came into a store that had begun elsewhere.
+ * Records how this host's member joined an existing etcd cluster.
  *
- * @param members all at that time, this one among them, as {@code name=https://host:port,...}
- * @param through where the API server of this machine finds the store while the member here has no
- *     vote, and so serves nobody; empty once it has one
+ * @param members all members at the time of joining, including this one, as {@code
+ *     name=https://host:port,...}
+ * @param through the etcd endpoint that this host's API server uses while the local member is a
+ *     learner and serves no clients; empty once it is a voter
  */
 public record JoinedStore(String members, Optional<String> through) {
 

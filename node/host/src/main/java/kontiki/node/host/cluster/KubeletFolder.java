@@ -13,8 +13,8 @@ import kontiki.orchestrator.api.yaml.Yaml;
 import picocli.CommandLine;
 
 /**
- * The folder in which people tell a node's kubelet what they want. Its defaults are a file, and no
- * flags, which would count before the files of people.
+ * The directory in which users configure a node's kubelet. Kontiki's defaults are a file rather
+ * than flags, because flags would override the user's files.
  */
 public final class KubeletFolder {
   private final Path root;
@@ -35,28 +35,28 @@ public final class KubeletFolder {
     return root.resolve("kubelet.conf.d");
   }
 
-  /** Makes the folders and the defaults; what people have put there stays. */
+  /** Creates the directories and writes the defaults. The user's files are kept. */
   public void prepare() throws IOException {
     Files.createDirectories(dropIns());
     Path manifests = Files.createDirectories(root.resolve("manifests"));
     JsonObject fields = JsonObject.of("staticPodPath", manifests.toString());
     if (!isMachine) {
       fields.put("resolvConf", resolvConf.toString());
-      // A share of the disk would be much of one that people have for other things too.
+      // Absolute thresholds, because a percentage of a general-purpose disk would be too large.
       fields.put(
           "evictionHard",
           JsonObject.of(
               "memory.available", "100Mi", "nodefs.available", "1Gi", "imagefs.available", "1Gi"));
-      // There are few nodes to go to meanwhile.
+      // Short, because there are few other nodes to schedule on in the meantime.
       fields.put("evictionPressureTransitionPeriod", "30s");
     }
     ClusterSpec.writeWhole(
         defaults(),
-        "# Written at each start. Yours belong into kubelet.conf.d.\n" + document(fields));
+        "# Rewritten at each start. Put your settings in kubelet.conf.d.\n" + document(fields));
   }
 
   /**
-   * Keeps what {@code init} or {@code join} was told, as the first of the drop-ins.
+   * Saves the configuration given to {@code init} or {@code join} as the first drop-in.
    *
    * @param document a KubeletConfiguration; empty for none
    */
@@ -67,7 +67,7 @@ public final class KubeletFolder {
     }
   }
 
-  /** The text of a KubeletConfiguration with these fields. */
+  /** Returns the YAML of a KubeletConfiguration with these fields. */
   public static String document(JsonObject fields) {
     JsonObject whole =
         JsonObject.of(
@@ -76,7 +76,7 @@ public final class KubeletFolder {
     return Yaml.write(whole);
   }
 
-  /** By which the kubelet finds what is there now. */
+  /** Returns the kubelet flags that point to the files currently in this directory. */
   public List<String> flags() {
     List<String> flags =
         new ArrayList<>(List.of("--config=" + defaults(), "--config-dir=" + dropIns()));
@@ -89,9 +89,9 @@ public final class KubeletFolder {
   }
 
   /**
-   * How long the kubelet may take to end its pods when the machine shuts down.
+   * Returns how long the kubelet may take to stop its pods when the host shuts down.
    *
-   * @throws IOException a file is wrong
+   * @throws IOException if a file is invalid
    */
   public Duration shutdownTime() throws IOException {
     if (!Files.isDirectory(dropIns())) {

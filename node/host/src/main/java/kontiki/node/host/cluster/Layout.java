@@ -2,13 +2,13 @@ package kontiki.node.host.cluster;
 
 import java.nio.file.Path;
 
-/** Where everything of a cluster lies below its data directory. */
+/** The paths of a cluster's files within its data directory. */
 public record Layout(Path root) {
 
-  /** Names the cluster that runs on this machine; gone with it, or with a restart. */
+  /** A copy of the running cluster's spec. It is removed with the cluster, or by a reboot. */
   public static final Path POINTER = Path.of("/run/kontiki/cluster.json");
 
-  /** Held by whoever starts or ends a cluster on this machine. */
+  /** Locked by a command that starts or stops a cluster on this host. */
   public static final Path MACHINE_LOCK = Path.of("/run/kontiki/lock");
 
   public static final Path DEFAULT_ROOT = Path.of("/var/lib/kontiki");
@@ -25,12 +25,12 @@ public record Layout(Path root) {
     return root.resolve("admin.kubeconfig");
   }
 
-  /** The kubeconfig of a component, such as {@code scheduler} or {@code kn1-kubelet}. */
+  /** Returns the kubeconfig of a component, such as {@code scheduler} or {@code kn1-kubelet}. */
   public Path kubeconfig(String name) {
     return root.resolve("kubeconfig").resolve(name + ".kubeconfig");
   }
 
-  /** The API servers of the cluster as this machine last heard of them. */
+  /** Returns the file that lists the last known API servers. */
   public Path servers() {
     return root.resolve("kubeconfig").resolve("servers");
   }
@@ -43,12 +43,15 @@ public record Layout(Path root) {
     return root.resolve("nodes").resolve(name);
   }
 
-  /** What people tell the nodes of this machine. It may be there before the cluster is. */
+  /**
+   * Returns the directory of user settings for this host's nodes. It may exist before the cluster
+   * does.
+   */
   public Path nodeSettings() {
     return root.resolve("node-settings");
   }
 
-  /** The volumes of claims on a node's own disk, where its kubelet has them. */
+  /** Returns the directory in which a node's kubelet keeps local PVs. */
   public Path volumes(String node) {
     return node(node).resolve("kubelet/disks");
   }
@@ -57,12 +60,18 @@ public record Layout(Path root) {
     return node(node).resolve("containerd");
   }
 
-  /** The container engine's socket. Unix sockets take 107 bytes: keep it short. */
+  /**
+   * Returns the container runtime's socket. Keep it short: Unix socket paths are limited to 107
+   * bytes.
+   */
   public Path engineSocket(String node) {
     return node(node).resolve("containerd.sock");
   }
 
-  /** The certificate of the engine's streams, with the authority that has signed only this. */
+  /**
+   * Returns the certificate of the runtime's streaming server, bundled with a CA that has signed
+   * nothing else.
+   */
   public Path engineCertificate(String node) {
     return node(node).resolve("streams.crt");
   }
@@ -87,12 +96,15 @@ public record Layout(Path root) {
     return root.resolve("log");
   }
 
-  /** The log of a component; its name may have a slash. */
+  /** Returns a component's log file. The component name may contain a slash. */
   public Path log(String component) {
     return logs().resolve(component.replace('/', '-') + ".log");
   }
 
-  /** A resolv.conf that the user may write, for the nodes of {@code up} instead of the host's. */
+  /**
+   * Returns the optional user-written resolv.conf that replaces the host's for the nodes of {@code
+   * up}.
+   */
   public Path resolver() {
     return root.resolve("resolv.conf");
   }
@@ -101,7 +113,7 @@ public record Layout(Path root) {
     return root.resolve("run");
   }
 
-  /** The resolv.conf that the nodes of {@code up} use. */
+  /** Returns the resolv.conf that the nodes of {@code up} use. */
   public Path nodeResolvConf() {
     return run().resolve("resolv.conf");
   }
@@ -114,7 +126,7 @@ public record Layout(Path root) {
     return run().resolve("supervisor.lock");
   }
 
-  /** Temporary files of the roles: libraries unpack native code there. */
+  /** Returns the components' temporary directory, where libraries unpack native code. */
   public Path temporary() {
     return run().resolve("tmp");
   }

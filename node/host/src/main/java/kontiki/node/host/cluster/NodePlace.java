@@ -1,4 +1,4 @@
 package kontiki.node.host.cluster;
 
-/** A node of this machine: its name, which is also that of its namespace if it has one. */
+/** A node on this host. Its name is also the name of its network namespace, if it has one. */
 public record NodePlace(String name, String address) {}

@@ -4,33 +4,34 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How the roles of a development cluster are spread over processes. */
+/** How the components of a development cluster are grouped into processes. */
 public enum Processes {
-  /** The roles of a machine live in one process, and those of each node in another. */
+  /** The control plane components share one process, and each node's components share another. */
   SHARED,
-  /** One process a role. */
+  /** One process per component. */
   SEPARATE,
   /**
-   * Nobody has chosen: the cluster was made before there was a choice, and what runs of it is
-   * separate.
+   * The cluster was created before this option existed; its running components are separate
+   * processes.
    */
   UNCHOSEN;
 
-  /** As people and files write it; empty where nothing was chosen. */
+  /** Returns the value used in flags and files; empty if the mode is unspecified. */
   public Optional<String> word() {
     return this == UNCHOSEN ? Optional.empty() : Optional.of(name().toLowerCase(Locale.ROOT));
   }
 
   /**
-   * The choice that a word names; nothing chosen for an empty one.
+   * Parses a flag value; the empty string means unspecified.
    *
-   * @throws IllegalArgumentException for any other word
+   * @throws IllegalArgumentException if the value is unknown
    */
   public static Processes of(String word) {
     return Arrays.stream(values())
         .filter(one -> one.word().orElse("").equals(word))
         .findFirst()
         .orElseThrow(() ->
-            new IllegalArgumentException("processes are shared or separate, not '" + word + "'"));
+            new IllegalArgumentException(
+                "processes must be shared or separate, not '" + word + "'"));
   }
 }

@@ -6,17 +6,20 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 
 /**
- * A release of this executable, as the build has named it.
+ * The version of this program, as recorded by the build.
  *
- * @param commit of its sources
+ * @param commit the source commit
  */
 public record Release(String version, String commit) {
-  /** Environment variable that says of which release a process is. */
+  /** The environment variable that identifies the release a process runs. */
   public static final String VARIABLE = "KONTIKI_RELEASE";
 
   private static final String FILE = "/kontiki/node/host/version.properties";
 
-  /** That of this process, which is the one that is installed where a command has just begun. */
+  /**
+   * Returns this process's release. For a command that has just started, this is the installed
+   * release.
+   */
   public static Release own() {
     Properties build = new Properties();
     try (InputStream in = Release.class.getResourceAsStream(FILE)) {

@@ -9,18 +9,18 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Where a cluster is reached, and what addresses it has. That of {@code up} has its nodes in
- * network namespaces; otherwise this machine is itself one node of a cluster of several machines.
+ * The addresses and CIDRs of a cluster as seen from this host. A cluster started by {@code up} has
+ * its nodes in network namespaces; otherwise the host itself is a node of a multi-node cluster.
  *
- * @param node the name of this machine as a node; empty for a cluster of {@code up}
- * @param address of this machine, where others reach it
- * @param server host and port of the API server, as nodes reach it
- * @param names further names and addresses in the API server's certificate
- * @param podRange the addresses of all pods; of both families with a comma
- * @param serviceRange the addresses of services, in the same families
- * @param domain the DNS domain of services
- * @param endpoint host and port of what an operator has put before the API servers; empty for none
- * @param second this machine's address of the other family; empty where the cluster has one family
+ * @param node this host's node name; empty for a cluster started by {@code up}
+ * @param address the address at which other nodes reach this host
+ * @param server the host and port at which nodes reach the API server
+ * @param names extra SANs for the API server's certificate
+ * @param podRange the pod CIDR; comma-separated for dual-stack
+ * @param serviceRange the Service CIDR, in the same IP families
+ * @param domain the DNS domain of Services
+ * @param endpoint the host and port of a load balancer in front of the API servers; empty for none
+ * @param second this host's address in the secondary IP family; empty for single-stack
  */
 public record Site(
     String node,
@@ -33,17 +33,19 @@ public record Site(
     String endpoint,
     String second) {
 
-  /** The cluster of {@code up}, unless people want other families of addresses. */
+  /** The default for {@code up}: single-stack IPv4. */
   public static final Site DEVELOPMENT = development(List.of(IpFamily.IPV4));
 
-  /** The service {@code kubernetes} has the first address of its range, and DNS the tenth. */
+  /**
+   * The {@code kubernetes} Service has the first address of the Service CIDR, and DNS the tenth.
+   */
   private static final int DNS = 10;
 
   public Site {
     names = List.copyOf(names);
   }
 
-  /** One whose API servers are reached as they are. */
+  /** Creates a single-stack spec without a control plane endpoint. */
   public Site(
       String node,
       String address,
@@ -55,7 +57,7 @@ public record Site(
     this(node, address, server, names, podRange, serviceRange, domain, "", "");
   }
 
-  /** The cluster of {@code up} with addresses of these families. */
+  /** Returns the spec that {@code up} uses for these IP families. */
   static Site development(List<IpFamily> families) {
     List<String> own = families.stream().map(Addresses::machine).toList();
     return new Site(
@@ -70,22 +72,22 @@ public record Site(
         second(own));
   }
 
-  /** Whether this machine itself is a node. */
+  /** Returns whether the host itself is a node, as with {@code init} and {@code join}. */
   public boolean isMachine() {
     return !node.isEmpty();
   }
 
-  /** The families of the cluster's addresses; machines reach each other by the first one. */
+  /** Returns the cluster's IP families. Nodes communicate over the first. */
   public List<IpFamily> families() {
     return IpFamily.ofAll(serviceRange);
   }
 
-  /** Those of this machine, one of each family that the cluster has. */
+  /** Returns this host's addresses, one for each of the cluster's IP families. */
   public List<String> addresses() {
     return second.isEmpty() ? List.of(address) : List.of(address, second);
   }
 
-  /** The second one of a machine's addresses; empty if it has one. */
+  /** Returns the second of a host's addresses; empty if there is only one. */
   public static String second(List<String> addresses) {
     return addresses.size() > 1 ? addresses.get(1) : "";
   }
@@ -98,17 +100,17 @@ public record Site(
     return Integer.parseInt(server.substring(server.lastIndexOf(':') + 1));
   }
 
-  /** Host and port of the API server for those who come from elsewhere. */
+  /** Returns the host and port of the API server for external clients and joining nodes. */
   public String published() {
     return endpoint.isEmpty() ? server : endpoint;
   }
 
-  /** The address of the service {@code kubernetes}. */
+  /** Returns the cluster IP of the {@code kubernetes} Service. */
   public String kubernetesAddress() {
     return serviceAddress(1);
   }
 
-  /** The address of the service {@code kube-dns}. */
+  /** Returns the cluster IP of the {@code kube-dns} Service. */
   public String dnsAddress() {
     return serviceAddress(DNS);
   }
@@ -119,13 +121,14 @@ public record Site(
         IpAddresses.number(first).add(BigInteger.valueOf(number)), IpFamily.of(first));
   }
 
-  /** Why a machine cannot be this node of such a cluster; empty if it can. */
+  /** Validates the node name and the CIDRs; returns an empty list if they are valid. */
   public List<String> problems() {
-    // Its certificates are files beside others.
+    // Certificate files are named after the node, so its name must not collide with other files.
     if (!node.matches("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?")
         || List.of("apiserver", "ca", "health").contains(node)
         || node.endsWith("-client")) {
-      return List.of("'" + node + "' is no name for a node: choose another one with --node-name");
+      return List.of(
+          "'" + node + "' is not a valid node name: choose another one with --node-name");
     }
     return SiteRanges.problem(this).stream().toList();
   }

@@ -6,14 +6,17 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.controllers.nodeipam.PodRangeFlags;
 
-/** Whether the ranges of a cluster go together, and with the addresses of a machine. Stateless. */
+/**
+ * Checks that the pod and Service CIDRs are compatible with each other and with the host's
+ * addresses. Stateless.
+ */
 final class SiteRanges {
-  /** How many bits of their addresses tell services apart, at least. */
+  /** The minimum number of host bits in a Service CIDR. */
   private static final int SERVICE_BITS = 4;
 
   private SiteRanges() {}
 
-  /** The first thing that is wrong with them, and how to mend it. */
+  /** Returns the first problem, with advice on how to fix it. */
   static Optional<String> problem(Site site) {
     List<String> pods = List.of(site.podRange().split(",", -1));
     List<String> services = List.of(site.serviceRange().split(",", -1));
@@ -33,7 +36,7 @@ final class SiteRanges {
               + site.podRange()
               + ") and services ("
               + site.serviceRange()
-              + ") need ranges of the same families in the same order, one of each");
+              + ") need CIDRs of the same IP families in the same order, one per family");
     }
     for (int i = 0; i < pods.size(); i++) {
       Optional<String> problem = problem(pods.get(i), services.get(i));
@@ -44,35 +47,31 @@ final class SiteRanges {
     return PodRangeFlags.problem(site.podRange());
   }
 
-  /** What is wrong with one by itself. */
+  /** Validates a single CIDR. */
   private static Optional<String> problem(String range, List<String> machine) {
     if (!IpAddresses.isCidr(range)) {
       return Optional.of(
           "'"
               + range
-              + "' is no range of addresses: write it as 10.244.0.0/16, or as"
-              + " 10.244.0.0/16,fd00:10:244::/56 for both families");
+              + "' is not a valid CIDR: use the form 10.244.0.0/16, or"
+              + " 10.244.0.0/16,fd00:10:244::/56 for dual-stack");
     }
     return machine.stream()
         .filter(own -> IpAddresses.isWithin(own + "/" + IpFamily.of(own).bits(), range))
         .findFirst()
         .map(own ->
-            "the range "
-                + range
-                + " has this machine's own address "
-                + own
-                + " in it: choose another range");
+            "the CIDR " + range + " contains this host's address " + own + ": choose another CIDR");
   }
 
-  /** What is wrong with those of one family beside each other. */
+  /** Validates the pod and Service CIDRs of one IP family against each other. */
   private static Optional<String> problem(String pods, String services) {
     int most = IpFamily.of(services).bits() - SERVICE_BITS;
     if (Integer.parseInt(services.substring(services.indexOf('/') + 1)) > most) {
       return Optional.of(
-          "the range " + services + " is too small for services: use at most /" + most);
+          "the CIDR " + services + " is too small for services: use at most /" + most);
     }
     return IpAddresses.isWithin(pods, services) || IpAddresses.isWithin(services, pods)
-        ? Optional.of("pods and services need ranges apart: " + pods + ", " + services)
+        ? Optional.of("the pod and service CIDRs overlap: " + pods + ", " + services)
         : Optional.empty();
   }
 }

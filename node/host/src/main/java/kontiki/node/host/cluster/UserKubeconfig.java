@@ -14,14 +14,15 @@ import java.util.Optional;
 import kontiki.orchestrator.client.KubeConfig;
 
 /**
- * The kubeconfig of the person who started the cluster, as kind treats it: a context is added and
- * taken away, everything else stays. The file as it was is kept beside it until then.
+ * Edits the kubeconfig of the user who started the cluster. Like kind, it adds and removes one
+ * context and leaves the rest unchanged. A backup of the original file is kept until the context is
+ * removed.
  */
 public final class UserKubeconfig {
 
   private static final String BACKUP_SUFFIX = ".before-kontiki";
 
-  /** Whose a file is. */
+  /** The user and group that own a file. */
   private record Owner(UserPrincipal user, GroupPrincipal group) {
     static Owner of(Path path) throws IOException {
       PosixFileAttributes attributes = Files.readAttributes(path, PosixFileAttributes.class);
@@ -36,8 +37,8 @@ public final class UserKubeconfig {
   }
 
   /**
-   * The file of the invoking user: the first that KUBECONFIG names, or else that in the home folder
-   * of whoever called sudo, or else of the present user.
+   * Returns the invoking user's kubeconfig: the first file in KUBECONFIG, or else the one in the
+   * home directory of the sudo user or the current user.
    */
   public static Path locate() throws IOException {
     String named = System.getenv("KUBECONFIG");
@@ -62,9 +63,9 @@ public final class UserKubeconfig {
   }
 
   /**
-   * Reads the file, so that what is wrong with it is known before anything is made.
+   * Validates the file, so that problems are found before anything is created.
    *
-   * @throws IOException if it is there and is no kubeconfig; it stays as it is
+   * @throws IOException if the file exists and is not a valid kubeconfig; it is left unchanged
    */
   public void check() throws IOException {
     if (Files.exists(file)) {
@@ -81,9 +82,9 @@ public final class UserKubeconfig {
       }
       throw new IOException(
           file
-              + " is no kubeconfig ("
+              + " is not a valid kubeconfig ("
               + String.valueOf(broken.getMessage()).lines().findFirst().orElse("")
-              + "): mend it or move it away; it was not touched",
+              + "): fix it or move it away; it was not changed",
           broken);
     }
   }
@@ -117,7 +118,7 @@ public final class UserKubeconfig {
     }
   }
 
-  /** Replaces the entries of {@code changed}, unless somebody has taken its context away. */
+  /** Replaces the entries of {@code changed}, unless its context has been removed from the file. */
   public void renew(KubeConfig changed) throws IOException {
     if (!Files.exists(file)) {
       return;
@@ -130,7 +131,7 @@ public final class UserKubeconfig {
     }
   }
 
-  /** Takes the context away; a file that held nothing else is removed. */
+  /** Removes the context, and deletes the file if it contained nothing else. */
   public void remove(String context) throws IOException {
     if (!Files.exists(file)) {
       return;
@@ -152,13 +153,13 @@ public final class UserKubeconfig {
     }
   }
 
-  /** Whether nobody has changed the file since the backup, apart from the current context. */
+  /** Returns whether the entries still match the backup, ignoring the current context. */
   private boolean sameEntries(KubeConfig left) throws IOException {
     KubeConfig old = load(backup());
     return left.withCurrentContext("").yaml().equals(old.withCurrentContext("").yaml());
   }
 
-  /** Who owns it, or the first folder above it that exists. */
+  /** Returns the owner of the path, or of its nearest existing ancestor. */
   private static Optional<Owner> owner(Path start) throws IOException {
     for (Path there = start; there != null; there = there.getParent()) {
       if (Files.exists(there)) {

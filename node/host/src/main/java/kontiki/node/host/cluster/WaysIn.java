@@ -5,19 +5,19 @@ import java.util.stream.Collectors;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * How a cluster is reached from outside, besides the ports of its nodes.
+ * How external traffic reaches a cluster, in addition to NodePorts.
  *
- * @param gateway whether its first node has one, for Ingresses
- * @param balancerPool the addresses of services of type LoadBalancer, as the controllers read them;
- *     empty for none
+ * @param gateway whether the first node runs a gateway for Ingresses
+ * @param balancerPool the addresses for LoadBalancer Services, in the controllers' format; empty
+ *     for none
  */
 public record WaysIn(boolean gateway, String balancerPool) {
   public static final WaysIn NONE = new WaysIn(false, "");
 
-  /** What a cluster of {@code up} has: addresses beside those of its nodes. */
+  /** The default for {@code up}: a pool in the nodes' subnet. */
   public static final WaysIn DEVELOPMENT = new WaysIn(false, "10.200.0.128-10.200.0.254");
 
-  /** The same for these families: as many addresses of each. */
+  /** Returns the default for {@code up} with a pool for each of these IP families. */
   public static WaysIn development(List<IpFamily> families) {
     return new WaysIn(
         false,

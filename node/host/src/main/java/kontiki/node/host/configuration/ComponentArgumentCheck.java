@@ -25,8 +25,8 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * Checks the user's flags for a component before anything starts, with the component's own parser
- * and its own readers of configuration files.
+ * Validates the user's flags for a component before anything starts, using the component's own flag
+ * parser and configuration file readers.
  */
 public final class ComponentArgumentCheck {
   private static final Pattern FLAG = Pattern.compile("(--)?[a-z][a-z0-9-]*(=\\P{Cntrl}*)?");
@@ -37,13 +37,14 @@ public final class ComponentArgumentCheck {
   private ComponentArgumentCheck() {}
 
   /**
-   * Checks the form of one flag, and makes a path in it absolute: components run in {@code /}.
+   * Checks the syntax of one flag, and makes a path value absolute, because components run in
+   * {@code /}.
    *
-   * @throws IllegalArgumentException says what is wrong with it
+   * @throws IllegalArgumentException if the flag is malformed or reserved
    */
   public static String normalize(ComponentRole role, String flag) {
     if (!FLAG.matcher(flag).matches()) {
-      throw new IllegalArgumentException("write NAME=VALUE on one line, or NAME- to remove a flag");
+      throw new IllegalArgumentException("use NAME=VALUE on one line, or NAME- to remove a flag");
     }
     String name = ComponentArguments.name(flag);
     if (role.reserves(name)) {
@@ -59,10 +60,10 @@ public final class ComponentArgumentCheck {
   }
 
   /**
-   * Checks all flags of a component together.
+   * Validates all flags of a component together.
    *
    * @return warnings
-   * @throws IllegalArgumentException says why the component would not start
+   * @throws IllegalArgumentException if the component would not start with these flags
    */
   public static List<String> check(ComponentRole role, List<String> flags) {
     CommandLine parser = role.parser();

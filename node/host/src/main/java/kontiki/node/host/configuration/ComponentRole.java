@@ -16,7 +16,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The components that take flags from the user, and which flags those may be. */
+/** The components that accept extra flags from the user, and the flags that each one allows. */
 public enum ComponentRole {
   ETCD("etcd.local.extraArgs", () -> new EtcdCommand()),
   APISERVER("apiServer.extraArgs", () -> new ApiServerCommand()),
@@ -25,7 +25,7 @@ public enum ComponentRole {
   KUBELET("nodeRegistration.kubeletExtraArgs", () -> new KubeletCommand()),
   PROXY("", () -> new ProxyCommand());
 
-  /** Addresses, identities and paths by which the components find each other. */
+  /** Flags for the addresses, identities and paths that connect the components to each other. */
   private static final Pattern RESERVED =
       Pattern.compile(
           String.join(
@@ -49,12 +49,15 @@ public enum ComponentRole {
     this.command = command;
   }
 
-  /** The name of its command, such as {@code apiserver}. */
+  /** Returns the component's command name, such as {@code apiserver}. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** The flag of {@code up}, {@code init} and {@code join} that passes one on to it. */
+  /**
+   * Returns the flag of {@code up}, {@code init} and {@code join} that passes a flag to this
+   * component.
+   */
   public String flag() {
     return "--" + word() + "-arg";
   }
@@ -63,14 +66,14 @@ public enum ComponentRole {
     return this != KUBELET && this != PROXY;
   }
 
-  /** The role whose flags are at this path of a kubeadm configuration. */
+  /** Returns the component whose extra flags are at this path of a kubeadm configuration. */
   static Optional<ComponentRole> atKubeadmPath(String path) {
     return Arrays.stream(values())
         .filter(role -> !path.isEmpty() && role.kubeadmPath.equals(path))
         .findFirst();
   }
 
-  /** A new parser for its command line, which demands no flag. */
+  /** Returns a new parser for the component's command line, with no required flags. */
   CommandLine parser() {
     CommandLine line = new CommandLine(command.get()).setExpandAtFiles(false);
     CommandSpec spec = line.getCommandSpec();
@@ -82,14 +85,14 @@ public enum ComponentRole {
     return line;
   }
 
-  /** Whether Kontiki sets this flag itself, to a value that other components depend on. */
+  /** Returns whether Kontiki sets this flag itself, to a value that other components depend on. */
   public boolean reserves(String name) {
     return RESERVED.matcher(name).matches()
         || name.equals("config") && this == KUBELET
         || name.equals("cluster-dns") && this != KUBELET;
   }
 
-  /** Whether the component has this flag, and the user may set it. */
+  /** Returns whether the component has this flag and the user may set it. */
   boolean accepts(String name) {
     return !reserves(name) && parser().getCommandSpec().optionsMap().containsKey("--" + name);
   }

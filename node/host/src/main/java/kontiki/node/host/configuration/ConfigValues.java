@@ -7,14 +7,17 @@ import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.Site;
 import kontiki.orchestrator.api.value.IpAddresses;
 
-/** Checks the addresses, CIDRs and names of a configuration file, without a machine. Pure. */
+/**
+ * Validates the addresses, CIDRs and names in a configuration file, without inspecting the host.
+ * Pure.
+ */
 public final class ConfigValues {
   private static final String DNS_NAME = "[A-Za-z0-9]([-A-Za-z0-9.]{0,251}[A-Za-z0-9])?";
   private static final int MAX_PORT = 65535;
 
   private ConfigValues() {}
 
-  /** The first value that is wrong, and why. */
+  /** Returns a message for the first invalid value. */
   public static Optional<String> problem(Translation translation) {
     return translation.flags().stream()
         .flatMap(flag ->
@@ -45,7 +48,7 @@ public final class ConfigValues {
         : Optional.of("'" + value + "' (" + flag + ") is not " + expected);
   }
 
-  /** What the file leaves to the machine gets a value that is always right. */
+  /** Builds a network spec, with valid placeholders for values that the file leaves to the host. */
   private static Site site(Translation translation) {
     return new Site(
         value(translation, "--node-name", "node"),

@@ -19,37 +19,39 @@ import kontiki.orchestrator.api.yaml.Yaml;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configuration file as kubeadm reads it: YAML documents of several kinds, saved by whatever
- * editor. Immutable.
+ * A kubeadm configuration file: YAML documents of several kinds, as saved by any editor. Immutable.
  *
- * @param documents those that {@code init} and {@code join} read
- * @param others the kinds of the rest
- * @param kubelet its KubeletConfiguration; empty if it has none
+ * @param documents the documents that {@code init} and {@code join} read
+ * @param others the kinds of the remaining documents
+ * @param kubelet the KubeletConfiguration; empty if there is none
  */
 public record KubeadmFile(
     Path file, Map<KubeadmKind, JsonObject> documents, List<String> others, JsonObject kubelet) {
-  /** By which {@code init} and {@code join} are given the text of a KubeletConfiguration. */
+  /**
+   * The hidden flag that passes the text of a KubeletConfiguration to {@code init} and {@code
+   * join}.
+   */
   public static final String KUBELET_FLAG = "--kubelet-configuration";
 
   private static final String GROUP = "kubeadm.k8s.io/";
   private static final Set<String> VERSIONS = Set.of("v1beta3", "v1beta4");
 
-  /** Kinds that kubeadm passes on to other programs. */
+  /** Kinds that kubeadm passes on to other components. */
   private static final Set<String> PASSED_ON = Set.of("KubeProxyConfiguration");
 
-  /** Kinds of other commands of kubeadm. */
+  /** Kinds that other kubeadm commands read. */
   private static final Set<String> OTHER_COMMANDS =
       Set.of("ResetConfiguration", "UpgradeConfiguration");
 
-  /** One without a KubeletConfiguration. */
+  /** Creates a file without a KubeletConfiguration. */
   public KubeadmFile(Path file, Map<KubeadmKind, JsonObject> documents, List<String> others) {
     this(file, documents, others, new JsonObject());
   }
 
   /**
-   * Reads one.
+   * Reads a file.
    *
-   * @throws IOException it cannot be read, or is none; says what to mend
+   * @throws IOException if it is unreadable or invalid; the message says what to fix
    */
   public static KubeadmFile read(Path file) throws IOException {
     try {
@@ -69,14 +71,15 @@ public record KubeadmFile(
 
     for (Object document : Yaml.parseAll(content, JsonLimits.REQUEST, twice::add)) {
       if (!(document instanceof JsonObject object)) {
-        throw new IOException(file + ": a document is no mapping: each begins with apiVersion");
+        throw new IOException(
+            file + ": a document is not a mapping: each must begin with apiVersion");
       }
       String kind = object.string("kind", "");
       var known = KubeadmKind.named(kind);
       if (known.isPresent()) {
         checkVersion(file, kind, object.string("apiVersion", ""));
         if (documents.put(known.get(), object) != null) {
-          throw new IOException(file + ": it has two documents of the kind " + kind);
+          throw new IOException(file + ": it has two documents of kind " + kind);
         }
       } else if (kind.equals(KubeletDocument.KIND)) {
         object.forEach(kubelet::put);
@@ -86,8 +89,8 @@ public record KubeadmFile(
         throw new IOException(
             file
                 + ": "
-                + (kind.isEmpty() ? "a document has no kind" : "nothing is known of " + kind)
-                + ": 'kontiki config print' shows what a file may have");
+                + (kind.isEmpty() ? "a document has no kind" : "unknown kind " + kind)
+                + ": 'kontiki config print' shows the supported kinds");
       }
     }
     if (!twice.isEmpty()) {
@@ -121,9 +124,9 @@ public record KubeadmFile(
   }
 
   /**
-   * What the documents of some kinds say in flags.
+   * Translates the documents of the given kinds into flags.
    *
-   * @throws IOException there is none of these kinds
+   * @throws IOException if the file has none of these kinds
    */
   public Translation translate(Set<KubeadmKind> kinds) throws IOException {
     Translation translation = new Translation();
@@ -155,7 +158,7 @@ public record KubeadmFile(
     }
   }
 
-  /** Goes through the fields of one document. */
+  /** Translates the fields of one document. */
   private record Walk(KubeadmKind kind, Translation translation) {
     private static final Set<String> ARGUMENTS = Set.of("extraArgs", "kubeletExtraArgs");
 
@@ -172,7 +175,7 @@ public record KubeadmFile(
       if (document.object("controlPlane") != null) {
         add("--control-plane", "");
       }
-      // kubeadm can use one token to find the cluster and another one to join it.
+      // kubeadm allows separate tokens for discovery and for TLS bootstrap.
       String token = document.stringAt("discovery", "bootstrapToken", "token");
       if (token != null && token.equals(document.stringAt("discovery", "tlsBootstrapToken"))) {
         document.ensureObject("discovery").remove("tlsBootstrapToken");
@@ -206,7 +209,7 @@ public record KubeadmFile(
       }
     }
 
-    /** Passes an entry of extraArgs on, if its component has such a flag. */
+    /** Translates an extraArgs entry, if the component accepts that flag. */
     private boolean addArgument(String path, String value) {
       int dot = path.lastIndexOf('.');
       String name = path.substring(dot + 1);
@@ -225,7 +228,7 @@ public record KubeadmFile(
       return ARGUMENTS.contains(path.substring(path.lastIndexOf('.') + 1));
     }
 
-    /** What kubeadm writes where nothing was chosen. */
+    /** Returns whether this is a value that kubeadm writes for an unset field. */
     private static boolean isNothing(@Nullable Object value) {
       return switch (value) {
         case null -> true;
@@ -235,7 +238,7 @@ public record KubeadmFile(
       };
     }
 
-    /** A scalar, or scalars with commas between; null for anything else. */
+    /** Returns a scalar, or a list of scalars joined by commas; null for anything else. */
     private static @Nullable String text(@Nullable Object value) {
       if (value instanceof JsonArray list) {
         List<String> all = new ArrayList<>();

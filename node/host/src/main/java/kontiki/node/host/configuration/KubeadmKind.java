@@ -6,10 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The kinds of kubeadm's configuration API that {@code init} and {@code join} read, and the fields
- * of their versions v1beta3 and v1beta4: each is a flag of the command, or known to have no meaning
- * here. Paths are written as in {@code networking.podSubnet}; entries of {@code extraArgs} count as
- * fields.
+ * The kinds of kubeadm's configuration API that {@code init} and {@code join} read, with their
+ * v1beta3 and v1beta4 fields. Each field either maps to a flag or is known to be ignored. Paths
+ * have the form {@code networking.podSubnet}; entries of {@code extraArgs} are treated as fields.
  *
  * @see <a href="https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/">the
  *     API</a>
@@ -74,7 +73,7 @@ public enum KubeadmKind {
           "dryRun",
           "timeouts"));
 
-  /** Values that say what is so here anyway. */
+  /** Values that match Kontiki's fixed behavior, and so need no warning. */
   private static final Map<String, String> AS_IT_IS =
       Map.of(
           "bootstrapTokens[0].groups", "system:bootstrappers:kubeadm:default-node-token",
@@ -83,7 +82,7 @@ public enum KubeadmKind {
           "clusterName", "kontiki",
           "controlPlane.localAPIEndpoint.bindPort", "6443");
 
-  /** All fields that kubeadm has in the sections that are named as a whole above. */
+  /** All of kubeadm's fields in the sections that are ignored as a whole above. */
   private static final Map<String, Set<String>> FIELDS =
       Map.of(
           "apiServer",
@@ -120,17 +119,17 @@ public enum KubeadmKind {
     return Arrays.stream(values()).filter(kind -> kind.text.equals(text)).findFirst();
   }
 
-  /** As the field {@code kind} has it. */
+  /** Returns the value of the {@code kind} field. */
   String text() {
     return text;
   }
 
-  /** The flag that a field is; empty text for the argument without a flag. */
+  /** Returns the flag that a field maps to; the empty string for the positional argument. */
   Optional<String> flag(String path) {
     return Optional.ofNullable(flags.get(path));
   }
 
-  /** Whether kubeadm has this field, or one that it lies in, and it has no meaning here. */
+  /** Returns whether this field, or a parent of it, is a kubeadm field that Kontiki ignores. */
   boolean isWithoutMeaning(String path) {
     return withoutMeaning.stream()
             .anyMatch(

@@ -7,19 +7,23 @@ import kontiki.node.kubelet.settings.NodeSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * What counts of the KubeletConfiguration in a file of kubeadm: when pods are ended, and what is
- * reserved. Its paths and addresses are those of another Kubernetes. Pure.
+ * Extracts the supported settings from the KubeletConfiguration in a kubeadm file, such as eviction
+ * thresholds and reserved resources. Paths and addresses are ignored, because they belong to
+ * another Kubernetes distribution. Pure.
  */
 final class KubeletDocument {
   static final String KIND = "KubeletConfiguration";
 
   private KubeletDocument() {}
 
-  /** Adds it to what the other documents say. One that no kubelet would start with is left out. */
+  /**
+   * Adds the settings to the translation. A document that the kubelet would reject is ignored
+   * entirely.
+   */
   static void translate(JsonObject document, Translation translation) {
     JsonObject chosen = new JsonObject();
     document.forEach((name, value) -> {
-      // kubeadm writes 0s where nothing was chosen.
+      // kubeadm writes 0s for unset durations.
       if (value != null && !value.equals("0s") && !Set.of("apiVersion", "kind").contains(name)) {
         chosen.put(name, value);
       }
@@ -32,7 +36,7 @@ final class KubeletDocument {
       return;
     }
     for (String name : List.copyOf(chosen.keys())) {
-      // There kubeadm has the manifests of its own control plane.
+      // kubeadm keeps its own control plane manifests in staticPodPath.
       if (rest.has(name) || name.equals("staticPodPath")) {
         chosen.remove(name);
         translation.withoutMeaning().add(KIND + "." + name);

@@ -4,21 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a configuration file says to a command. Filled by {@link KubeadmFile}.
+ * A configuration file translated into a command's flags. Filled in by {@link KubeadmFile}.
  *
- * @param flags what it says that has a meaning
- * @param withoutMeaning fields of kubeadm that have none here
+ * @param flags the flags for the supported fields
+ * @param withoutMeaning kubeadm fields that Kontiki ignores
  * @param unknown fields that kubeadm does not have either
  */
 public record Translation(List<Flag> flags, List<String> withoutMeaning, List<String> unknown) {
   /**
-   * A flag of a command, as people would type it.
+   * A command-line flag.
    *
-   * @param name empty for an argument without a flag
+   * @param name empty for a positional argument
    * @param value empty for a flag without a value
    */
   public record Flag(String name, String value) {
-    /** The words on a command line. */
+    /** Returns the flag as command-line arguments. */
     public List<String> words() {
       if (name.isEmpty()) {
         return List.of(value);
@@ -26,7 +26,7 @@ public record Translation(List<Flag> flags, List<String> withoutMeaning, List<St
       return List.of(value.isEmpty() ? name : name + "=" + value);
     }
 
-    /** Values may be secret. */
+    /** Omits the value, which may be secret. */
     @Override
     public String toString() {
       return name;

@@ -1,3 +1,3 @@
-/** The configuration files of kubeadm, in the words of Kontiki's own commands. */
+/** Translates kubeadm configuration files into Kontiki's flags, and validates component flags. */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.host.configuration;

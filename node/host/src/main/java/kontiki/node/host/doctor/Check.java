@@ -9,7 +9,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A check that runs on a thread of its own, from the moment it is started. Thread-safe. */
+/** A doctor check that runs on its own thread as soon as it is started. Thread-safe. */
 final class Check {
 
   static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
@@ -25,7 +25,7 @@ final class Check {
     return start(name, DEFAULT_TIMEOUT, body);
   }
 
-  /** The check fails if its body throws or is still running after the timeout. */
+  /** Starts a check. It fails if its body throws or is still running after the timeout. */
   static Check start(String name, Duration timeout, Callable<Result> body) {
     Check check = new Check(name);
     FutureTask<Result> task = new FutureTask<>(body);
@@ -54,7 +54,7 @@ final class Check {
     }
   }
 
-  /** The first message in a chain of causes that does more than repeat the next one. */
+  /** Returns the first message in a chain of causes that does not merely repeat the next one. */
   static String reason(Throwable failure) {
     Throwable cause = failure.getCause();
     String message = failure.getMessage();
@@ -66,7 +66,7 @@ final class Check {
         : message;
   }
 
-  /** Starts a check that needs this one; it is skipped if this one fails or is skipped. */
+  /** Starts a check that depends on this one; it is skipped if this one fails or is skipped. */
   Check then(String next, Duration timeout, Callable<Result> body) {
     Check check = new Check(next);
     Thread.ofVirtual()
@@ -88,7 +88,7 @@ final class Check {
     return name;
   }
 
-  /** Waits for the check. */
+  /** Waits for the check and returns its result. */
   Result result() {
     return result.join();
   }

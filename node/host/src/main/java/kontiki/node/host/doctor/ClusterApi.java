@@ -16,7 +16,7 @@ import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 
-/** Requests to the API server, as JSON and with a short timeout. Thread-safe. */
+/** Sends JSON requests to the API server with a short timeout. Thread-safe. */
 final class ClusterApi implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -43,7 +43,7 @@ final class ClusterApi implements AutoCloseable {
     client = ApiClient.connect(config, "kontiki-doctor");
   }
 
-  /** A worker has only its kubelet's credentials. */
+  /** Returns whether the client has admin credentials. A worker has only its kubelet's. */
   boolean isAdmin() {
     return given.isPresent() || spec.hasControlPlane();
   }
@@ -64,7 +64,7 @@ final class ClusterApi implements AutoCloseable {
     return send(ApiRequest.of("POST", path, "application/json", Json.write(object)));
   }
 
-  /** Succeeds if the object is gone or is being deleted already. */
+  /** Deletes an object. Also succeeds if it is already gone or being deleted. */
   void delete(String path) {
     try {
       send(ApiRequest.of("DELETE", path, "application/json", Json.write(JsonObject.of())));
@@ -79,7 +79,7 @@ final class ClusterApi implements AutoCloseable {
     return Json.parseObject(Objects.requireNonNull(client).send(request.withTimeout(TIMEOUT)));
   }
 
-  /** The string at a path in an object; empty if there is none. */
+  /** Returns the string at a path in an object; empty if there is none. */
   static String text(JsonObject object, String... path) {
     return Objects.requireNonNullElse(object.stringAt(path), "");
   }
@@ -88,7 +88,7 @@ final class ClusterApi implements AutoCloseable {
     return text(object, "metadata", "name");
   }
 
-  /** A list in the status of an object. */
+  /** Returns a list field of an object's status. */
   static List<JsonObject> status(JsonObject object, String list) {
     JsonObject status = object.object("status");
     return status == null ? List.of() : status.objects(list);

@@ -137,7 +137,7 @@ final class ClusterChecks {
         problems.add(
             Result.fail(
                 name + " is not Ready" + (why.isEmpty() ? "" : " (" + why + ")"),
-                "run '" + STATUS + "' on the machine of " + name));
+                "run '" + STATUS + "' on the host of " + name));
       }
       conditions.forEach((type, condition) -> {
         if (type.endsWith("Pressure") && condition.string("status", "").equals("True")) {
@@ -154,7 +154,7 @@ final class ClusterChecks {
     return Result.of(problems, nodes.size() + " of " + nodes.size() + " Ready, without pressure");
   }
 
-  /** A node that has just started has not reported on the others yet, which is no failure. */
+  /** A node that has just started has not reported on the others yet, which is not a failure. */
   Result nodeToNode() throws IOException, InterruptedException {
     JsonObject survey = new NetworkSurvey(spec).take().toJson();
     boolean isConnected =
@@ -171,7 +171,7 @@ final class ClusterChecks {
 
   Result clockSkew() {
     if (!spec.site().isMachine()) {
-      return Result.skipped("all nodes share this machine's clock");
+      return Result.skipped("all nodes share this host's clock");
     }
     Instant before = Instant.now();
     Instant created = serverTime();
@@ -194,10 +194,13 @@ final class ClusterChecks {
       }
     }
     String others = api.isAdmin() ? "the API server's and the nodes'" : "the API server's";
-    return Result.of(problems, "this machine's clock agrees with " + others);
+    return Result.of(problems, "this host's clock agrees with " + others);
   }
 
-  /** The API server sends no Date header, but it stamps a dry run, which a kubelet may ask for. */
+  /**
+   * The API server sends no Date header, so this reads the timestamp of a dry-run Event, which a
+   * kubelet may create.
+   */
   private Instant serverTime() {
     JsonObject event =
         Json.parseObject(
@@ -210,18 +213,21 @@ final class ClusterChecks {
     return Instant.parse(ClusterApi.text(stamped, "metadata", "creationTimestamp"));
   }
 
-  /** Judges a timestamp of another machine that should lie between earliest and now. */
+  /**
+   * Checks that another host's timestamp lies between earliest and now, allowing for the maximum
+   * skew.
+   */
   static Optional<Result> skew(String machine, Instant stamp, Instant earliest, Instant now) {
     if (!stamp.isBefore(earliest) && !stamp.isAfter(now.plus(MAX_SKEW))) {
       return Optional.empty();
     }
     return Optional.of(
         Result.fail(
-            "the clock of %s is about %d s %s this machine's"
+            "the clock of %s is about %d s %s this host's"
                 .formatted(
                     machine,
                     Duration.between(now, stamp).abs().toSeconds(),
                     stamp.isAfter(now) ? "ahead of" : "behind"),
-            "on both machines: timedatectl set-ntp true"));
+            "on both hosts: timedatectl set-ntp true"));
   }
 }

@@ -20,17 +20,17 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.KubeConfig;
 
-/** Decides which checks apply to this machine, runs them in parallel, and prints the results. */
+/** Selects the checks that apply to this host, runs them in parallel, and prints the results. */
 public final class Doctor {
 
   private static final Duration PULL_TIMEOUT = Duration.ofMinutes(5);
 
   /**
-   * What the user asked for.
+   * The user's options.
    *
-   * @param kubeconfig credentials to use instead of this machine's
-   * @param url the target of the outside probes
-   * @param image to pull through the kubelet
+   * @param kubeconfig credentials to use instead of this host's
+   * @param url the target of the outbound probes
+   * @param image an image to pull through the kubelet
    */
   public record Options(
       Path dataDirectory,
@@ -73,9 +73,8 @@ public final class Doctor {
     }
     String start = Called.NAME + " up --data-dir " + host.spec().dataDirectory();
     return host.spec().site().isMachine()
-        ? Result.fail(
-            "this machine is node " + host.spec().site().node() + " but is stopped", start)
-        : Result.skipped("no cluster is running on this machine");
+        ? Result.fail("this host is node " + host.spec().site().node() + " but is stopped", start)
+        : Result.skipped("no cluster is running on this host");
   }
 
   private void startClusterChecks(ClusterSpec spec, ClusterApi api, ProbePods pods) {

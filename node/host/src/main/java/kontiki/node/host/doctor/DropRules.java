@@ -18,7 +18,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 /** Finds the rules of the host's firewalls that probably dropped a probe. Immutable. */
 final class DropRules {
 
-  /** A line of {@code iptables-save -c}. The cluster's own chains are left out. */
+  /** Matches a line of {@code iptables-save -c}, except in the cluster's own chains. */
   private static final Pattern IPTABLES =
       Pattern.compile("\\[(\\d{1,18}):\\d+] -A (?!KONTIKI|KUBE-)(.* -j (?:DROP|REJECT)(?: .*)?)");
 
@@ -26,7 +26,7 @@ final class DropRules {
   private static final Pattern NFT_RULE =
       Pattern.compile("\t\t((?:.* )?(?:drop|reject)(?: .*)?) # handle (\\d+)");
 
-  /** Tables that iptables manages, or the cluster itself. */
+  /** Tables managed by iptables or by the cluster itself. */
   private static final Pattern SKIPPED_TABLE =
       Pattern.compile("ip6? (filter|nat|mangle|raw)|\\w+ kontiki.*");
 
@@ -38,7 +38,10 @@ final class DropRules {
     this.before = before;
   }
 
-  /** Reads the packet counters. Probes that are sent afterwards make the guilty rule's go up. */
+  /**
+   * Reads the packet counters, so that a rule that drops later probes can be identified by its
+   * increase.
+   */
   static DropRules snapshot(ClusterSpec spec) throws IOException {
     Map<String, String> saved = new LinkedHashMap<>();
     for (IpFamily family : spec.site().families()) {
@@ -52,7 +55,7 @@ final class DropRules {
     return Program.attempt("", List.of(program + "-save", "-c", "-t", "filter")).output();
   }
 
-  /** Each with the commands that let the traffic through. */
+  /** Returns the suspected rules, each with the commands that let the traffic through. */
   List<Result> suspects() throws IOException {
     List<Result> suspects = new ArrayList<>();
     for (Map.Entry<String, String> saved : before.entrySet()) {
@@ -74,14 +77,14 @@ final class DropRules {
     return suspects;
   }
 
-  /** The rules that have dropped packets between two outputs of {@code iptables-save -c}. */
+  /** Returns the rules that dropped packets between two outputs of {@code iptables-save -c}. */
   static List<Result> iptables(String program, String before, String after) {
     Map<String, Long> earlier = counters(before);
     List<Result> suspects = new ArrayList<>();
     counters(after)
         .forEach((rule, packets) -> {
           if (packets > earlier.getOrDefault(rule, 0L)) {
-            // A comment may hold anything, and users paste the fix into a shell.
+            // A rule's comment may contain anything, and users paste the fix into a shell.
             String fix =
                 rule.matches("[\\w .,:/!+\"-]+")
                     ? program + " -D " + rule
@@ -104,8 +107,8 @@ final class DropRules {
   }
 
   /**
-   * The rules in the output of {@code nft -a list table} that drop and mention one of the names.
-   * Most nftables rules have no counter.
+   * Returns the drop rules in the output of {@code nft -a list table} that mention one of the
+   * names. Most nftables rules have no counter.
    */
   static List<Result> nftables(String table, String listing, List<String> names) {
     List<Result> suspects = new ArrayList<>();

@@ -16,9 +16,10 @@ import kontiki.node.host.cluster.Processes;
 import kontiki.node.host.cluster.Site;
 
 /**
- * This machine and its cluster.
+ * The host and cluster that the doctor examines.
  *
- * @param spec the cluster in the data directory, or else the one that a plain {@code up} creates
+ * @param spec the cluster in the data directory, or else the one that a plain {@code up} would
+ *     create
  * @param exists whether the data directory holds a cluster
  */
 record Host(ClusterSpec spec, boolean exists, boolean isRunning, boolean isRoot) {
@@ -44,7 +45,7 @@ record Host(ClusterSpec spec, boolean exists, boolean isRunning, boolean isRoot)
     return !spec.site().isMachine() && !spec.outbound();
   }
 
-  /** The cluster's CIDRs, each with its name, such as {@code pod}. */
+  /** Returns the cluster's CIDRs, each with its name, such as {@code pod}. */
   static Map<String, String> cidrs(ClusterSpec spec) {
     Map<String, String> cidrs = new LinkedHashMap<>();
     Site site = spec.site();

@@ -151,7 +151,7 @@ final class HostChecks {
             ? Program.attempt("", List.of("timedatectl", "show", "-p", "NTPSynchronized"))
                 .output()
                 .contains("=yes")
-            // Without options it only reads.
+            // Without options, adjtimex only reads.
             : !Program.run("busybox", "adjtimex").contains("UNSYNC");
     return isSynchronized
         ? Result.ok("synchronized")
@@ -176,7 +176,7 @@ final class HostChecks {
 
   private Result service() throws IOException {
     if (!spec.site().isMachine()) {
-      return Result.skipped("only machines of 'init' and 'join' need kontiki.service");
+      return Result.skipped("only hosts set up by 'init' or 'join' need kontiki.service");
     }
     if (!BootService.HERE.isAvailable()) {
       return Result.skipped("systemd is not running, or kontiki.service is not installed");

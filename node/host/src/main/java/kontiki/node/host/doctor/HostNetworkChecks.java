@@ -30,7 +30,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 /** The checks of the host's network configuration. They read settings and send no packets. */
 final class HostNetworkChecks {
 
-  /** Shorter prefixes stand for a default route, as the two /1 routes of a VPN do. */
+  /** Shorter prefixes act as a default route, like the two /1 routes of a VPN. */
   private static final int SHORTEST_PREFIX = 8;
 
   private static final Pattern OWN_LINK =
@@ -47,7 +47,10 @@ final class HostNetworkChecks {
     this.spec = host.spec();
   }
 
-  /** Only warnings: rules suggest that traffic is dropped, and the probes find out. */
+  /**
+   * Reports only warnings: rules can only suggest that traffic is dropped, and the probes confirm
+   * it.
+   */
   Result firewall() throws IOException {
     List<Result> problems = new ArrayList<>();
     for (FirewallAdvice advice : FirewallAdvice.internal(spec)) {
@@ -84,7 +87,7 @@ final class HostNetworkChecks {
     return Result.of(problems, "nothing overlaps " + String.join(", ", cidrs.keySet()));
   }
 
-  /** Such a plugin adds routes into the pod CIDR under names of its own. */
+  /** Another CNI plugin adds routes into the pod CIDR through its own interfaces. */
   private static boolean hasOtherCniPlugin() throws IOException {
     Path directory = Path.of("/etc/cni/net.d");
     if (!Files.isReadable(directory)) {
@@ -161,7 +164,7 @@ final class HostNetworkChecks {
     return "ip route del " + route.string("dst", "") + link + table;
   }
 
-  /** Users paste fixes into a shell. */
+  /** Quotes a word for the shell, because users paste the suggested fixes. */
   private static String quoted(String word) {
     return word.matches("[\\w.@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
@@ -194,7 +197,8 @@ final class HostNetworkChecks {
   }
 
   /**
-   * Reads a setting that must be 1, in the network namespace of a node or, if empty, the host's.
+   * Checks that a sysctl is 1 in a node's network namespace, or on the host if the node name is
+   * empty.
    */
   private static Optional<Result> sysctl(String node, String path, String consequence)
       throws IOException {
@@ -229,7 +233,9 @@ final class HostNetworkChecks {
     return devices.isSuccess() ? managed(devices.output()) : Result.ok("not running");
   }
 
-  /** Reads lines of {@code DEVICE:STATE}. NetworkManager only observes an external connection. */
+  /**
+   * Parses lines of {@code DEVICE:STATE}. NetworkManager does not modify an external connection.
+   */
   static Result managed(String devices) {
     return Result.of(
         devices

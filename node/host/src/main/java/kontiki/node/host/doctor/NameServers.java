@@ -16,12 +16,15 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.value.IpAddresses;
 
-/** Asks the name servers of a resolv.conf for the root zone. Any response counts, also an error. */
+/**
+ * Checks the name servers in a resolv.conf by querying the root zone. Any response passes,
+ * including an error.
+ */
 final class NameServers {
 
   static final int PORT = 53;
 
-  /** Resolvers ignore further ones. */
+  /** Resolvers ignore any further servers. */
   private static final int MAX_SERVERS = 3;
 
   private static final int ATTEMPTS = 2;

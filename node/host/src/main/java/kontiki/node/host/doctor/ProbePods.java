@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ProbePods {
 
-  /** For the pods to start. */
+  /** How long to wait for the pods to start. */
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   static final String SERVER = "server";
@@ -43,7 +43,7 @@ final class ProbePods {
   private static final int NOBODY = 65_534;
   private static final Duration POLL = Duration.ofMillis(150);
 
-  /** Longer than any run. After it the pods stop, and any machine may delete the namespace. */
+  /** Longer than any run. After this the pods stop, and any host may delete the namespace. */
   private static final Duration MAX_AGE = Duration.ofMinutes(10);
 
   private static final String NAMESPACES = "/api/v1/namespaces";
@@ -61,7 +61,7 @@ final class ProbePods {
       "kontiki-doctor-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
   private final String path = NAMESPACES + "/" + namespace;
 
-  /** Keeps the namespace from being created during or after {@link #delete}. */
+  /** Prevents the namespace from being created during or after {@link #delete}. */
   private final ReentrantLock lifecycle = new ReentrantLock();
 
   private boolean mayExist;
@@ -82,7 +82,7 @@ final class ProbePods {
     }
     List<String> nodes = chooseNodes(api.list("/api/v1/nodes"), localNodes);
     if (nodes.isEmpty()) {
-      return Result.skipped("no node of this machine is Ready");
+      return Result.skipped("no node on this host is Ready");
     }
     deleteLeftovers(createNamespace());
     createService();
@@ -105,7 +105,7 @@ final class ProbePods {
     }
   }
 
-  /** Ready nodes, this machine's first; none if this machine has no Ready node. */
+  /** Returns Ready nodes, local ones first; none if no local node is Ready. */
   static List<String> chooseNodes(List<JsonObject> nodes, List<String> local) {
     List<String> ready = nodes.stream().filter(ClusterApi::isReady).map(ClusterApi::name).toList();
     List<String> first = local.stream().filter(ready::contains).toList();
@@ -114,7 +114,7 @@ final class ProbePods {
         : Stream.concat(first.stream(), ready.stream()).distinct().limit(MAX_NODES).toList();
   }
 
-  /** Returns the time on the API server's clock. */
+  /** Creates the namespace and returns the API server's current time. */
   private Instant createNamespace() throws InterruptedException {
     ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
     JsonObject object = object("Namespace", namespace);
@@ -154,7 +154,9 @@ final class ProbePods {
     }
   }
 
-  /** Whether the run that created a namespace is over. Other runs may be in progress. */
+  /**
+   * Returns whether the run that created a namespace has finished. Other runs may be in progress.
+   */
   static boolean isLeftover(JsonObject namespace, String machine, Instant now) {
     Matcher owner =
         Pattern.compile("(\\S+) (\\d{1,18}) (\\d{1,18})")
@@ -168,7 +170,9 @@ final class ProbePods {
         || (owner.group(1).equals(machine) && !process.isAlive());
   }
 
-  /** Also a ServiceAccount, so that the pods need not wait for the controller's default one. */
+  /**
+   * Also creates a ServiceAccount, so that the pods need not wait for the controller's default one.
+   */
   private void createService() {
     api.create(path + "/serviceaccounts", object("ServiceAccount", "probe"));
     JsonObject service =
@@ -293,7 +297,7 @@ final class ProbePods {
     return pods.stream().filter(pod -> !pod.name().equals(SERVER)).toList();
   }
 
-  /** The clients on this machine, in which commands can run. */
+  /** Returns the client pods on this host, in which commands can run. */
   List<Pod> localClients() {
     return clients().stream().filter(pod -> localNodes.contains(pod.node())).toList();
   }
@@ -302,7 +306,7 @@ final class ProbePods {
     return serviceAddress;
   }
 
-  /** Runs a command through the container runtime, which works whatever the network drops. */
+  /** Runs a command through the container runtime, which works even if the network is broken. */
   Program.Result exec(Pod pod, Duration timeout, List<String> command) {
     List<String> bounded = new ArrayList<>(List.of("timeout", Long.toString(timeout.toSeconds())));
     bounded.addAll(command);

@@ -26,7 +26,7 @@ record ProxyRules(Map<String, String> environment) {
     try {
       return Optional.of(new URI(proxy).parseServerAuthority());
     } catch (URISyntaxException invalid) {
-      // Its message would quote the password.
+      // The exception's message would include the password.
       throw new IllegalArgumentException(variable + " is not a valid URL: " + invalid.getReason());
     }
   }

@@ -54,7 +54,7 @@ final class RegistryCheck {
   private final Path hosts;
 
   /**
-   * A check with these settings.
+   * Creates a check with these settings.
    *
    * @param environment containerd's proxy variables
    * @param hosts a node's {@code certs.d}
@@ -79,7 +79,10 @@ final class RegistryCheck {
         .stream().map(url -> URI.create(url.replaceFirst("/v2(/.*)?$", "") + "/v2/")).toList();
   }
 
-  /** Where containerd connects first: the proxy, the first mirror or Docker Hub. */
+  /**
+   * Returns the first server that containerd connects to: the proxy, the first mirror or Docker
+   * Hub.
+   */
   URI firstHop() {
     URI first = endpoints().getFirst();
     return proxies.proxyFor(first).orElse(first);
@@ -140,7 +143,7 @@ final class RegistryCheck {
     }
   }
 
-  /** The JDK's client gives most failures to connect no message. */
+  /** The JDK's HTTP client gives no message for most connection failures. */
   private static String why(Exception failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof UnresolvedAddressException) {
@@ -152,7 +155,10 @@ final class RegistryCheck {
         : Check.reason(failure);
   }
 
-  /** Returns the final HTTP status. A registry with tokens gives them to anonymous users too. */
+  /**
+   * Returns the final HTTP status. A registry with token authentication also issues tokens to
+   * anonymous users.
+   */
   private int logIn(URI url, String host, SSLContext tls) throws IOException, InterruptedException {
     HttpResponse<?> response = get(url, "", tls);
     if (response.statusCode() != HttpURLConnection.HTTP_UNAUTHORIZED) {
@@ -202,7 +208,7 @@ final class RegistryCheck {
     };
   }
 
-  /** Follows no redirect and reads no body. */
+  /** Sends a GET request without following redirects or reading the body. */
   private HttpResponse<?> get(URI url, String login, SSLContext tls)
       throws IOException, InterruptedException {
     // The JDK refuses Basic authentication for a proxy's CONNECT by default; containerd does not.

@@ -19,10 +19,10 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import kontiki.pki.ca.Pem;
 
-/** The certificates that containerd accepts from a registry. */
+/** Builds TLS contexts that trust the same registry certificates as containerd. */
 final class RegistryTls {
 
-  /** Where Debian, Fedora and openSUSE keep the system's CAs. */
+  /** The system CA bundles of Debian, Fedora and openSUSE. */
   private static final List<String> SYSTEM_BUNDLES =
       List.of(
           "/etc/ssl/certs/ca-certificates.crt",
@@ -31,7 +31,10 @@ final class RegistryTls {
 
   private RegistryTls() {}
 
-  /** The system's CAs, those in the PEM text, and those in the registry's directory. */
+  /**
+   * Returns a context that trusts the system's CAs, those in the PEM text, and those in the
+   * registry's directory.
+   */
   static SSLContext trusting(String pem, Path directory)
       throws IOException, GeneralSecurityException {
     List<Path> files = new ArrayList<>(files(directory, ".crt"));
@@ -54,7 +57,10 @@ final class RegistryTls {
     return context(trust.getTrustManagers());
   }
 
-  /** For a registry that the user has declared with {@code --insecure-registry}. */
+  /**
+   * Returns a context that skips verification, for a registry declared with {@code
+   * --insecure-registry}.
+   */
   static SSLContext insecure() throws GeneralSecurityException {
     return context(new AnyServer());
   }

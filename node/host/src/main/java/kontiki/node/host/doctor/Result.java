@@ -54,7 +54,7 @@ record Result(Status status, String message, List<String> fixes) {
     return new Result(Status.FAIL, cause, List.of(fixes));
   }
 
-  /** One result for the problems of a check, the most severe first; ok if there are none. */
+  /** Combines the problems of a check into one result, most severe first; OK if there are none. */
   static Result of(List<Result> problems, String otherwise) {
     if (problems.isEmpty()) {
       return ok(otherwise);
@@ -72,12 +72,12 @@ record Result(Status status, String message, List<String> fixes) {
         shown.stream().flatMap(one -> one.fixes.stream()).toList());
   }
 
-  /** The same for messages that already contain their fix. */
+  /** Combines messages that already include their fix. */
   static Result of(Status status, List<String> problems, String otherwise) {
     return of(problems.stream().map(one -> new Result(status, one, List.of())).toList(), otherwise);
   }
 
-  /** The line of the check, and an indented line for each fix. */
+  /** Formats the result as one line, plus an indented line for each fix. */
   String text(String check) {
     String word = status == Status.FAIL ? "FAIL" : status.word();
     return "%-8s %-18s %s".formatted(word, check, message).stripTrailing()

@@ -24,7 +24,9 @@ import kontiki.node.proxy.program.Program;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** Sends traffic from the probe pods of this machine. When it fails, names the likely rule. */
+/**
+ * Sends traffic from the probe pods on this host, and names the likely firewall rule when it fails.
+ */
 final class TrafficChecks {
 
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
@@ -84,8 +86,7 @@ final class TrafficChecks {
         "pods on " + pods.clients().size() + " nodes are reachable",
         "see the checks 'forwarding' and 'routes'"
             + (spec.site().isMachine()
-                ? " on both machines, and allow the pod CIDR and UDP ports 8472 and 51820 between"
-                    + " them"
+                ? " on both hosts, and allow the pod CIDR and UDP ports 8472 and 51820 between them"
                 : ""));
   }
 
@@ -247,7 +248,8 @@ final class TrafficChecks {
 
   private Optional<String> error(Probe probe) {
     Program.Result result = pods.exec(probe.from(), ATTEMPT_TIMEOUT, probe.command());
-    // nslookup fails if one of A and AAAA does, so the output decides where there is any to expect.
+    // nslookup fails if either the A or the AAAA query does, so check the output where one is
+    // expected.
     if (probe.expected().isEmpty()
         ? result.isSuccess()
         : result.output().contains(probe.expected())) {

@@ -27,7 +27,9 @@ final class ClusterTraffic {
 
   private ClusterTraffic() {}
 
-  /** The interface by which the nodes of {@code up}, or a machine's pods, reach the host. */
+  /**
+   * Returns the interface through which the nodes of {@code up}, or a node's pods, reach the host.
+   */
   static String link(ClusterSpec spec) {
     return spec.site().isMachine() ? PodNetwork.BRIDGE : Addresses.MACHINE_LINK;
   }
@@ -36,7 +38,7 @@ final class ClusterTraffic {
     return family.among(List.of(spec.site().podRange().split(","))).getFirst();
   }
 
-  /** The ports that must be open on {@link #link}. */
+  /** Returns the ports that must be open on {@link #link}. */
   static List<Port> fromInside(ClusterSpec spec) {
     boolean isMachine = spec.site().isMachine();
     List<Port> ports = new ArrayList<>(List.of(new Port("udp", DNS), new Port("tcp", DNS)));
@@ -53,7 +55,7 @@ final class ClusterTraffic {
     return ports;
   }
 
-  /** The ports that must be open to the other machines of the cluster. */
+  /** Returns the ports that must be open to the cluster's other hosts. */
   static List<Port> fromOtherMachines(ClusterSpec spec) {
     List<Port> ports = new ArrayList<>();
     if (spec.hasControlPlane()) {

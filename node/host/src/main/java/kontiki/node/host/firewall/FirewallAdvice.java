@@ -19,20 +19,20 @@ import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Finds firewalls that Kontiki does not change, and writes the commands that let the cluster's
- * traffic through. These are firewalld and tables written for nftables, whose owners would
- * overwrite foreign rules, and any port that faces other machines. It reads rules and sends no
- * packet, so a finding is likely, not certain.
+ * Detects firewall rules that Kontiki does not change, and suggests commands that let the cluster's
+ * traffic through. This covers firewalld and native nftables tables, whose owners would overwrite
+ * foreign rules, and any port that faces other hosts. It only reads rules and sends no packets, so
+ * a finding is likely but not certain.
  *
  * @param problem what is probably blocked, and by what
- * @param commands to run as root
+ * @param commands the commands to run as root
  */
 public record FirewallAdvice(String problem, List<String> commands) {
 
   /**
-   * A chain on the input or forward hook that drops what no rule accepts.
+   * A chain on the input or forward hook that drops by default.
    *
-   * @param rules its own, and those of its table that it may jump to
+   * @param rules its own rules, and those in its table that it may jump to
    */
   record DroppingChain(String table, String name, String hook, String rules) {
     boolean isFirewalld() {
@@ -51,12 +51,12 @@ public record FirewallAdvice(String problem, List<String> commands) {
           "policy drop;|^\t\t(counter packets \\d+ bytes \\d+ )?(drop|reject)\\b",
           Pattern.MULTILINE);
 
-  /** The problem and its commands, one a line. */
+  /** Returns the problem followed by its commands, one per line. */
   public String text() {
     return problem + ". Run as root:\n    " + String.join("\n    ", commands);
   }
 
-  /** What blocks traffic between this host and its own nodes or pods. */
+  /** Returns advice for rules that block traffic between this host and its own nodes or pods. */
   public static List<FirewallAdvice> internal(ClusterSpec spec) throws IOException {
     return internal(spec, droppingChains(ruleset()));
   }
@@ -126,7 +126,10 @@ public record FirewallAdvice(String problem, List<String> commands) {
     return commands;
   }
 
-  /** What keeps the other machines of the cluster from this one; nothing for {@code up}. */
+  /**
+   * Returns advice for rules that block the cluster's other hosts from this one; none for {@code
+   * up}.
+   */
   public static List<FirewallAdvice> external(ClusterSpec spec) throws IOException {
     if (!spec.site().isMachine()) {
       return List.of();
@@ -163,8 +166,8 @@ public record FirewallAdvice(String problem, List<String> commands) {
         advice.add(
             new FirewallAdvice(
                 (isUfw ? "ufw" : program)
-                    + " keeps other machines from this one's pods; NodePorts and webhooks need that"
-                    + " open",
+                    + " blocks other hosts from this host's pods, which breaks NodePorts and"
+                    + " webhooks",
                 List.of(
                     isUfw
                         ? "ufw route allow to " + pods
@@ -193,12 +196,14 @@ public record FirewallAdvice(String problem, List<String> commands) {
         : Optional.of(
             new FirewallAdvice(
                 firewall
-                    + " has no rule for ports that other machines of the cluster need"
-                    + " (a single machine needs none)",
+                    + " has no rule for ports that the cluster's other hosts need (a single host"
+                    + " needs none)",
                 commands));
   }
 
-  /** The tables of other software. Kontiki's own can be very large, so they are not listed. */
+  /**
+   * Lists the tables of other software. Kontiki's own are skipped because they can be very large.
+   */
   private static String ruleset() throws IOException {
     StringBuilder text = new StringBuilder();
     for (String line : Program.run("nft", "list", "tables").lines().toList()) {
@@ -211,12 +216,14 @@ public record FirewallAdvice(String problem, List<String> commands) {
     return text.toString();
   }
 
-  /** The sets of a table, and the chains that others jump to. */
+  /** Returns a table's sets and regular chains, which base chains can jump to. */
   private static String withoutBaseChains(String table) {
     return CHAIN.matcher(table).replaceAll(chain -> chain.group().contains(" hook ") ? "" : "$0");
   }
 
-  /** Reads the output of {@code nft list}. Chains of iptables are {@link IptablesFirewall}'s. */
+  /**
+   * Parses the output of {@code nft list}. iptables chains are left to {@link IptablesFirewall}.
+   */
   static List<DroppingChain> droppingChains(String ruleset) {
     List<DroppingChain> found = new ArrayList<>();
     for (MatchResult table : TABLE.matcher(ruleset).results().toList()) {

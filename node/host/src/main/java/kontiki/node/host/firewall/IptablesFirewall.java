@@ -11,25 +11,26 @@ import kontiki.node.proxy.program.Program;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Lets the cluster's own traffic through iptables where the host drops by default, as it does with
- * Docker or ufw. One jump to a chain of Kontiki's goes after the administrator's rules and before
- * the default, so an explicit rule that drops still wins. If the host also drops incoming
- * connections by default, none is accepted from other machines. A host that drops nothing is left
- * alone.
+ * Lets the cluster's own traffic through iptables on hosts that drop by default, as with Docker or
+ * ufw. One jump to a Kontiki chain is inserted after the administrator's rules and before the
+ * default, so an explicit drop rule still wins. If the host also drops incoming connections by
+ * default, none are accepted from other hosts. A host that drops nothing is not changed.
  */
 public final class IptablesFirewall {
-  /** Not {@code KONTIKI-}: the proxy in iptables mode deletes every chain named so. */
+  /**
+   * Not {@code KONTIKI-}, because the proxy in iptables mode deletes every chain with that prefix.
+   */
   private static final String PREFIX = "KONTIKI_HOST_";
 
   private static final String REPLIES = "-m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT";
 
-  /** A rule for all packets that drops them, or logs them as dropped. */
+  /** Matches a catch-all rule that drops packets or logs them as dropped. */
   private static final Pattern DEFAULT_RULE =
       Pattern.compile(
           "-A \\w+ (-m comment --comment (\"[^\"]*\"|\\S+) )?"
               + "-j (DROP|REJECT( .*)?|ufw6?-after-\\S+)");
 
-  /** The chains of the filter table that the cluster's traffic passes. */
+  /** The chains of the filter table that the cluster's traffic passes through. */
   public enum Chain {
     INPUT,
     FORWARD;
@@ -64,12 +65,12 @@ public final class IptablesFirewall {
     return changed;
   }
 
-  /** Whether the chain drops by default, and Kontiki's rules are not in it. */
+  /** Returns whether the chain drops by default and lacks Kontiki's rules. */
   public static boolean blocks(ClusterSpec spec, IpFamily family, Chain chain) throws IOException {
     return !change(spec, family, chain).isEmpty();
   }
 
-  /** Whether the chain drops what no rule accepts. */
+  /** Returns whether the chain drops packets that no rule accepts. */
   static boolean dropsByDefault(IpFamily family, Chain chain) throws IOException {
     return dropsByDefault(chain, list(family, chain.name()));
   }
@@ -89,16 +90,17 @@ public final class IptablesFirewall {
       return "";
     }
     List<String> rules = rules(spec, family, chain, dropsByDefault(family, Chain.INPUT));
-    // iptables prints rules in a form of its own, but each variant has another number of them.
+    // iptables prints rules in a normalized form, so compare their count, which differs for each
+    // variant.
     boolean isCurrent = list(family, chain.own()).size() == rules.size() + 1;
     return rules.isEmpty() ? "" : change(chain, lines, rules, isCurrent);
   }
 
   /**
-   * The input for iptables-restore; empty if nothing is to change.
+   * Returns the input for iptables-restore; empty if no change is needed.
    *
-   * @param lines the chain as {@code iptables -S} prints it
-   * @param isCurrent whether Kontiki's chain has these rules already
+   * @param lines the chain as printed by {@code iptables -S}
+   * @param isCurrent whether Kontiki's chain already has these rules
    */
   static String change(Chain chain, List<String> lines, List<String> rules, boolean isCurrent) {
     if (!dropsByDefault(chain, lines)) {
@@ -128,10 +130,10 @@ public final class IptablesFirewall {
   }
 
   /**
-   * What is accepted. An isolated cluster forwards nothing through the host.
+   * Returns the accept rules for a chain. An isolated cluster forwards nothing through the host.
    *
-   * @param isGuarded the host drops incoming connections by default. Otherwise only forwarding is
-   *     dropped, which is Docker's doing and no decision against NodePorts
+   * @param isGuarded whether the host drops incoming connections by default. If it drops only
+   *     forwarded traffic, that is Docker's default and not meant to block NodePorts
    */
   static List<String> rules(ClusterSpec spec, IpFamily family, Chain chain, boolean isGuarded) {
     Site site = spec.site();
@@ -143,7 +145,7 @@ public final class IptablesFirewall {
         rules.add("-i " + link + " -p ipv6-icmp -j ACCEPT");
       }
       if (site.isMachine()) {
-        // Services whose endpoints are on this host, the API server among them.
+        // Services whose endpoints are on this host, including the API server.
         rules.add("-i " + link + " -m conntrack --ctstate DNAT -j ACCEPT");
       }
       for (ClusterTraffic.Port port : ClusterTraffic.fromInside(spec)) {
@@ -182,7 +184,9 @@ public final class IptablesFirewall {
     }
   }
 
-  /** Empty if there is no such chain, no such program, or a table that only nft can read. */
+  /**
+   * Lists a chain; empty if the chain or the program is missing, or only nft can read the table.
+   */
   private static List<String> list(IpFamily family, String chain) throws IOException {
     Program.Result result = Program.attempt("", List.of("env", program(family), "-w", "-S", chain));
     return result.isSuccess() ? result.output().lines().toList() : List.of();

@@ -26,8 +26,8 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and verifies the images of an OCI archive or of the output of {@code docker save}. Of a
- * multi-platform image it takes the one for the given architecture. Reads one archive, once.
+ * Finds and verifies the images in an OCI archive or the output of {@code docker save}. From a
+ * multi-platform image it selects the given architecture. Each instance reads one archive, once.
  */
 final class ArchiveReader {
   /** The annotation with an image's full name. */
@@ -53,7 +53,7 @@ final class ArchiveReader {
     this.progress = progress;
   }
 
-  /** At least one image, each once. */
+  /** Returns the images without duplicates, or throws if there are none. */
   List<ArchivedImage> images() throws IOException {
     List<ArchivedImage> found = new ArrayList<>();
     if (json("index.json") instanceof JsonObject index) {
@@ -70,7 +70,7 @@ final class ArchiveReader {
       throw new IOException(
           otherPlatforms.isEmpty()
               ? "it contains no image: use 'docker save' (not 'docker export') or an OCI archive"
-              : "the image is for %s, but this machine is linux/%s: build or pull it with"
+              : "the image is for %s, but this host is linux/%s: build or pull it with"
                       .formatted(String.join(", ", otherPlatforms), architecture)
                   + " --platform linux/"
                   + architecture);
@@ -80,7 +80,7 @@ final class ArchiveReader {
     return List.copyOf(byId.values());
   }
 
-  /** The platforms of the images that were skipped. */
+  /** Returns the platforms of the images that were skipped. */
   SortedSet<String> otherPlatforms() {
     return otherPlatforms;
   }

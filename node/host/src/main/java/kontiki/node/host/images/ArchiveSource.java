@@ -20,14 +20,14 @@ import java.util.zip.ZipException;
 import kontiki.node.host.cluster.Called;
 
 /**
- * Opens what {@code image load} is given as an uncompressed archive with random access. Streams and
- * compressed files are copied to a file that has no name, so a crash leaves nothing behind.
+ * Opens the argument of {@code image load} as an uncompressed archive with random access. Streams
+ * and compressed files are copied to an unlinked file, so a crash leaves nothing behind.
  */
 final class ArchiveSource {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final byte[] GZIP = {0x1f, (byte) 0x8b};
 
-  /** What must stay free, so that the datastore and containerd can still write. */
+  /** The disk space that must stay free, so that the datastore and containerd can still write. */
   static final long RESERVE_BYTES = 128 << 20;
 
   private final Path temporary;
@@ -40,7 +40,7 @@ final class ArchiveSource {
     this.progress = progress;
   }
 
-  /** Whether the argument is the name of an image in Docker or Podman. */
+  /** Returns whether the argument names an image in Docker or Podman. */
   static boolean isImageName(String argument) {
     Path file = Path.of(argument);
     return ImageName.isValid(argument)

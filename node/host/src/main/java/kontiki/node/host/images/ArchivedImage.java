@@ -11,22 +11,22 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
- * One image of an archive, for this machine's architecture, whose blobs match their digests.
+ * An image in an archive, for this host's architecture, whose blobs match their digests.
  *
- * @param names full names; empty if the archive has none for it
+ * @param names its full names; empty if the archive has none for it
  * @param manifest the text of its manifest
  */
 record ArchivedImage(
     List<String> names, String manifestType, String manifest, Blob config, List<Blob> layers) {
 
-  /** Content in the archive, by its {@code sha256:} digest. */
+  /** A blob in the archive, identified by its {@code sha256:} digest. */
   record Blob(String digest, TarFile.Entry entry) {
     String path() {
       return "blobs/" + digest.replace(':', '/');
     }
   }
 
-  /** The image ID, as the CRI reports it. */
+  /** Returns the image ID, as the CRI reports it. */
   String id() {
     return config.digest();
   }
@@ -57,7 +57,7 @@ record ArchivedImage(
             .put("annotations", JsonObject.of(ArchiveReader.NAME, name));
     write(out, "blobs/sha256/" + hex, bytes);
     write(out, "oci-layout", Json.write(JsonObject.of("imageLayoutVersion", "1.0.0")));
-    // Last, so that a stream that breaks off creates no image.
+    // Written last, so that a truncated stream creates no image.
     write(
         out,
         "index.json",

@@ -19,13 +19,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Imports the pause image and the sample image into each node when the supervisor starts, and again
- * whenever one is missing. It also removes what an interrupted load has left. Runs on one thread.
+ * whenever one is missing. Also removes the leftovers of an interrupted load. Runs on one thread.
  */
 public final class BuiltInImages {
   private static final Logger LOG = LoggerFactory.getLogger(BuiltInImages.class);
   private static final Duration PERIOD = Duration.ofSeconds(3);
 
-  /** While the first containerd starts: pods wait for the pause image. */
+  /** The poll interval while containerd first starts, because pods wait for the pause image. */
   private static final Duration STARTUP_PERIOD = Duration.ofMillis(100);
 
   private static final int STARTUP_ROUNDS = 300;
@@ -38,7 +38,7 @@ public final class BuiltInImages {
     this.layout = spec.layout();
   }
 
-  /** Whether every node of this machine responds and has them. */
+  /** Returns whether every local node responds and has the built-in images. */
   public static boolean arePresent(ClusterSpec spec) {
     for (NodePlace place : spec.places()) {
       try (NodeImages node = new NodeImages(spec.layout(), place.name())) {
@@ -105,7 +105,7 @@ public final class BuiltInImages {
         ImageArchive.pause(Architecture.host()).writeTo(pause);
         add(pause);
       }
-      // At the first check too, because the archive may be newer than the image.
+      // Also import at the first check, because the archive may be newer than the image.
       if (images.find(ImageArchive.KUBIA).isEmpty() || isFirstCheck) {
         Path kubia = Files.createDirectories(layout.images()).resolve("kubia.tar");
         if (!Files.exists(kubia)) {

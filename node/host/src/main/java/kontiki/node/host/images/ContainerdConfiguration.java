@@ -8,8 +8,8 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Kontiki's own configuration of a node's containerd, in version 2 of the format, which containerd
- * 1.6 to 2.x read. It shares no path with a containerd of the host.
+ * Generates the configuration of a node's containerd, in version 2 of the format, which containerd
+ * 1.6 to 2.x can read. It shares no paths with a containerd installed on the host.
  */
 public final class ContainerdConfiguration {
   static final String CRI = "io.containerd.grpc.v1.cri";
@@ -22,9 +22,9 @@ public final class ContainerdConfiguration {
   private ContainerdConfiguration() {}
 
   /**
-   * The whole configuration.
+   * Returns the complete configuration.
    *
-   * @param credentials the table {@code registry.configs}
+   * @param credentials the {@code registry.configs} table
    */
   public static JsonObject of(
       Layout layout, String node, HostFeatures host, JsonObject credentials) {

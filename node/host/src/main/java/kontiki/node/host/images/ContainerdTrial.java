@@ -20,8 +20,8 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Asks the installed containerd whether it accepts a configuration. It validates its CRI settings
- * only at startup, so this starts a second, empty containerd in a scratch directory.
+ * Checks whether the installed containerd accepts a configuration. containerd validates its CRI
+ * settings only at startup, so this starts a second, empty instance in a scratch directory.
  */
 final class ContainerdTrial {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -36,7 +36,7 @@ final class ContainerdTrial {
     this.socket = directory.resolve("c.sock");
   }
 
-  /** Why containerd rejects it; empty if it does not. */
+  /** Returns why containerd rejects the configuration; empty if it accepts it. */
   Optional<String> failure(JsonObject configuration) throws IOException {
     Trees.delete(directory);
     try {
@@ -74,8 +74,8 @@ final class ContainerdTrial {
   }
 
   /**
-   * Only the CRI settings, with nothing that the running containerd uses: an empty one would
-   * garbage-collect a shared snapshotter, and could not listen on the same ports.
+   * Keeps only the CRI settings and shares nothing with the running containerd: an empty instance
+   * would garbage-collect a shared snapshotter, and could not listen on the same ports.
    */
   private JsonObject isolated(JsonObject configuration) {
     JsonObject cri = configuration.ensureObject("plugins").ensureObject(CRI).deepCopy();

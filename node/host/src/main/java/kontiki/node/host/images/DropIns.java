@@ -27,7 +27,7 @@ import tools.jackson.dataformat.toml.TomlMapper;
  * checked once; if they are rejected, the last accepted ones stay in effect.
  */
 public final class DropIns {
-  /** In node-settings for all nodes of the machine, and in node-settings/NODE for one. */
+  /** Located in node-settings for all nodes on the host, and in node-settings/NODE for one node. */
   public static final String DIRECTORY = "containerd.conf.d";
 
   private static final int MAX_FILE_BYTES = 256 << 10;
@@ -58,7 +58,7 @@ public final class DropIns {
     this.stateFile = layout.node(node).resolve("containerd-drop-ins.json");
   }
 
-  /** Kontiki's own configuration with the accepted drop-ins merged into it. */
+  /** Returns Kontiki's configuration with the accepted drop-ins merged into it. */
   public JsonObject applyTo(JsonObject own) throws IOException {
     List<Path> files = files();
     StringBuilder versions = new StringBuilder();
@@ -79,7 +79,7 @@ public final class DropIns {
     return merge(own.deepCopy(), state.ensureObject("accepted"));
   }
 
-  /** Why the current files are not in effect; empty if they are. */
+  /** Returns why the current files are not in effect; empty if they are. */
   public Optional<String> error() throws IOException {
     return Optional.ofNullable(state().string("error"))
         .map(error -> error + ". containerd keeps its previous configuration until this is fixed");
@@ -134,7 +134,7 @@ public final class DropIns {
     return table;
   }
 
-  /** Tables are merged; any other value, also an array, replaces the earlier one. */
+  /** Merges tables recursively. Any other value, including an array, replaces the earlier one. */
   private static JsonObject merge(JsonObject into, JsonObject from) {
     from.forEach((key, value) -> {
       if (value instanceof JsonObject table && into.get(key) instanceof JsonObject earlier) {
@@ -146,7 +146,7 @@ public final class DropIns {
     return into;
   }
 
-  /** Those for all nodes of the machine, then those for this node, each sorted by name. */
+  /** Returns the files for all nodes on the host, then those for this node, each sorted by name. */
   private List<Path> files() throws IOException {
     List<Path> files = new ArrayList<>();
     for (Path parent : List.of(layout.nodeSettings(), layout.nodeSettings().resolve(node))) {

@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What the host lets containerd use.
+ * The host features that containerd can use.
  *
- * @param appArmor the kernel has AppArmor on, and the program that loads profiles is installed
+ * @param appArmor AppArmor is enabled in the kernel, and its profile parser is installed
  * @param seLinux SELinux is enforcing or permissive
  * @param canLowerOomScore this process has CAP_SYS_RESOURCE; without it, runc fails to start a
  *     container whose OOM score adjustment is below containerd's
@@ -17,7 +17,7 @@ import java.nio.file.Path;
 public record HostFeatures(boolean appArmor, boolean seLinux, boolean canLowerOomScore) {
   private static final int CAP_SYS_RESOURCE = 24;
 
-  /** Reads them from /proc, /sys and /sbin below a root directory. */
+  /** Detects the features from /proc, /sys and /sbin below a root directory. */
   public static HostFeatures of(Path root) throws IOException {
     return new HostFeatures(
         // containerd looks for the parser at this path only.

@@ -2,7 +2,7 @@ package kontiki.node.host.images;
 
 import java.util.regex.Pattern;
 
-/** Image names with a tag, written out as containerd stores them. */
+/** Validates tagged image names and expands them to the form that containerd stores. */
 public final class ImageName {
   private static final int MAX_LENGTH = 400;
   private static final String PART = "[a-z0-9]+(?:(?:\\.|__?|-+)[a-z0-9]+)*";
@@ -14,9 +14,9 @@ public final class ImageName {
   private ImageName() {}
 
   /**
-   * {@code nginx} becomes {@code docker.io/library/nginx:latest}.
+   * Expands a name: {@code nginx} becomes {@code docker.io/library/nginx:latest}.
    *
-   * @throws IllegalArgumentException if it is not a name, or has a digest
+   * @throws IllegalArgumentException if the name is invalid or has a digest
    */
   public static String full(String name) {
     String full = expand(name);
@@ -42,12 +42,12 @@ public final class ImageName {
     return full.lastIndexOf(':') > full.lastIndexOf('/') ? full : full + ":latest";
   }
 
-  /** The part of a full name before its tag. */
+  /** Returns the part of a full name before its tag. */
   static String repository(String full) {
     return full.substring(0, full.lastIndexOf(':'));
   }
 
-  /** Text from an archive or a program, made safe for a terminal. */
+  /** Makes text from an archive or a program safe to print on a terminal. */
   static String printable(String text) {
     String line = text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "..." : text;
     return line.replaceAll("\\p{C}", "?");

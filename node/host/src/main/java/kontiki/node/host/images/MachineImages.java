@@ -24,8 +24,8 @@ import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
 
 /**
- * The images of all nodes on this machine. A load changes no name on any node until every node has
- * unpacked every image of the archive. For one thread.
+ * Loads, lists and removes the images of all nodes on this host. A load changes no name on any node
+ * until every node has unpacked every image in the archive. Not thread-safe.
  */
 public final class MachineImages implements AutoCloseable {
   private static final int SHORT_ID_LENGTH = 12;
@@ -45,7 +45,7 @@ public final class MachineImages implements AutoCloseable {
     nodes = spec.places().stream().map(place -> new NodeImages(layout, place.name())).toList();
   }
 
-  /** Throws unless the containerd of every node responds. */
+  /** Connects to every node's containerd, and throws if one does not respond. */
   public static MachineImages connect(ClusterSpec spec) throws IOException {
     MachineImages images = new MachineImages(spec);
     for (NodeImages node : images.nodes) {
@@ -95,7 +95,9 @@ public final class MachineImages implements AutoCloseable {
     }
   }
 
-  /** Its lock is held during a load; staged images without it are leftovers. */
+  /**
+   * Opens the file that is locked during a load. Staged images are leftovers if it is not locked.
+   */
   static FileChannel lockFile(Layout layout) throws IOException {
     return FileChannel.open(
         Files.createDirectories(layout.run()).resolve("images.lock"),
@@ -147,7 +149,7 @@ public final class MachineImages implements AutoCloseable {
 
   private void importAll(List<ArchivedImage> images, TarFile archive, Progress progress)
       throws IOException {
-    // As a resource, so that its failure does not hide that of the import.
+    // Cleanup is a resource, so that its failure does not hide a failure of the import.
     try (Closeable cleanup = this::discardStaged) {
       assert cleanup != null;
       for (NodeImages node : nodes) {
@@ -170,7 +172,7 @@ public final class MachineImages implements AutoCloseable {
     }
   }
 
-  /** Sorted by name. A name appears twice if nodes have different images under it. */
+  /** Lists the images by name. A name appears twice if nodes have different images under it. */
   public List<Listed> list() {
     SortedMap<String, Listed> rows = new TreeMap<>();
     for (NodeImages node : nodes) {
@@ -208,7 +210,7 @@ public final class MachineImages implements AutoCloseable {
   /**
    * Removes a name, or all names of an ID, from every node that has it.
    *
-   * @param force also if containers run it; they keep running
+   * @param force remove it even if containers use it; they keep running
    * @return the nodes that had it
    */
   public List<String> remove(String nameOrId, boolean force) throws IOException {

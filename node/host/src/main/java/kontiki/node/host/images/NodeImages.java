@@ -21,11 +21,14 @@ import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.teardown.Patience;
 
 /**
- * The images in one node's containerd. It reads through the CRI, as the kubelet does, and changes
- * through {@code ctr}; each change returns once the CRI shows it.
+ * Manages the images in one node's containerd. It reads through the CRI, as the kubelet does, and
+ * writes through {@code ctr}; each change returns once the CRI shows it.
  */
 final class NodeImages implements AutoCloseable {
-  /** An image has such a name, which no pod uses, until it is complete on every node. */
+  /**
+   * The prefix of the temporary name that an image has until it is complete on every node. No pod
+   * uses it.
+   */
   static final String STAGING = "kontiki.invalid/loading:";
 
   private static final Duration CRI_TIMEOUT = Duration.ofSeconds(60);
@@ -56,7 +59,7 @@ final class NodeImages implements AutoCloseable {
     return cri.imageStatus(ImageSpec.newBuilder().setImage(nameOrId).build());
   }
 
-  /** The pods with a running container of an image, as NAMESPACE/NAME. */
+  /** Returns the pods with a running container of an image, as NAMESPACE/NAME. */
   List<String> podsUsing(Image image) {
     return cri.listContainers(ContainerFilter.getDefaultInstance()).stream()
         .filter(container -> container.getState() == ContainerState.CONTAINER_RUNNING)
@@ -74,7 +77,9 @@ final class NodeImages implements AutoCloseable {
         + container.getLabelsOrDefault("io.kubernetes.pod.name", "");
   }
 
-  /** The least disk space that an image takes here: each new layer is stored and unpacked. */
+  /**
+   * Returns the minimum disk space that an image needs here: each new layer is stored and unpacked.
+   */
   long bytesNeeded(ArchivedImage image) {
     Path content = root().resolve("io.containerd.content.v1.content");
     return image.blobs().stream()
@@ -99,7 +104,7 @@ final class NodeImages implements AutoCloseable {
     await(() -> find(stagingName(image)).isPresent());
   }
 
-  /** Gives a staged image its real names, and removes the images that this leaves without one. */
+  /** Gives a staged image its real names, and removes images that are left without a name. */
   void commit(ArchivedImage image) throws IOException {
     // containerd does not sync unpacked files: a power cut would leave them empty.
     run(List.of("sync", "--file-system", root().toString()));
@@ -108,8 +113,8 @@ final class NodeImages implements AutoCloseable {
       run(command("images", "tag", "--force", stagingName(image), name));
       run(command("images", "label", name, "io.cri-containerd.pinned=pinned"));
       await(() -> find(name).filter(now -> now.getId().equals(image.id())).isPresent());
-      // The kubelet takes an image with a digest of its repository for a pulled one, which it
-      // pulls again and garbage-collects.
+      // The kubelet treats an image with a repository digest as pulled, and would pull it again and
+      // garbage-collect it.
       for (String digest :
           find(name).map(Image::getRepoDigestsList).stream().flatMap(List::stream).toList()) {
         if (digest.startsWith(ImageName.repository(name) + "@")) {
@@ -143,7 +148,7 @@ final class NodeImages implements AutoCloseable {
         .anyMatch(name -> name.startsWith(STAGING));
   }
 
-  /** Removes the staging names, and all that a failed or interrupted import has left. */
+  /** Removes the staging names and the leftovers of a failed or interrupted import. */
   void discardStaged() throws IOException {
     for (String name : run(command("images", "ls", "--quiet")).lines().toList()) {
       if (name.startsWith(STAGING)) {
@@ -181,7 +186,10 @@ final class NodeImages implements AutoCloseable {
     }
   }
 
-  /** In its own session: after Ctrl-C it sees the end of its input, and releases what it holds. */
+  /**
+   * Builds a ctr command that runs in its own session, so that after Ctrl-C it sees EOF and
+   * releases its resources.
+   */
   private List<String> command(String... arguments) {
     List<String> command = new ArrayList<>(List.of("setsid", "--wait", "ctr", "--address"));
     command.addAll(List.of(layout.engineSocket(node).toString(), "--namespace", "k8s.io"));

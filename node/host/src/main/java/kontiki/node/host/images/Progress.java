@@ -7,7 +7,7 @@ import kontiki.pki.ca.TerminalWriter;
 
 /**
  * Shows the progress of one step at a time: a bar that is redrawn on a terminal, and otherwise a
- * line at the start of each step and every few seconds. For one thread.
+ * line at the start of each step and every few seconds. Not thread-safe.
  */
 public final class Progress implements AutoCloseable {
   private static final int WIDTH = 24;
@@ -31,7 +31,7 @@ public final class Progress implements AutoCloseable {
   /**
    * Starts a step.
    *
-   * @param bytes how much there is to do; 0 if that is unknown
+   * @param bytes the total to process; 0 if unknown
    */
   void begin(String name, long bytes) {
     step = TerminalWriter.escape(name);
@@ -75,7 +75,7 @@ public final class Progress implements AutoCloseable {
     }
   }
 
-  /** Such as {@code 12.5 MiB}. */
+  /** Formats a size, such as {@code 12.5 MiB}. */
   public static String size(long bytes) {
     int unit = Math.clamp((63 - Long.numberOfLeadingZeros(bytes)) / 10, 1, 3);
     double amount = (double) bytes / (1L << (10 * unit));
