@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The authorities of a directory's sets. One that is there is never replaced. The key of an
- * operator's own one may be elsewhere: a file {@code ca.elsewhere} says that this is on purpose.
- * Used under the directory's lock.
+ * Loads and creates the CAs of the certificate sets in a PKI directory. An existing CA is never
+ * replaced. A {@code ca.elsewhere} file marks an external CA, whose key is deliberately not on this
+ * host. Used under the directory lock.
  */
 final class Authorities {
   private static final Logger LOG = LoggerFactory.getLogger(Authorities.class);
@@ -27,7 +27,7 @@ final class Authorities {
     this.directory = directory;
   }
 
-  /** Whether the set has certificates only, on purpose. */
+  /** Returns whether the set has an external CA: certificates, but deliberately no CA key. */
   boolean isElsewhere(CertificateSet set) {
     return Files.exists(elsewhere(set)) && !Files.exists(directory.authorityKey(set));
   }
@@ -36,21 +36,21 @@ final class Authorities {
     return directory.authority(set).resolveSibling("ca.elsewhere");
   }
 
-  /** Says that the key of the set's authority is not to be looked for here. */
+  /** Marks the set's CA as external, so that a missing key is not an error. */
   void keepElsewhere(CertificateSet set) throws IOException {
     PkiFiles.writePublic(
         elsewhere(set), "The key of this authority is kept elsewhere, on purpose.\n");
   }
 
-  /** Every certificate of the set's bundle. */
+  /** Returns all certificates in the set's CA bundle. */
   List<X509Certificate> bundle(CertificateSet set) throws IOException {
     Path file = directory.authority(set);
     return Pem.certificates(PkiFiles.read(file), file.toString());
   }
 
   /**
-   * Who signs for the set: of several the one whose key is here, and where there is no key the
-   * first. Empty if the set is signed elsewhere, on purpose.
+   * Returns the signing CA of the set: the certificate in the bundle that matches the key, or the
+   * first if there is no key. Empty for an external CA.
    */
   Optional<X509Certificate> signer(CertificateSet set) throws IOException {
     if (isElsewhere(set)) {
@@ -65,16 +65,16 @@ final class Authorities {
     return bundle.stream().filter(one -> Pem.matches(one, key)).findFirst();
   }
 
-  /** The set's authority; made if the set has none. */
+  /** Returns the set's CA, creating it if the set has none. */
   CertificateAuthority getOrMake(CertificateSet set, Instant now) throws IOException {
     PkiFiles.makeDirectory(directory.root().resolve(set.directory()));
     return Files.exists(directory.authority(set)) ? present(set, now) : make(set, now);
   }
 
   /**
-   * The set's authority, which is there.
+   * Loads the set's existing CA.
    *
-   * @throws PkiException it cannot sign; says why
+   * @throws PkiException if the CA cannot sign; the message says why
    */
   CertificateAuthority present(CertificateSet set, Instant now) throws IOException {
     Path certificateFile = directory.authority(set);
@@ -90,35 +90,36 @@ final class Authorities {
             .orElseThrow(() ->
                 new PkiException(
                     keyFile
-                        + ": does not belong to "
+                        + ": does not match "
                         + certificateFile
-                        + ": put the matching pair back, or move "
+                        + ": restore the matching pair, or move "
                         + certificateFile.getParent()
-                        + " away to start the set anew"));
+                        + " away to recreate the set"));
     if (certificate.getNotAfter().toInstant().isBefore(now)) {
       throw new PkiException(
           certificateFile
-              + ": the authority expired on "
+              + ": the CA expired on "
               + certificate.getNotAfter().toInstant()
               + ": move "
               + certificateFile.getParent()
-              + " away to start the set anew");
+              + " away to recreate the set");
     }
     return new CertificateAuthority(certificate, key);
   }
 
   private String whyNoKey(CertificateSet set, Path certificateFile) {
     return isElsewhere(set)
-        ? "the key of this authority is kept elsewhere, on purpose: have it sign there, and bring"
-            + " the result with `kontiki pki import`"
-        : "the key of the authority is missing: put it back, or move "
+        ? "the CA is external and its key is not on this host: sign the certificate with that CA"
+              + " and import it with `kontiki pki import`"
+        : "the CA key is missing: restore it, or move "
             + certificateFile.getParent()
-            + " away to start the set anew";
+            + " away to recreate the set";
   }
 
   /**
-   * A key without a certificate is what an interrupted start leaves: it has signed nothing yet. But
-   * where certificates are, an authority was: it is not replaced.
+   * Creates the CA. A key without a certificate is left over from an interrupted start and has
+   * signed nothing, so it is overwritten. If leaf certificates exist, the set had a CA, which must
+   * not be replaced.
    */
   private CertificateAuthority make(CertificateSet set, Instant now) throws IOException {
     Path folder = directory.root().resolve(set.directory());
@@ -126,11 +127,11 @@ final class Authorities {
       for (Path leaf : issued) {
         throw new PkiException(
             directory.authority(set)
-                + ": is missing while "
+                + ": is missing but "
                 + leaf.getFileName()
-                + " is there: put it back, or move "
+                + " exists: restore it, or move "
                 + folder
-                + " away to start the set anew");
+                + " away to recreate the set");
       }
     }
     KeyPair keys = CertificateAuthority.newKeys();
@@ -138,7 +139,7 @@ final class Authorities {
     CertificateAuthority authority =
         CertificateAuthority.selfSigned("kontiki-" + set.directory() + "-ca", keys, now);
     PkiFiles.writePublic(directory.authority(set), Pem.encode(authority.certificate()));
-    LOG.info("made certificate authority set={}", set.directory());
+    LOG.info("created CA set={}", set.directory());
     return authority;
   }
 }

@@ -22,9 +22,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * All that there is of one set's authority, as texts by name, so that other machines of a cluster
- * can have the same: its certificates, its key, whom it has revoked, and its successor while it is
- * replaced. Immutable.
+ * All files of one set's CA, as text by file name, for replication to other hosts: the CA bundle,
+ * the key, the CRL and, during a rotation, the new CA. Immutable.
  */
 public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   private static final String BUNDLE = "ca.crt";
@@ -33,7 +32,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   private static final String NEXT = "next-ca.crt";
   private static final String NEXT_KEY = "next-ca.key";
 
-  /** Those that a machine may have that signs nothing. */
+  /** The files that a host without signing rights may have. */
   private static final Set<String> PUBLIC = Set.of(BUNDLE, REVOKED);
 
   private static final int SHOWN_BYTES = 8;
@@ -42,7 +41,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
     texts = Map.copyOf(texts);
   }
 
-  /** Those of a directory now: as they are between two changes, never during one. */
+  /** Reads the files under the directory lock, so the result never reflects a partial change. */
   public static AuthorityFiles read(PkiDirectory directory, CertificateSet set) {
     return directory.change(() -> {
       Map<String, String> texts = new TreeMap<>();
@@ -65,7 +64,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
         NEXT_KEY, folder.resolve("next").resolve(KEY));
   }
 
-  /** Without the keys. */
+  /** Returns a copy with only the CA bundle and the CRL, and no keys. */
   public AuthorityFiles shown() {
     return new AuthorityFiles(
         set,
@@ -74,14 +73,14 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
   }
 
-  /** Whether there is an authority in it at all. */
+  /** Returns whether the files include a CA bundle. */
   public boolean isPresent() {
     return texts.containsKey(BUNDLE);
   }
 
   /**
-   * Whether the one that signs here began after the other's. One that was replaced does not come
-   * back with whatever is restored from an earlier time.
+   * Returns whether this signing CA became valid after the other's. This keeps a restore of older
+   * data from bringing back a CA that was rotated out.
    */
   public boolean isNewerThan(AuthorityFiles other) {
     return signer().getNotBefore().after(other.signer().getNotBefore());
@@ -92,13 +91,16 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
         .getFirst();
   }
 
-  /** Whether a successor will sign next: who does not trust it by then is shut out. */
+  /**
+   * Returns whether a new CA is about to start signing. Hosts that do not trust it by then are
+   * locked out.
+   */
   public boolean awaitsSuccessor() {
     String next = texts.get(NEXT);
     return next != null && !texts.getOrDefault(BUNDLE, "").startsWith(next);
   }
 
-  /** Short, and another one whenever any of the texts is. */
+  /** Returns a short digest that changes whenever any file changes. */
   public String digest() {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -109,17 +111,19 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
           });
       return HexFormat.of().formatHex(digest.digest(), 0, SHOWN_BYTES);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JDK has no SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 
-  /** The digest of what was last the same on all machines; empty if nothing ever was. */
+  /**
+   * Returns the digest of the files that were last in sync on all hosts; empty if they never were.
+   */
   public static String agreed(PkiDirectory directory, CertificateSet set) {
     Path file = agreement(directory, set);
     return directory.change(() -> Files.exists(file) ? PkiFiles.read(file) : "");
   }
 
-  /** Says that the others have the same now. */
+  /** Records that these files are now in sync with the other hosts. */
   public void agree(PkiDirectory directory) {
     if (!agreed(directory, set).equals(digest())) {
       var unused =
@@ -135,8 +139,8 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   }
 
   /**
-   * Takes them over from another machine. What was revoked here at the same time is revoked still:
-   * then this directory has news for the others again.
+   * Installs files received from another host. Certificates revoked locally in the meantime stay
+   * revoked, in which case this directory again has changes to publish.
    *
    * @throws PkiException as {@link #writeTo}
    */
@@ -174,10 +178,10 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   }
 
   /**
-   * Puts them into a directory, in an order in which every file fits those before it: whoever reads
-   * meanwhile, or begins after a crash, finds an authority that can be used. It can be done again.
+   * Writes the files to a directory, in an order that keeps them consistent: a concurrent reader,
+   * or a restart after a crash, always finds a usable CA. Idempotent.
    *
-   * @throws PkiException these are no certificates; nothing is changed
+   * @throws PkiException if the bundle holds no valid certificates; nothing is changed
    */
   public void writeTo(PkiDirectory directory) {
     List<X509Certificate> bundle =

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Replaces the authority of a set under those who use it, in phases: both are trusted, the new one
- * issues everything again, the old one is trusted no more. Where it is stands in the files alone
- * ({@code SET/next} has the new authority until the end), and each step can be done again: whoever
- * was interrupted begins anew and goes on. Used by one thread.
+ * Rotates the CA of a set while it is in use, in three phases: trust both CAs, reissue all
+ * certificates with the new CA, and stop trusting the old CA. All state is in the files ({@code
+ * SET/next} holds the new CA until the end) and every step is idempotent, so an interrupted
+ * rotation resumes when run again. Not thread-safe.
  */
 final class AuthorityRotation {
-  /** What is done at once; before the next one, everybody must have read the files. */
+  /** A phase of the rotation. All users of the CA must reload the files before the next phase. */
   enum Phase {
-    TRUST("both authorities are trusted"),
-    ISSUE("the new authority has issued everything again"),
-    DROP("the old authority is trusted no more");
+    TRUST("both the old and the new CA are trusted"),
+    ISSUE("all certificates were reissued by the new CA"),
+    DROP("the old CA is no longer trusted");
 
     private final String done;
 
@@ -30,13 +30,13 @@ final class AuthorityRotation {
       this.done = done;
     }
 
-    /** What is so after it. */
+    /** Returns the message to print when the phase is complete. */
     String done() {
       return done;
     }
   }
 
-  /** A change of one file, or none if it was made before. */
+  /** Changes one file; does nothing if the change was already made. */
   interface Step {
     void make() throws IOException;
   }
@@ -57,7 +57,7 @@ final class AuthorityRotation {
     this.nextKey = next.resolveSibling("ca.key");
   }
 
-  /** The phase that is to be done, or done to its end, now. */
+  /** Returns the phase to run or resume next. */
   Phase phase() throws IOException {
     if (!Files.exists(next) || !authorities.bundle(set).contains(young())) {
       return Phase.TRUST;
@@ -65,16 +65,16 @@ final class AuthorityRotation {
     return isOurs() && old().isEmpty() ? Phase.DROP : Phase.ISSUE;
   }
 
-  /** Whether the present authority is the new one. */
+  /** Returns whether the set's signing key is the new CA's. */
   private boolean isOurs() throws IOException {
     Path file = directory.authorityKey(set);
     return Pem.matches(young(), Pem.privateKey(PkiFiles.read(file), file.toString()));
   }
 
   /**
-   * Does one phase.
+   * Runs one phase.
    *
-   * @throws PkiException the set's authority cannot sign here
+   * @throws PkiException if the set's CA cannot sign on this host
    */
   void run(Phase phase) throws IOException {
     for (Step step : steps(phase)) {
@@ -82,7 +82,7 @@ final class AuthorityRotation {
     }
   }
 
-  /** The steps of a phase, in their order. */
+  /** Returns the steps of a phase, in order. */
   List<Step> steps(Phase phase) {
     return switch (phase) {
       case TRUST -> List.of(locked(this::makeAuthority), locked(this::trustBoth));
@@ -103,7 +103,7 @@ final class AuthorityRotation {
     return Pem.certificates(PkiFiles.read(next), next.toString()).getFirst();
   }
 
-  /** The certificate comes last: with it the new authority is whole. */
+  /** Writes the certificate last: its presence means that the new CA is complete. */
   private void makeAuthority() throws IOException {
     var unused = authorities.present(set, clock.instant());
     if (Files.exists(next)) {
@@ -132,7 +132,7 @@ final class AuthorityRotation {
     }
   }
 
-  /** Whoever takes the first of several for the authority must find the one that signs. */
+  /** Readers that use only the first certificate of the bundle must get the signing CA. */
   private void putFirst() throws IOException {
     List<X509Certificate> bundle = new ArrayList<>(authorities.bundle(set));
     if (!bundle.getFirst().equals(young())) {
@@ -149,7 +149,7 @@ final class AuthorityRotation {
     }
   }
 
-  /** The set's leaves that the new authority has not signed. */
+  /** Returns the set's leaf certificates that the new CA has not signed. */
   private List<Renewal.Leaf> old() throws IOException {
     X509Certificate authority = young();
     List<Renewal.Leaf> old = new ArrayList<>();
@@ -171,7 +171,7 @@ final class AuthorityRotation {
     }
   }
 
-  /** Whom the old one had revoked is let in by nobody now. */
+  /** The old CA's CRL is obsolete, because none of its certificates are accepted any more. */
   private void dropLists() throws IOException {
     Path file = Revocations.beside(directory.authority(set));
     if (!Files.exists(file)) {
@@ -189,7 +189,7 @@ final class AuthorityRotation {
     }
   }
 
-  /** The certificate goes last: without it there is nothing to go on with. */
+  /** Deletes the certificate last: without it, the rotation cannot be resumed. */
   private void forget() throws IOException {
     Files.deleteIfExists(nextKey);
     Files.deleteIfExists(next);

@@ -45,17 +45,17 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues X.509 certificates as RFC 5280 asks: keys of P-256 or RSA, SHA-256, random serials of 128
- * bits, subject and authority key identifiers, and an authority that may sign leaves only.
- * Immutable; any thread.
+ * Issues X.509 certificates according to RFC 5280: P-256 or RSA keys, SHA-256, random 128-bit
+ * serial numbers, and subject and authority key identifiers. The CA can sign only leaf
+ * certificates. Immutable and thread-safe.
  */
 final class CertificateAuthority {
   static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
   static final Duration LEAF_LIFE = Duration.ofDays(365);
 
   /**
-   * Certificates are valid a little before now, for machines whose clocks are behind: so long, but
-   * no more than a quarter of their life.
+   * How far certificates are backdated for hosts whose clocks are behind. Backdating is capped at a
+   * quarter of the validity period.
    */
   static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
@@ -71,7 +71,7 @@ final class CertificateAuthority {
     this.key = key;
   }
 
-  /** A certificate for {@code keys} that names and signs itself. */
+  /** Creates a self-signed CA for {@code keys}. */
   static CertificateAuthority selfSigned(String commonName, KeyPair keys, Instant now) {
     X500Name name = subject(commonName, List.of());
     try {
@@ -93,7 +93,7 @@ final class CertificateAuthority {
           identifiers.createSubjectKeyIdentifier(keys.getPublic()));
       return new CertificateAuthority(sign(builder, keys.getPrivate()), keys.getPrivate());
     } catch (CertIOException | GeneralSecurityException e) {
-      throw new PkiException("cannot make the authority " + commonName, e);
+      throw new PkiException("cannot create the CA " + commonName, e);
     }
   }
 
@@ -120,7 +120,7 @@ final class CertificateAuthority {
     }
   }
 
-  /** What somebody asked for, but for what usages. */
+  /** Signs a CSR with its requested subject and SANs, but with the given usages. */
   X509Certificate issue(CertificateRequest request, KeyUsages usages, Duration life, Instant now) {
     try {
       X509v3CertificateBuilder builder = leaf(request.subject(), request.key(), life, now);
@@ -136,7 +136,7 @@ final class CertificateAuthority {
       }
       return sign(builder, key);
     } catch (CertIOException | GeneralSecurityException e) {
-      throw new PkiException("cannot sign the request of " + request.commonName(), e);
+      throw new PkiException("cannot sign the CSR of " + request.commonName(), e);
     }
   }
 
@@ -161,11 +161,11 @@ final class CertificateAuthority {
     try {
       return P256.newKeys(RANDOM);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no P-256", e);
+      throw new IllegalStateException("P-256 is not available in this JDK", e);
     }
   }
 
-  /** The private key as PEM. */
+  /** Encodes the private key as PEM. */
   static String encode(KeyPair keys) {
     return keys.getPrivate() instanceof ECPrivateKey key
         ? Pem.encodeEcPair((ECPublicKey) keys.getPublic(), key)
@@ -178,11 +178,11 @@ final class CertificateAuthority {
       generator.initialize(2048, RANDOM);
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no RSA", e);
+      throw new IllegalStateException("RSA is not available in this JDK", e);
     }
   }
 
-  /** A leaf never outlives its authority: a chain is as short-lived as its shortest link. */
+  /** Caps the expiry at the CA's, because a chain is valid only while all its certificates are. */
   private Date until(Instant now, Duration life) {
     Instant end = now.plus(life);
     Instant authorityEnd = certificate.getNotAfter().toInstant();
@@ -199,11 +199,11 @@ final class CertificateAuthority {
   }
 
   /**
-   * For how long a certificate was issued, so that its successor can live as long. One that had to
-   * end with its authority says nothing about that, nor one that never was good: they count as ones
-   * of {@link #LEAF_LIFE}.
+   * Returns the validity period that a certificate was issued with, so that its replacement gets
+   * the same. Falls back to {@link #LEAF_LIFE} if the certificate was capped at its CA's expiry or
+   * was never valid.
    *
-   * @param signers those that may have signed it
+   * @param signers the CAs that may have signed the certificate
    */
   static Duration life(X509Certificate leaf, Collection<X509Certificate> signers) {
     if (signers.stream().anyMatch(signer -> signer.getNotAfter().equals(leaf.getNotAfter()))) {
@@ -216,11 +216,14 @@ final class CertificateAuthority {
       return LEAF_LIFE;
     }
     long skew = CLOCK_SKEW.toSeconds();
-    // What was taken off for the clocks is a quarter of the rest, rounded down, or all of it.
+    // Undo the backdating: a quarter of the validity, rounded down, or the full clock skew.
     return Duration.ofSeconds(seconds > 5 * skew ? seconds - skew : Math.ceilDiv(4 * seconds, 5));
   }
 
-  /** Positive and of 128 bits: RFC 5280 allows 20 octets, and asks for 64 bits of randomness. */
+  /**
+   * Returns a positive 128-bit serial number. RFC 5280 allows 20 octets, and 64 random bits are
+   * required.
+   */
   private static BigInteger serial() {
     return new BigInteger(127, RANDOM).setBit(127);
   }
@@ -254,18 +257,17 @@ final class CertificateAuthority {
   }
 
   /**
-   * The list of what this authority has revoked (RFC 5280), with some more on it. It is good for as
-   * long as the authority: an old one goes on counting.
+   * Returns this CA's CRL (RFC 5280) with the given serial numbers added. The CRL is valid until
+   * the CA expires, so an old CRL stays in effect.
    *
-   * @param present the list until now, which this authority has signed; null if there is none
+   * @param present the current CRL, signed by this CA; null if there is none
    */
   X509CRL revoke(@Nullable X509CRL present, Collection<BigInteger> serials, Instant now) {
     boolean[] usage = certificate.getKeyUsage();
     if (usage != null && !usage[CRL_SIGN]) {
       throw new PkiException(
           certificate.getSubjectX500Principal().getName()
-              + ": this authority may not sign lists of revoked certificates: it needs the key"
-              + " usage cRLSign");
+              + ": this CA cannot sign CRLs: it needs the key usage cRLSign");
     }
     Date today = Date.from(now);
     try {
@@ -288,7 +290,7 @@ final class CertificateAuthority {
           new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate.getPublicKey()));
       return new JcaX509CRLConverter().getCRL(builder.build(signer(key)));
     } catch (IOException | GeneralSecurityException e) {
-      throw new PkiException("cannot sign a list of revoked certificates: " + e.getMessage(), e);
+      throw new PkiException("cannot sign the CRL: " + e.getMessage(), e);
     }
   }
 

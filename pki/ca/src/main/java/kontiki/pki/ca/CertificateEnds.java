@@ -10,19 +10,20 @@ import java.util.stream.Collectors;
 import kontiki.pki.ca.ListedCertificate.Kind;
 
 /**
- * When the authorities and certificates of a machine end, so that others can be told of it in a
- * line of text: {@code apiserver/admin=1829451600,...}, in seconds since 1970. Immutable.
+ * The expiry times of a host's CAs and certificates. They are published to other hosts as one line,
+ * {@code apiserver/admin=1829451600,...}, in seconds since the epoch. Immutable.
  *
- * @param all in the order in which they are listed
+ * @param all the entries, in listing order
  */
 public record CertificateEnds(List<End> all) {
-  /** By which a machine of a cluster says it, at its Node. */
+  /** The Node annotation in which a host publishes its expiry times. */
   public static final String ANNOTATION = "kontiki.io/certificates";
 
   /**
-   * One of them.
+   * The expiry time of one certificate.
    *
-   * @param name as {@code kontiki pki list} shows it there, in the letters of file names
+   * @param name as shown by {@code kontiki pki list} on that host, limited to characters that are
+   *     safe in file names
    */
   public record End(CertificateSet set, String name, Instant until) {
     @Override
@@ -35,7 +36,10 @@ public record CertificateEnds(List<End> all) {
     all = List.copyOf(all);
   }
 
-  /** Of all that the machine itself uses, and not of what it has issued to others. */
+  /**
+   * Collects the expiry times of the certificates that this host uses, excluding those issued to
+   * others.
+   */
   public static CertificateEnds of(PkiDirectory directory) throws IOException {
     List<End> ends = new ArrayList<>();
     for (ListedCertificate one : ListedCertificate.of(directory, Instant.EPOCH)) {
@@ -47,7 +51,9 @@ public record CertificateEnds(List<End> all) {
     return new CertificateEnds(ends);
   }
 
-  /** Reads what {@link #text} has written. A machine of another release may say more: left out. */
+  /**
+   * Parses the output of {@link #text}. Skips unknown entries, which another release may publish.
+   */
   public static CertificateEnds parse(String text) {
     List<End> ends = new ArrayList<>();
     for (String one : text.split(",")) {
@@ -71,7 +77,7 @@ public record CertificateEnds(List<End> all) {
     }
   }
 
-  /** As one line. */
+  /** Formats the entries as one line. */
   public String text() {
     return all.stream()
         .map(one -> one + "=" + one.until().getEpochSecond())

@@ -24,7 +24,7 @@ import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.jspecify.annotations.Nullable;
 
-/** What somebody asks an authority for (PKCS #10, RFC 2986). Immutable. */
+/** A certificate signing request, or CSR (PKCS #10, RFC 2986). Immutable. */
 public final class CertificateRequest {
   private final PKCS10CertificationRequest request;
   private final PublicKey key;
@@ -38,27 +38,27 @@ public final class CertificateRequest {
   }
 
   /**
-   * Reads a request.
+   * Parses a CSR.
    *
-   * @param pem a block CERTIFICATE REQUEST
-   * @throws PkiException if it is none, its subject is ambiguous, or its sender does not hold the
-   *     key
+   * @param pem a PEM block of type CERTIFICATE REQUEST
+   * @throws PkiException if the text is not a CSR, the subject is ambiguous, or the CSR is not
+   *     signed with its own key
    */
   public static CertificateRequest parse(String pem) {
     try (PEMParser parser = new PEMParser(new StringReader(pem))) {
       if (!(parser.readObject() instanceof PKCS10CertificationRequest request)) {
-        throw new PkiException("there is no PEM block CERTIFICATE REQUEST");
+        throw new PkiException("no PEM block of type CERTIFICATE REQUEST found");
       }
       PublicKey key = new JcaPKCS10CertificationRequest(request).getPublicKey();
       if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key))) {
-        throw new PkiException("the request is not signed with its own key");
+        throw new PkiException("the CSR is not signed with its own key");
       }
       CertificateRequest read =
           new CertificateRequest(
               request,
               key,
               CertificateSubject.of(new X500Principal(request.getSubject().getEncoded())));
-      // What is asked of it later is decoded only then: let it fail here.
+      // Fields are decoded lazily. Decode them now so that a malformed CSR fails here.
       var unused = read.commonName();
       for (NameKind kind : read.nameKinds()) {
         var ignored = read.names(kind);
@@ -71,12 +71,12 @@ public final class CertificateRequest {
         | OperatorCreationException
         | PKCSException
         | RuntimeException e) {
-      // Bouncy Castle has unchecked exceptions of many kinds for bytes that make no sense.
-      throw new PkiException("the request cannot be read: " + e.getMessage(), e);
+      // Bouncy Castle throws many kinds of unchecked exceptions for malformed input.
+      throw new PkiException("cannot parse the CSR: " + e.getMessage(), e);
     }
   }
 
-  /** The common name of its subject; empty where there is none. */
+  /** Returns the subject's common name; empty if there is none. */
   public String commonName() {
     return parsedSubject.user();
   }
@@ -89,7 +89,7 @@ public final class CertificateRequest {
     return parsedSubject;
   }
 
-  /** Kinds of alternative names. */
+  /** The types of subject alternative name (SAN). */
   public enum NameKind {
     EMAIL(GeneralName.rfc822Name),
     DNS(GeneralName.dNSName),
@@ -103,7 +103,7 @@ public final class CertificateRequest {
     }
   }
 
-  /** The kinds of alternative names that it asks for; others are passed over. */
+  /** Returns the types of the requested SANs. Unknown types are skipped. */
   public List<NameKind> nameKinds() {
     List<NameKind> kinds = new ArrayList<>();
     Extension names = names();
@@ -115,7 +115,7 @@ public final class CertificateRequest {
     return kinds;
   }
 
-  /** The alternative names of one kind that it asks for; addresses as their usual text. */
+  /** Returns the requested SANs of one type, with IP addresses in their usual text form. */
   public List<String> names(NameKind kind) {
     Extension names = names();
     if (names == null) {
@@ -132,7 +132,7 @@ public final class CertificateRequest {
       byte[] octets = ASN1OctetString.getInstance(name.getName()).getOctets();
       return InetAddress.getByAddress(octets).getHostAddress();
     } catch (UnknownHostException e) {
-      throw new PkiException("the request asks for an address of a wrong length", e);
+      throw new PkiException("the CSR has an IP address of invalid length", e);
     }
   }
 
@@ -144,7 +144,7 @@ public final class CertificateRequest {
     return key;
   }
 
-  /** The alternative names. */
+  /** Returns the requested SAN extension, or null. */
   @Nullable Extension names() {
     Extensions asked = request.getRequestedExtensions();
     return asked == null ? null : asked.getExtension(Extension.subjectAlternativeName);

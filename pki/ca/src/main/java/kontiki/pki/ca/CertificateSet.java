@@ -4,19 +4,23 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The five certificate sets of a cluster, each with an authority of its own, so that a key that
- * leaks from one hop opens no other.
+ * The five certificate sets of a cluster. Each has its own CA, so that a key leaked from one kind
+ * of connection gives no access to another.
  */
 public enum CertificateSet {
-  /** Between store members: raft traffic. */
+  /** Raft traffic between etcd members. */
   STORE_PEER("store-peer"),
-  /** Store servers towards their clients, and those clients: API servers and the KV command. */
+  /**
+   * The serving certificates of etcd members, and their clients: API servers and the KV command.
+   */
   STORE_CLIENT("store-client"),
-  /** API servers, and what control-plane clients and people use to reach them. */
+  /** API servers, and the control-plane components and users that connect to them. */
   API_SERVER("apiserver"),
-  /** Kubelet serving certificates, and the API servers' client certificate for them. */
+  /**
+   * Kubelet serving certificates, and the client certificate that API servers present to kubelets.
+   */
   API_SERVER_NODE("apiserver-node"),
-  /** Between nodes. */
+  /** Traffic between nodes. */
   NODE("node");
 
   private final String directory;
@@ -25,12 +29,12 @@ public enum CertificateSet {
     this.directory = directory;
   }
 
-  /** The set of this name, as it stands in commands. */
+  /** Returns the set with the given command-line name. */
   static Optional<CertificateSet> named(String name) {
     return Arrays.stream(values()).filter(set -> set.directory.equals(name)).findFirst();
   }
 
-  /** The name of the set's folder below {@code pki/}, and the word for it in commands. */
+  /** Returns the set's directory under {@code pki/}, which is also its command-line name. */
   public String directory() {
     return directory;
   }

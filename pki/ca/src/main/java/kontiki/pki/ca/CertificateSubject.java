@@ -11,13 +11,13 @@ import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * The subject of a certificate or of a signing request. This is the only parser of subjects, so
- * that the component that approves a request and the server that authenticates the certificate see
- * the same user. It needs the JDK alone. Immutable.
+ * The subject of a certificate or CSR. This is the only subject parser, so that the component that
+ * approves a CSR and the server that authenticates the certificate see the same user. Depends only
+ * on the JDK. Immutable.
  *
- * @param commonNames in the order of the encoding
- * @param organizations the groups, in the order of the encoding
- * @param hasOtherAttributes whether there is anything besides CN and O
+ * @param commonNames in encoding order
+ * @param organizations the groups, in encoding order
+ * @param hasOtherAttributes whether the subject has attributes other than CN and O
  */
 public record CertificateSubject(
     List<String> commonNames, List<String> organizations, boolean hasOtherAttributes) {
@@ -68,9 +68,9 @@ public record CertificateSubject(
   }
 
   /**
-   * The user that the subject names: its one common name, or an empty string if it has none.
+   * Returns the user name: the single common name, or an empty string if there is none.
    *
-   * @throws PkiException if programs could differ on the user or the groups
+   * @throws PkiException if different programs could read a different user or different groups
    */
   public String user() {
     if (commonNames.size() > 1) {
@@ -110,12 +110,12 @@ public record CertificateSubject(
           case PRINTABLE_STRING, IA5_STRING -> StandardCharsets.US_ASCII;
           case T61_STRING -> StandardCharsets.ISO_8859_1;
           case BMP_STRING -> StandardCharsets.UTF_16BE;
-          default -> throw new PkiException("the subject cannot be read: a name in it is not text");
+          default -> throw new PkiException("cannot parse the subject: a name is not a string");
         };
     try {
       return charset.newDecoder().decode(content(der)).toString();
     } catch (CharacterCodingException e) {
-      throw new PkiException("the subject cannot be read: a name in it is not " + charset, e);
+      throw new PkiException("cannot parse the subject: a name is not valid " + charset, e);
     }
   }
 }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Says in plain words what a certificate is, and what is wrong with it. Immutable. */
+/** Describes a certificate and its problems for display. Immutable. */
 final class CertificateWords {
   private static final Duration SOON = Duration.ofDays(30);
   private static final int LEAST_RSA_BITS = 2048;
@@ -23,13 +23,13 @@ final class CertificateWords {
     this.now = now;
   }
 
-  /** One line a fact, each beginning with its name. */
+  /** Returns one labeled line per field. */
   List<String> facts(X509Certificate certificate) {
     List<String> lines = new ArrayList<>();
     lines.add(fact("whose", Holder.of(certificate).toString()));
     lines.add(
         fact(
-            "signed by",
+            "issuer",
             isSelfSigned(certificate) ? "itself" : certificate.getIssuerX500Principal().getName()));
     Instant until = certificate.getNotAfter().toInstant();
     lines.add(
@@ -51,11 +51,11 @@ final class CertificateWords {
         .ifPresent(set ->
             lines.add(
                 fact(
-                    "our set",
+                    "set",
                     set.directory()
-                        + (Chains.isAuthority(certificate) ? ", whose authority it is" : ""))));
+                        + (Chains.isAuthority(certificate) ? " (this is its CA)" : ""))));
     if (sets.signerOf(certificate).isEmpty() && !sets.sets().isEmpty()) {
-      lines.add(fact("our set", "none: no authority of ours has signed it"));
+      lines.add(fact("set", "none: not signed by a CA of this cluster"));
     }
     return lines;
   }
@@ -64,20 +64,20 @@ final class CertificateWords {
     return "  %-10s %s".formatted(name, value);
   }
 
-  /** What an operator should know, a sentence each; empty if all is well. */
+  /** Returns warnings for the operator, one sentence each; empty if there are none. */
   List<String> warnings(X509Certificate certificate) {
     List<String> warnings = new ArrayList<>();
     Instant until = certificate.getNotAfter().toInstant();
     Chains.untimely(certificate, now).ifPresent(why -> warnings.add("it " + why));
-    // One that was made for a short time is as it should be until most of it is over.
+    // Do not warn about a short-lived certificate until it is due for renewal.
     boolean isDue = !now.isBefore(Renewal.due(certificate));
     if (isDue && until.isAfter(now) && until.isBefore(now.plus(SOON))) {
-      warnings.add("it ends soon: in " + PkiTable.residual(Duration.between(now, until)));
+      warnings.add("it expires soon: in " + PkiTable.residual(Duration.between(now, until)));
     }
     sets.revoked(certificate).ifPresent(when -> warnings.add("it was revoked on " + when));
     String algorithm = certificate.getSigAlgName();
     if (algorithm.startsWith("SHA1") || algorithm.startsWith("MD")) {
-      warnings.add("it is signed with " + algorithm + ", which can be forged: nobody accepts it");
+      warnings.add("it is signed with " + algorithm + ", which is insecure and is rejected");
     }
     if (certificate.getPublicKey() instanceof RSAKey rsa
         && rsa.getModulus().bitLength() < LEAST_RSA_BITS) {
@@ -92,37 +92,37 @@ final class CertificateWords {
   private static void addLeafWarnings(X509Certificate certificate, List<String> warnings) {
     Set<String> purposes = Chains.purposes(certificate);
     if (isSelfSigned(certificate)) {
-      warnings.add("it has signed itself: only who was given this very file can trust it");
+      warnings.add("it is self-signed: only peers that have this exact certificate can trust it");
     }
     if (purposes.contains(Chains.SERVER_AUTH) && Chains.sans(certificate).isEmpty()) {
-      warnings.add("it is for a server and has no names (SAN): no client can accept it");
+      warnings.add("it is a server certificate without SANs: clients will reject it");
     }
     if (!purposes.isEmpty()
         && !purposes.contains(Chains.SERVER_AUTH)
         && !purposes.contains(Chains.CLIENT_AUTH)) {
-      warnings.add("it is for neither servers nor clients: no port of ours accepts it");
+      warnings.add("it allows neither server nor client authentication: Kontiki will reject it");
     }
     if (Holder.of(certificate).groups().contains("system:masters")) {
-      warnings.add("no role limits the group system:masters");
+      warnings.add("the group system:masters bypasses RBAC");
     }
   }
 
   private static String uses(X509Certificate certificate) {
     if (Chains.isAuthority(certificate)) {
-      return "signing certificates: it is an authority";
+      return "certificate signing (CA)";
     }
     Set<String> purposes = Chains.purposes(certificate);
     List<String> uses = new ArrayList<>();
     if (purposes.contains(Chains.SERVER_AUTH)) {
-      uses.add("a server");
+      uses.add("server");
     }
     if (purposes.contains(Chains.CLIENT_AUTH)) {
-      uses.add("a client");
+      uses.add("client");
     }
     if (purposes.isEmpty()) {
-      return "anything: it does not say (no extended key usage)";
+      return "any (no extended key usage)";
     }
-    return uses.isEmpty() ? "other purposes: " + purposes : String.join(" and ", uses);
+    return uses.isEmpty() ? "other: " + purposes : String.join(" and ", uses);
   }
 
   static String key(Key key) {

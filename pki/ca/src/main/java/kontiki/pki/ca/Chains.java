@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Pure checks of certificates, keys and what a plan wants of them. Stateless; any thread. */
+/** Side-effect-free checks of certificates, chains and keys. Stateless and thread-safe. */
 final class Chains {
   static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
   static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
@@ -44,7 +44,7 @@ final class Chains {
     }
   }
 
-  /** Why a leaf does not serve its plan any more; empty if it does. */
+  /** Returns why a leaf certificate no longer matches its spec; empty if it matches. */
   static Optional<String> unfit(
       X509Certificate certificate,
       PrivateKey key,
@@ -52,37 +52,40 @@ final class Chains {
       X509Certificate authority,
       Instant now) {
     if (!signedBy(certificate, authority)) {
-      return Optional.of("not signed by the present authority");
+      return Optional.of("not signed by the current CA");
     }
     return Holder.of(certificate).hasMore()
-        ? Optional.of("its subject is another")
+        ? Optional.of("wrong subject")
         : unfit(certificate, key, leaf, now);
   }
 
-  /** The same, whoever has signed it, and whatever else its subject says. */
+  /**
+   * Returns why a leaf certificate does not match its spec, ignoring the issuer and extra subject
+   * attributes.
+   */
   static Optional<String> unfit(
       X509Certificate certificate, PrivateKey key, LeafPlan leaf, Instant now) {
     if (certificate.getNotAfter().toInstant().isBefore(now)) {
       return Optional.of("expired");
     }
     if (!Pem.matches(certificate, key)) {
-      return Optional.of("its key is another's");
+      return Optional.of("the key does not match");
     }
     if (!purposes(certificate).equals(purposes(leaf.use()))) {
-      return Optional.of("its extended key usage is another");
+      return Optional.of("wrong extended key usage");
     }
     if (!Holder.of(certificate).is(leaf)) {
-      return Optional.of("its subject is another");
+      return Optional.of("wrong subject");
     }
     Set<String> missing = canonical(leaf.sans());
     missing.removeAll(canonical(sans(certificate)));
-    return missing.isEmpty() ? Optional.empty() : Optional.of("misses " + missing);
+    return missing.isEmpty() ? Optional.empty() : Optional.of("missing SANs " + missing);
   }
 
   /**
-   * Why a chain does not lead to one of the authorities; empty if it does.
+   * Returns why a chain does not verify against any of the CAs; empty if it verifies.
    *
-   * @param at the time at which all must be valid
+   * @param at the time at which all certificates must be valid
    */
   static Optional<String> broken(
       List<X509Certificate> chain, Collection<X509Certificate> authorities, Instant at) {
@@ -101,18 +104,18 @@ final class Chains {
     } catch (CertPathValidatorException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK cannot validate chains", e);
+      throw new IllegalStateException("PKIX chain validation is not available in this JDK", e);
     }
   }
 
-  /** Why a certificate cannot be that of an authority; empty if it can. */
+  /** Returns why a certificate cannot be used as a CA; empty if it can. */
   static Optional<String> unfitAsAuthority(X509Certificate certificate, Instant now) {
     return isAuthority(certificate)
         ? untimely(certificate, now)
-        : Optional.of("may not sign certificates");
+        : Optional.of("is not allowed to sign certificates");
   }
 
-  /** What is wrong with its time; empty if it is valid now. */
+  /** Returns why a certificate is outside its validity period; empty if it is valid now. */
   static Optional<String> untimely(X509Certificate certificate, Instant now) {
     Instant until = certificate.getNotAfter().toInstant();
     Instant from = certificate.getNotBefore().toInstant();
@@ -120,17 +123,17 @@ final class Chains {
       return Optional.of("expired on " + until);
     }
     return from.isAfter(now)
-        ? Optional.of("is valid only from " + from + ": is this machine's clock right?")
+        ? Optional.of("is not valid before " + from + ": check this host's clock")
         : Optional.empty();
   }
 
-  /** Whether it may sign others. */
+  /** Returns whether the certificate may sign other certificates. */
   static boolean isAuthority(X509Certificate certificate) {
     boolean[] usage = certificate.getKeyUsage();
     return certificate.getBasicConstraints() >= 0 && (usage == null || usage[KEY_CERT_SIGN]);
   }
 
-  /** DNS names and addresses, as text. */
+  /** Returns the DNS names and IP addresses in the certificate's SANs. */
   static List<String> sans(X509Certificate certificate) {
     List<String> names = new ArrayList<>();
     try {
@@ -167,7 +170,8 @@ final class Chains {
   }
 
   /**
-   * RSA's private key holds its public part; an EC key is found again from its certificate only.
+   * Derives the public key of an RSA private key. For an EC key, it is available only from the
+   * certificate.
    */
   static PublicKey publicKeyOf(PrivateKey key, String origin) {
     if (key instanceof RSAPrivateCrtKey rsa) {
@@ -179,7 +183,8 @@ final class Chains {
       }
     }
     throw new PkiException(
-        origin + ": is not an RSA key: write the public key beside it with `openssl pkey -pubout`");
+        origin
+            + ": is not an RSA key: write the public key next to it with `openssl pkey -pubout`");
   }
 
   private static Set<String> canonical(List<String> sans) {

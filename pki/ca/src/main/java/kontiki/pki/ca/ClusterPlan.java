@@ -6,15 +6,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Who takes part in a cluster: what {@link PkiDirectory#create} issues certificates for.
+ * The members and nodes of a cluster, for which {@link PkiDirectory#create} issues certificates.
  *
- * @param members store members
- * @param nodes machines that run pods
- * @param apiServerSans names and addresses by which people and components reach the API server,
- *     beyond those it always has (see {@link #allApiServerSans})
- * @param clusterDomain the DNS zone of services, such as {@code cluster.local}
- * @param serviceAddress the address of the service {@code kubernetes}: the first of the service
- *     range
+ * @param members the etcd members
+ * @param nodes the hosts that run pods
+ * @param apiServerSans extra DNS names and IP addresses of the API server, in addition to the
+ *     defaults (see {@link #allApiServerSans})
+ * @param clusterDomain the cluster's DNS domain, such as {@code cluster.local}
+ * @param serviceAddress the cluster IP of the {@code kubernetes} Service: the first address of the
+ *     service CIDR
  */
 public record ClusterPlan(
     List<Member> members,
@@ -23,7 +23,7 @@ public record ClusterPlan(
     String clusterDomain,
     String serviceAddress) {
 
-  /** A store member; {@code sans} are further names and addresses, beyond loopback. */
+  /** An etcd member; {@code sans} are its DNS names and IP addresses in addition to loopback. */
   public record Member(String name, List<String> sans) {
     public Member {
       checkName("member", name);
@@ -31,7 +31,7 @@ public record ClusterPlan(
     }
   }
 
-  /** A node; {@code sans} are its addresses and further names. */
+  /** A node; {@code sans} are its IP addresses and extra DNS names. */
   public record NodePlan(String name, List<String> sans) {
     public NodePlan {
       checkName("node", name);
@@ -47,13 +47,13 @@ public record ClusterPlan(
     checkUnique("node", nodes.stream().map(NodePlan::name).toList());
   }
 
-  /** A plan with the usual zone {@code cluster.local} and service range 10.96.0.0/16. */
+  /** Returns a plan with the default domain {@code cluster.local} and service CIDR 10.96.0.0/16. */
   public static ClusterPlan of(
       List<Member> members, List<NodePlan> nodes, List<String> apiServerSans) {
     return new ClusterPlan(members, nodes, apiServerSans, "cluster.local", "10.96.0.1");
   }
 
-  /** Every name and address of the API server's serving certificate. */
+  /** Returns all SANs of the API server's serving certificate. */
   public List<String> allApiServerSans() {
     List<String> always =
         List.of(
@@ -67,7 +67,7 @@ public record ClusterPlan(
     return Stream.concat(always.stream(), apiServerSans.stream()).distinct().toList();
   }
 
-  /** Names become file names and common names: a DNS-1123 subdomain is safe as both. */
+  /** Names are used as file names and common names; a DNS-1123 subdomain is safe for both. */
   private static void checkName(String what, String name) {
     if (!name.matches("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?")) {
       throw new PkiException(
@@ -82,7 +82,7 @@ public record ClusterPlan(
     Set<String> seen = new HashSet<>();
     for (String name : names) {
       if (!seen.add(name)) {
-        throw new PkiException(what + " name '" + name + "' is given twice");
+        throw new PkiException(what + " name '" + name + "' is specified more than once");
       }
     }
   }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What a file holds, whichever way it is written: PEM, DER, PKCS #7 or PKCS #12. Immutable.
+ * The certificates, CSRs, CRLs and keys in a PEM, DER, PKCS #7 or PKCS #12 file. Immutable.
  *
- * @param certificates in the order of the file
+ * @param certificates in file order
  */
 record Contents(
     List<X509Certificate> certificates,
@@ -25,7 +25,6 @@ record Contents(
     List<PublicKey> publicKeys,
     boolean hasEncryptedKey) {
 
-  /** Gathers what is found. */
   private static final class Found {
     private final List<X509Certificate> certificates = new ArrayList<>();
     private final List<CertificateRequest> requests = new ArrayList<>();
@@ -46,11 +45,11 @@ record Contents(
   }
 
   /**
-   * Reads them.
+   * Parses a file's content.
    *
-   * @param passphrase is asked for PKCS #12 only
-   * @param origin what the bytes are, for messages
-   * @throws PkiException there is nothing of the kind in it, or something that cannot be read
+   * @param passphrase called only for PKCS #12
+   * @param origin the source of the bytes, for error messages
+   * @throws PkiException if the file has no supported object, or a malformed one
    */
   static Contents read(byte[] bytes, Supplier<char[]> passphrase, String origin) {
     Found found = new Found();
@@ -64,8 +63,7 @@ record Contents(
     }
     Contents contents = found.contents();
     if (contents.equals(new Found().contents())) {
-      throw new PkiException(
-          origin + ": no certificate, request, list of revoked certificates or key is in it");
+      throw new PkiException(origin + ": no certificate, CSR, CRL or key found");
     }
     return contents;
   }
@@ -84,12 +82,12 @@ record Contents(
       case "ENCRYPTED PRIVATE KEY" -> found.hasEncryptedKey = true;
       case "PUBLIC KEY" -> found.publicKeys.add(Pem.publicKey(pem, origin));
       default -> {
-        // Such as parameters of a curve, which openssl writes before a key.
+        // Skip other blocks, such as the EC parameters that openssl writes before a key.
       }
     }
   }
 
-  /** DER does not say what it is: each reader refuses what is not its own. */
+  /** DER has no type label, so this tries each parser in turn. */
   private static void addDer(Found found, byte[] der, Supplier<char[]> passphrase, String origin) {
     if (Pkcs12.isOne(der)) {
       char[] phrase = passphrase.get();
@@ -130,11 +128,11 @@ record Contents(
         read.add((X509Certificate) one);
       }
       if (read.isEmpty()) {
-        throw new PkiException(origin + ": holds no certificate");
+        throw new PkiException(origin + ": no certificate found");
       }
       return read;
     } catch (CertificateException e) {
-      throw new PkiException(origin + ": holds a certificate that cannot be read", e);
+      throw new PkiException(origin + ": contains a malformed certificate", e);
     }
   }
 }

@@ -24,9 +24,9 @@ import picocli.CommandLine.Spec;
     name = "export",
     mixinStandardHelpOptions = true,
     description = {
-      "Put a certificate, its key and the authority into one file for other programs:"
-          + " a PKCS #12 file, as browsers and Java take it, or a kubeconfig.",
-      "The file is its owner's alone to read."
+      "Export a certificate, its key and the CA as one file: a PKCS #12 file for browsers and Java,"
+          + " or a kubeconfig.",
+      "Only the file's owner can read it."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -41,7 +41,7 @@ final class ExportCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "SET/NAME|FILE",
-      description = "As 'kontiki pki list' shows it, or a .crt with its .key beside it.")
+      description = "A name from 'kontiki pki list', or a .crt file with its .key next to it.")
   private String what = "";
 
   @ArgGroup(multiplicity = "1")
@@ -50,10 +50,10 @@ final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--server",
       paramLabel = "URL",
-      description = "Where people reach the API server, for a kubeconfig.")
+      description = "URL of the API server, for a kubeconfig.")
   private @Nullable String server;
 
-  /** What is written. */
+  /** The mutually exclusive output options. */
   static final class Form {
     @Option(names = "--pkcs12", paramLabel = "FILE", description = "Write a PKCS #12 file.")
     private @Nullable Path pkcs12;
@@ -72,12 +72,11 @@ final class ExportCommand implements Callable<Integer> {
         sets.signerOf(own)
             .orElseThrow(() ->
                 new PkiException(
-                    what + ": no authority below " + place.path() + " has signed it: see --dir"));
+                    what + ": not signed by any CA in " + place.path() + ": check --dir"));
     List<X509Certificate> authorities =
-        Objects.requireNonNull(sets.sets().get(set), "its set").authorities();
+        Objects.requireNonNull(sets.sets().get(set), "certificate set").authorities();
     Path file =
-        Objects.requireNonNull(
-            form.pkcs12 == null ? form.kubeconfig : form.pkcs12, "one of the two is named");
+        Objects.requireNonNull(form.pkcs12 == null ? form.kubeconfig : form.pkcs12, "output file");
     PkiFiles.requireFree(file);
     PkiFiles.writePrivate(
         file,
@@ -85,7 +84,7 @@ final class ExportCommand implements Callable<Integer> {
             ? kubeconfig(holding, set, authorities).getBytes(StandardCharsets.UTF_8)
             : Pkcs12.write(holding, authorities, passphrase.chosen(what)));
     PrintWriter out = spec.commandLine().getOut();
-    out.println(file + ": " + Holder.of(own) + ", with the authority of " + set.directory());
+    out.println(file + ": " + Holder.of(own) + ", with the CA of " + set.directory());
     return 0;
   }
 
@@ -93,11 +92,14 @@ final class ExportCommand implements Callable<Integer> {
       Holding holding, CertificateSet set, List<X509Certificate> authorities) {
     if (server == null || !server.startsWith("https://")) {
       throw new ParameterException(
-          spec.commandLine(), "say where the API server is: --server https://HOST:PORT");
+          spec.commandLine(), "--kubeconfig requires --server https://HOST:PORT");
     }
     if (set != CertificateSet.API_SERVER) {
       throw new PkiException(
-          what + ": is of the set " + set.directory() + ": people have one of the set apiserver");
+          what
+              + ": belongs to the set "
+              + set.directory()
+              + ": a kubeconfig needs a certificate of the set apiserver");
     }
     return Kubeconfig.write(
         Holder.of(holding.chain().getFirst()).name(),

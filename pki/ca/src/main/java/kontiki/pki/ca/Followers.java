@@ -6,29 +6,30 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** Who else uses the authorities of a directory, and has to keep up when one is replaced. */
+/** The other users of a directory's CAs, which must pick up each phase of a CA rotation. */
 public interface Followers {
-  /** Those who read the files themselves do so within this time. */
+  /** The time within which processes that read the files directly reload them. */
   Duration SETTLING = Duration.ofSeconds(3);
 
-  /** There are no others. */
+  /** For a directory whose only users read its files directly. */
   Followers OF_FILES = (directory, set, progress) -> Thread.sleep(SETTLING);
 
   /**
-   * Returns when everybody goes by what stands in the directory now.
+   * Blocks until all users have picked up the directory's current content.
    *
-   * @param set whose authority has changed
-   * @param progress is told whom it waits for
-   * @throws IOException somebody does not follow; says who, and what to do. It can be asked again.
+   * @param set the set whose CA has changed
+   * @param progress receives messages about which hosts are pending
+   * @throws IOException if a host does not pick up the change; the message names it and says what
+   *     to do. The call can be retried.
    */
   void await(PkiDirectory directory, CertificateSet set, Consumer<String> progress)
       throws IOException, InterruptedException;
 
   /**
-   * When the certificates of the other machines of a cluster end, by the names of these machines:
-   * as each has said last, also where it is away now.
+   * Returns the certificate expiry times of the cluster's other hosts, by host name. These are the
+   * last reported values, so unreachable hosts are included.
    *
-   * @throws IOException nobody can tell now; says why
+   * @throws IOException if they cannot be fetched now; the message says why
    */
   default SortedMap<String, CertificateEnds> ends(PkiDirectory directory) throws IOException {
     return Collections.emptySortedMap();

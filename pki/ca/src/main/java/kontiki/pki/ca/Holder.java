@@ -4,23 +4,24 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * Whom a certificate names, as the servers of a cluster read it.
+ * The user and groups of a certificate, as the cluster's servers read them.
  *
  * @param name the common name, for display; empty if there is none
- * @param groups the organizations, in their order
- * @param hasMore whether the subject says anything else
+ * @param groups the organizations, in order
+ * @param hasMore whether the subject has anything other than organizations and exactly one common
+ *     name
  */
 record Holder(String name, List<String> groups, boolean hasMore) {
   /**
    * Reads a certificate's subject.
    *
-   * @throws PkiException it has text that is none
+   * @throws PkiException if a name is not a valid string
    */
   static Holder of(X509Certificate certificate) {
     return of(CertificateSubject.of(certificate));
   }
 
-  /** The same of a request. */
+  /** Reads a CSR's subject. */
   static Holder of(CertificateRequest request) {
     return of(request.parsedSubject());
   }
@@ -32,14 +33,14 @@ record Holder(String name, List<String> groups, boolean hasMore) {
         subject.hasOtherAttributes() || subject.commonNames().size() != 1);
   }
 
-  /** Whether servers take it for the one of the plan. */
+  /** Returns whether the user and groups are those of the spec. */
   boolean is(LeafPlan leaf) {
     return name.equals(leaf.commonName()) && groups.equals(leaf.groups());
   }
 
   @Override
   public String toString() {
-    String who = name.isEmpty() ? "nobody (no common name)" : name;
+    String who = name.isEmpty() ? "(no common name)" : name;
     return switch (groups.size()) {
       case 0 -> who;
       case 1 -> who + ", in the group " + groups.getFirst();

@@ -10,21 +10,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A certificate with its key, as somebody holds it. Immutable.
+ * A certificate chain and its private key. Immutable.
  *
- * @param chain the certificate first
+ * @param chain the leaf certificate first
  */
 public record Holding(List<X509Certificate> chain, PrivateKey key) {
-  /** Who renews writes the key, and then the certificate. */
+  /** How long to wait for a renewal in progress, which writes the key and then the certificate. */
   private static final Duration RENEWED_WITHIN = Duration.ofSeconds(2);
 
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   /**
-   * Finds one by its place in a directory, as in {@code apiserver/admin}, or by its file, which has
-   * the key beside it: {@code alice.crt} and {@code alice.key}.
+   * Loads a pair by its name in a PKI directory, such as {@code apiserver/admin}, or by a
+   * certificate file with the key next to it: {@code alice.crt} and {@code alice.key}.
    *
-   * @throws PkiException one of them is missing, or they do not belong together
+   * @throws PkiException if a file is missing, or the key does not match the certificate
    */
   static Holding of(String what, PkiDirectory directory) throws IOException {
     Optional<Renewal.Leaf> leaf = Renewal.Leaf.parse(what);
@@ -44,12 +44,12 @@ public record Holding(List<X509Certificate> chain, PrivateKey key) {
     }
     Holding holding = settled(certificate, key);
     if (!holding.isWhole()) {
-      throw new PkiException(key + ": does not belong to " + certificate);
+      throw new PkiException(key + ": does not match " + certificate);
     }
     return holding;
   }
 
-  /** Both files as they are now: while they are renewed they may not belong together. */
+  /** Reads both files once. During a renewal, the key may not match the certificate. */
   public static Holding present(Path certificate, Path key) throws IOException {
     return new Holding(
         Pem.certificates(PkiFiles.read(certificate), certificate.toString()),
@@ -57,8 +57,8 @@ public record Holding(List<X509Certificate> chain, PrivateKey key) {
   }
 
   /**
-   * The same for somebody who begins, and has no earlier pair to go on with: waits for the end of a
-   * renewal. What does not belong together after that never will.
+   * Reads both files, waiting for a renewal in progress to finish. Use this at startup, when there
+   * is no earlier pair to fall back on. A mismatch that remains after the wait is permanent.
    */
   public static Holding settled(Path certificate, Path key) throws IOException {
     long end = System.nanoTime() + RENEWED_WITHIN.toNanos();
@@ -74,7 +74,7 @@ public record Holding(List<X509Certificate> chain, PrivateKey key) {
     return holding;
   }
 
-  /** Whether the key is the certificate's. */
+  /** Returns whether the key matches the certificate. */
   public boolean isWhole() {
     return Pem.matches(chain.getFirst(), key);
   }

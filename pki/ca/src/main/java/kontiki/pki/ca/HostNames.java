@@ -7,14 +7,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/** Which hosts a certificate is good for (RFC 6125), with the JDK alone. Stateless. */
+/** Hostname verification (RFC 6125) that depends only on the JDK. Stateless. */
 public final class HostNames {
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
 
   private HostNames() {}
 
-  /** A star stands for the whole first label of a name; the common name never counts. */
+  /**
+   * Returns whether the certificate is valid for the host. A wildcard matches the whole first
+   * label; the common name is ignored.
+   */
   public static boolean isGoodFor(X509Certificate certificate, String host) {
     Collection<List<?>> names;
     try {
@@ -39,14 +42,14 @@ public final class HostNames {
         });
   }
 
-  /** IPv6 has many spellings of one address, and names have no case. */
+  /** Normalizes a host: an IPv6 address has many spellings, and DNS names are case-insensitive. */
   static String canonical(String host) {
     return isAddress(host)
         ? InetAddress.ofLiteral(host).getHostAddress()
         : host.toLowerCase(Locale.ROOT);
   }
 
-  /** Never asks a name server: what is not the text of an address is a name. */
+  /** Returns whether the host is an IP literal. Never queries DNS. */
   static boolean isAddress(String host) {
     try {
       InetAddress.ofLiteral(host);

@@ -23,15 +23,15 @@ import picocli.CommandLine.Spec;
     name = "import",
     mixinStandardHelpOptions = true,
     description = {
-      "Use an authority of your own for a set, before 'kontiki pki init' makes one.",
-      "Without its key nothing is signed here: bring each certificate that the set needs, and what"
-          + " would have to sign says so."
+      "Use your own CA for a set. Run this before 'kontiki pki init' creates one.",
+      "Without its key, the CA is external: import each certificate that the set needs. Commands"
+          + " that need to sign will fail."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  # sign with it here",
+      "  # import the CA with its key, and sign on this host",
       "  kontiki pki import apiserver --authority corp.crt --key corp.key",
-      "  # certificates only: the authority's key stays where it is",
+      "  # external CA: import only certificates, without the CA key",
       "  kontiki pki import store-peer --authority corp.crt",
       "  kontiki pki import store-peer/m1 --certificate m1.crt --key m1.key"
     })
@@ -39,17 +39,16 @@ final class ImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private PkiCommand.Place place = new PkiCommand.Place();
 
-  @Parameters(paramLabel = "SET[/NAME]", description = "A set, or a place in it.")
+  @Parameters(paramLabel = "SET[/NAME]", description = "A certificate set, or a certificate in it.")
   private String what = "";
 
-  @Option(names = "--authority", paramLabel = "FILE", description = "Its certificate, for a set.")
+  @Option(names = "--authority", paramLabel = "FILE", description = "The CA certificate, for SET.")
   private @Nullable Path authority;
 
   @Option(
       names = "--certificate",
       paramLabel = "FILE",
-      description =
-          "The certificate for a place in a set; those between it and the authority" + " after it.")
+      description = "The certificate for SET/NAME, followed by any intermediate CAs.")
   private @Nullable Path certificate;
 
   @Option(names = "--key", paramLabel = "FILE", description = "The private key.")
@@ -68,19 +67,19 @@ final class ImportCommand implements Callable<Integer> {
       new ImportedSet(PkiDirectory.empty(place.path()), set.get()).adopt(own, secret, now);
       out.println(
           what
-              + ": its authority is "
+              + ": imported CA "
               + own.getSubjectX500Principal().getName()
-              + (key == null ? "; its key stays elsewhere, and nothing is signed here" : ""));
+              + (key == null ? "; it is external, so this host cannot sign certificates" : ""));
     } else if (leaf.isPresent() && certificate != null && key != null && authority == null) {
       Holding holding = Holding.read(certificate, key);
       new ImportedSet(PkiDirectory.open(place.path()), leaf.get().set())
           .bring(leaf.get().name(), holding.chain(), holding.key(), now);
       Instant until = holding.chain().getFirst().getNotAfter().toInstant();
-      out.println(what + ": in its place, until " + Options.time(until));
+      out.println(what + ": imported, valid until " + Options.time(until));
     } else {
       throw new ParameterException(
           spec.commandLine(),
-          "give either SET with --authority, or SET/NAME with --certificate and --key");
+          "specify either SET with --authority, or SET/NAME with --certificate and --key");
     }
     return 0;
   }

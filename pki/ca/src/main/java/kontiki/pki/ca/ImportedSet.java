@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set that an operator brings: its authority, with the key or without, and certificates that were
- * signed elsewhere. What does not fit is refused, and nothing is changed then. Any thread.
+ * Imports an operator's CA, with or without its key, and externally signed certificates into a set.
+ * Invalid input is rejected and changes nothing. Thread-safe.
  */
 final class ImportedSet {
   private final PkiDirectory directory;
@@ -27,17 +27,17 @@ final class ImportedSet {
   }
 
   /**
-   * Makes it the authority of the set, which must have none yet, or this very one.
+   * Installs the CA of the set, which must have no CA yet or this same one.
    *
-   * @param key null: it stays elsewhere
-   * @throws PkiException it cannot be the set's authority; says why
+   * @param key null for an external CA
+   * @throws PkiException if it cannot be the set's CA; the message says why
    */
   void adopt(X509Certificate authority, @Nullable PrivateKey key, Instant now) {
     String subject = authority.getSubjectX500Principal().getName();
     Chains.unfitAsAuthority(authority, now)
-        .ifPresent(why -> refuse(subject + " cannot be an authority here: it " + why));
+        .ifPresent(why -> refuse(subject + " cannot be used as a CA: it " + why));
     if (key != null && !Pem.matches(authority, key)) {
-      refuse("the key does not belong to " + subject);
+      refuse("the key does not match " + subject);
     }
     directory.change(() -> {
       requireFree(authority, key);
@@ -56,15 +56,15 @@ final class ImportedSet {
     Path present = directory.authority(set);
     if (Files.exists(present) && !authorities.bundle(set).contains(authority)) {
       refuse(
-          "the set has another authority, which is never replaced: move "
+          "the set already has a different CA: move "
               + present.getParent()
-              + " away to start the set anew");
+              + " away to recreate the set");
     }
     if (key == null && Files.exists(directory.authorityKey(set))) {
       refuse(
-          "the key of the authority is here: move "
+          "the CA key is on this host: move "
               + directory.authorityKey(set)
-              + " to where it is to be kept, and import the certificate again");
+              + " to its external location and import the certificate again");
     }
     for (CertificateSet other : CertificateSet.values()) {
       if (other != set
@@ -72,18 +72,19 @@ final class ImportedSet {
           && authorities.bundle(other).stream()
               .anyMatch(one -> one.getPublicKey().equals(authority.getPublicKey()))) {
         refuse(
-            "this is the authority of the set "
+            "this CA is already used by the set "
                 + other.directory()
-                + " too: each needs its own, or a key that leaks from one hop opens the other");
+                + ": each set needs its own CA, or a key leaked from one gives access to the"
+                + " other");
       }
     }
   }
 
   /**
-   * Puts a certificate and its key in their place.
+   * Installs a certificate and its key.
    *
-   * @param chain the certificate first, then those between it and the authority
-   * @throws PkiException they do not serve there; says why
+   * @param chain the leaf certificate first, then any intermediate CAs
+   * @throws PkiException if they are not valid for this name; the message says why
    */
   void bring(String name, List<X509Certificate> chain, PrivateKey key, Instant now) {
     LeafPlan leaf =
@@ -92,10 +93,10 @@ final class ImportedSet {
                 new PkiException(set.directory() + "/" + name + ": no such name in this set"));
     directory.change(() -> {
       if (!Files.exists(directory.authority(set))) {
-        refuse("the set has no authority yet: import that first, with --authority");
+        refuse("the set has no CA yet: import it first with --authority");
       }
       unfit(leaf, chain, key, now)
-          .ifPresent(why -> refuse("the certificate does not serve as " + name + ": " + why));
+          .ifPresent(why -> refuse("the certificate cannot be used for " + name + ": " + why));
       StringBuilder text = new StringBuilder();
       chain.forEach(one -> text.append(Pem.encode(one)));
       PkiFiles.writePrivate(directory.key(set, name), Pem.encode(key));
@@ -112,14 +113,15 @@ final class ImportedSet {
     }
     List<X509Certificate> trusted = authorities.bundle(set);
     return Chains.unfit(own, key, leaf, now)
-        .or(() -> Chains.broken(chain, trusted, now).map(why -> "not signed for this set: " + why));
+        .or(() ->
+            Chains.broken(chain, trusted, now).map(why -> "not signed by this set's CA: " + why));
   }
 
   /**
-   * Where the authority's key is elsewhere, nothing can be issued here: all that a cluster needs
-   * must have been brought.
+   * Checks that all certificates that the cluster needs were imported, since an external CA cannot
+   * issue them on this host.
    *
-   * @throws PkiException names what is missing or does not serve any more
+   * @throws PkiException listing the missing or invalid certificates
    */
   void requireWhole(List<LeafPlan> leaves, Instant now) throws IOException {
     List<String> missing = new ArrayList<>();
@@ -130,9 +132,9 @@ final class ImportedSet {
     }
     if (!missing.isEmpty()) {
       refuse(
-          "the key of the authority is kept elsewhere, and these must come from there: "
+          "the CA is external and must issue these certificates: "
               + String.join(", ", missing)
-              + ": bring each with `kontiki pki import "
+              + ": import each with `kontiki pki import "
               + set.directory()
               + "/NAME --certificate FILE --key FILE`");
     }

@@ -23,10 +23,10 @@ import picocli.CommandLine.Spec;
     name = "inspect",
     mixinStandardHelpOptions = true,
     description = {
-      "Say in plain words what a file holds: whose certificate, signed by whom, until when, for"
-          + " what, which of the sets below --dir it belongs to, and what is wrong with it.",
-      "Takes certificates, chains, requests, lists of revoked certificates and keys, as PEM, DER,"
-          + " PKCS #7 or PKCS #12, and kubeconfigs."
+      "Describe a certificate file: subject, issuer, validity, usage, the set in --dir that it"
+          + " belongs to, and any problems.",
+      "Reads certificates, chains, CSRs, CRLs and keys in PEM, DER, PKCS #7 or PKCS #12 format, and"
+          + " kubeconfigs."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -41,7 +41,7 @@ final class InspectCommand implements Callable<Integer> {
   @Mixin private PkiCommand.Place place = new PkiCommand.Place();
   @Mixin private Passphrase passphrase = new Passphrase();
 
-  @Parameters(paramLabel = "FILE", arity = "1..*", description = "What to look at.")
+  @Parameters(paramLabel = "FILE", arity = "1..*", description = "Files to inspect.")
   private List<Path> files = List.of();
 
   @Override
@@ -82,7 +82,7 @@ final class InspectCommand implements Callable<Integer> {
     }
     Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
     if (mode.contains(PosixFilePermission.OTHERS_READ) && text.contains("PRIVATE KEY-----")) {
-      out.println("warning: everybody on this machine can read the key: chmod 600 " + file);
+      out.println("warning: the private key is world-readable: chmod 600 " + file);
     }
   }
 

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Set;
 import kontiki.pki.ca.CertificateRequest.NameKind;
 
-/** Says in plain words what a file holds, line by line. One use, one thread. */
+/**
+ * Builds the text that describes the certificates, CSRs, CRLs and keys in a file. Single-use; not
+ * thread-safe.
+ */
 final class Inspection {
   private static final int MOST_REVOKED = 20;
 
@@ -25,7 +28,7 @@ final class Inspection {
     this.words = new CertificateWords(sets, now);
   }
 
-  /** The lines about everything in a file. */
+  /** Returns the report for a whole file. */
   static List<String> of(Contents contents, KnownSets sets, Instant now) {
     Inspection inspection = new Inspection(sets, now);
     inspection.addChain(contents.certificates());
@@ -36,12 +39,12 @@ final class Inspection {
       inspection.lines.add("a public key: " + CertificateWords.key(key));
     }
     if (contents.hasEncryptedKey()) {
-      inspection.lines.add("an encrypted private key: `openssl pkey` opens it");
+      inspection.lines.add("an encrypted private key: decrypt it with `openssl pkey`");
     }
     return List.copyOf(inspection.lines);
   }
 
-  /** The lines about a chain that a server shows. */
+  /** Returns the report for a chain presented by a server. */
   static List<String> ofChain(List<X509Certificate> chain, KnownSets sets, Instant now) {
     Inspection inspection = new Inspection(sets, now);
     inspection.addChain(chain);
@@ -57,13 +60,13 @@ final class Inspection {
       words.warnings(one).forEach(this::warn);
       boolean last = i + 1 == chain.size();
       if (!last && !Chains.isAuthority(one) && !Chains.signedBy(one, chain.get(i + 1))) {
-        warn("the next certificate has not signed it: servers send a chain in its order");
+        warn("it is not signed by the next certificate: a server must send its chain in order");
       }
     }
   }
 
   private void add(CertificateRequest request) {
-    lines.add("a request for a certificate");
+    lines.add("a certificate signing request");
     lines.add(CertificateWords.fact("whose", Holder.of(request).toString()));
     for (NameKind kind : Set.copyOf(request.nameKinds()).stream().sorted().toList()) {
       lines.add(CertificateWords.fact("names", String.join(", ", request.names(kind))));
@@ -74,8 +77,8 @@ final class Inspection {
   private void add(X509CRL list) {
     Set<? extends X509CRLEntry> revoked =
         list.getRevokedCertificates() == null ? Set.of() : list.getRevokedCertificates();
-    lines.add("a list of revoked certificates: " + revoked.size());
-    lines.add(CertificateWords.fact("signed by", list.getIssuerX500Principal().getName()));
+    lines.add("a certificate revocation list, entries: " + revoked.size());
+    lines.add(CertificateWords.fact("issuer", list.getIssuerX500Principal().getName()));
     lines.add(CertificateWords.fact("made", Options.time(list.getThisUpdate().toInstant())));
     revoked.stream()
         .sorted(Comparator.comparing(X509CRLEntry::getRevocationDate).reversed())
@@ -97,10 +100,10 @@ final class Inspection {
         .map(set -> set.getKey().directory())
         .findFirst()
         .ifPresentOrElse(
-            set -> lines.add(CertificateWords.fact("our set", set)),
+            set -> lines.add(CertificateWords.fact("set", set)),
             () -> {
               if (!sets.sets().isEmpty()) {
-                warn("no authority of ours has signed it: it counts for none of our sets");
+                warn("it is not signed by a CA of this cluster, so it applies to no set");
               }
             });
   }
@@ -109,7 +112,7 @@ final class Inspection {
     lines.add("a private key: " + CertificateWords.key(key));
     if (!contents.certificates().isEmpty()
         && contents.certificates().stream().noneMatch(one -> Pem.matches(one, key))) {
-      warn("it belongs to none of the certificates here");
+      warn("it does not match any certificate in this file");
     }
   }
 

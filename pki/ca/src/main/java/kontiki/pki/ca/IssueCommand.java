@@ -25,17 +25,17 @@ import picocli.CommandLine.Spec;
     name = "issue",
     mixinStandardHelpOptions = true,
     description = {
-      "Issue a certificate of a set for somebody else.",
-      "Certificate and key are written where you say, and the key nowhere else. The authority keeps"
-          + " a copy of the certificate, so that 'kontiki pki revoke SET/NAME' finds it."
+      "Issue a certificate for a user or an external program.",
+      "The certificate and key are written to --out, and the key is stored nowhere else. A copy of"
+          + " the certificate is kept so that 'kontiki pki revoke SET/NAME' can find it."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  # a person, who may do what the cluster's roles permit the group, for 30 days",
+      "  # a user with the RBAC permissions of a group, valid for 30 days",
       "  kontiki pki issue apiserver alice --group developers --life 30d",
-      "  # a program that reads the store",
+      "  # a program that reads the datastore",
       "  kontiki pki issue store-client reporter --out /etc/reporter",
-      "  # a server between nodes, whose key stays where it was made",
+      "  # a node-to-node server, from a CSR so that its key never leaves its host",
       "  kontiki pki issue node cache --san c.example.com,10.0.0.9 --request cache.csr"
     })
 final class IssueCommand implements Callable<Integer> {
@@ -46,24 +46,27 @@ final class IssueCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "SET",
       converter = Options.SetName.class,
-      description = "Whose authority signs: as 'kontiki pki list' shows the sets.")
+      description = "The set whose CA signs, as shown by 'kontiki pki list'.")
   private CertificateSet set = CertificateSet.API_SERVER;
 
-  @Parameters(index = "1", paramLabel = "NAME", description = "The user that servers will see.")
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      description = "User name (the certificate's common name).")
   private String name = "";
 
   @Option(
       names = "--group",
       split = ",",
       paramLabel = "GROUP",
-      description = "Groups that servers will see.")
+      description = "Groups (the certificate's organizations).")
   private String[] groups = {};
 
   @Option(
       names = "--san",
       split = ",",
       paramLabel = "SAN",
-      description = "DNS names and addresses, for a server.")
+      description = "DNS names and IP addresses, for a server certificate.")
   private String[] sans = {};
 
   @Option(
@@ -71,29 +74,28 @@ final class IssueCommand implements Callable<Integer> {
       paramLabel = "USE",
       converter = Options.UseName.class,
       description =
-          "client, server or peer, which is both (default: client without --san, peer with it in"
-              + " the sets store-peer and node, else server).")
+          "client, server or peer (both). Default: client without --san; with --san, peer in the"
+              + " sets store-peer and node, otherwise server.")
   private LeafPlan.@Nullable Use use;
 
   @Option(
       names = "--life",
       paramLabel = "TIME",
       converter = Options.Life.class,
-      description = "How long it is valid: 12h, 30d (default: a year).")
+      description = "Validity period, such as 12h or 30d (default: 1y).")
   private Duration life = CertificateAuthority.LEAF_LIFE;
 
   @Option(
       names = "--request",
       paramLabel = "FILE",
       description =
-          "Issue it for the key of this request (openssl req -new); what else it asks"
-              + " for does not count.")
+          "Use the public key of this CSR (openssl req -new); its other fields are ignored.")
   private @Nullable Path request;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Where NAME.crt and NAME.key are written (default: here).")
+      description = "Directory for NAME.crt and NAME.key (default: the current directory).")
   private Path out = Path.of("");
 
   @Override
@@ -116,7 +118,7 @@ final class IssueCommand implements Callable<Integer> {
     PkiFiles.writePublic(certificateFile, Pem.encode(issued));
     PrintWriter text = spec.commandLine().getOut();
     text.printf(
-        "%s%s: %s, as a %s of the set %s until %s%n",
+        "%s%s: %s, %s certificate of the set %s, valid until %s%n",
         certificateFile,
         asked == null ? ", " + keyFile : "",
         Holder.of(issued),
@@ -124,7 +126,9 @@ final class IssueCommand implements Callable<Integer> {
         set.directory(),
         Options.time(issued.getNotAfter().toInstant()));
     if (leaf.groups().contains("system:masters")) {
-      text.println("warning: no role limits the group system:masters, and none can be taken away");
+      text.println(
+          "warning: the group system:masters bypasses RBAC, so its permissions cannot be"
+              + " restricted");
     }
     return 0;
   }
@@ -133,7 +137,7 @@ final class IssueCommand implements Callable<Integer> {
     return directory.change(() -> {
       CertificateAuthority authority = new Authorities(directory).present(set, now);
       X509Certificate issued = authority.issue(leaf, key, life, now);
-      // Kept before anybody has it: what is given away can always be taken back.
+      // Save the copy before handing out the certificate, so that it can always be revoked.
       new IssuedCertificates(directory).keep(set, issued, now);
       return issued;
     });
@@ -146,7 +150,8 @@ final class IssueCommand implements Callable<Integer> {
     }
     if (chosen.server && sans.length == 0) {
       throw new ParameterException(
-          spec.commandLine(), "a server is known by its names and addresses: give them with --san");
+          spec.commandLine(),
+          "a server certificate needs DNS names or IP addresses: specify them with --san");
     }
     return new LeafPlan(
         set, IssuedCertificates.fileName(name), name, List.of(groups), chosen, List.of(sans));
@@ -162,7 +167,7 @@ final class IssueCommand implements Callable<Integer> {
     };
   }
 
-  /** People take theirs to tools of their own, some of which read RSA keys alone. */
+  /** Users get RSA keys, because some client tools support no other type. */
   private static KeyPair newKeys(LeafPlan leaf) {
     return leaf.set() == CertificateSet.API_SERVER && leaf.use() == LeafPlan.Use.CLIENT
         ? CertificateAuthority.newRsaKeys()

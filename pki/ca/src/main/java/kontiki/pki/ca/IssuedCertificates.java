@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What was issued for others, who took certificate and key away: a copy of each certificate, never
- * of a key, in {@code SET/issued}. By it they are listed, and revoked when their holder is not
- * there to show them. What has ended is forgotten. Changes are made under the directory's lock.
+ * Keeps a copy of each certificate issued to a user or external program, never its key, in {@code
+ * SET/issued}. The copies allow listing and revoking certificates without the original files.
+ * Expired copies are deleted. Changes are made under the directory lock.
  */
 final class IssuedCertificates {
   private static final String ENDING = ".crt";
@@ -27,7 +27,7 @@ final class IssuedCertificates {
     return directory.root().resolve(set.directory()).resolve("issued");
   }
 
-  /** A name as that of a file: whatever else it holds becomes an underscore. */
+  /** Converts a name to a file name, replacing unsafe characters with underscores. */
   static String fileName(String name) {
     return name.replaceAll("[^A-Za-z0-9._@:-]|^\\.", "_");
   }
@@ -45,7 +45,7 @@ final class IssuedCertificates {
         folder(set).resolve(name + "-" + serial + ENDING), Pem.encode(certificate));
   }
 
-  /** Every one that has not ended, by name. */
+  /** Returns the unexpired certificates, sorted by name. */
   List<X509Certificate> all(CertificateSet set, Instant now) throws IOException {
     List<X509Certificate> all = new ArrayList<>();
     for (Path file : files(set)) {

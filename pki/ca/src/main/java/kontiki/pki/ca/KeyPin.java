@@ -6,26 +6,29 @@ import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 
 /**
- * What people compare a public key by (RFC 7469): {@code sha256:} and the hash of its
- * SubjectPublicKeyInfo in hexadecimal digits. Stateless.
+ * Public key pins (RFC 7469) for comparing keys: {@code sha256:} followed by the hex-encoded hash
+ * of the SubjectPublicKeyInfo. Stateless.
  */
 public final class KeyPin {
   private static final String PREFIX = "sha256:";
 
   private KeyPin() {}
 
-  /** The pin of a certificate's key; it stays when the certificate is renewed with the same key. */
+  /**
+   * Returns the pin of a certificate's key. It does not change if the certificate is renewed with
+   * the same key.
+   */
   public static String of(X509Certificate certificate) {
     try {
       byte[] hash =
           MessageDigest.getInstance("SHA-256").digest(certificate.getPublicKey().getEncoded());
       return PREFIX + HexFormat.of().formatHex(hash);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JDK has no SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 
-  /** Whether a text has the form of a pin. */
+  /** Returns whether the text has the format of a pin. */
   public static boolean isOne(String text) {
     return text.matches(PREFIX + "[0-9a-fA-F]{64}");
   }

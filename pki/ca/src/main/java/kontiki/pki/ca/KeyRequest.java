@@ -15,8 +15,8 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.pkcs.PKCS10CertificationRequestBuilder;
 
 /**
- * A new key, and the request for a certificate for it (PKCS #10, RFC 2986). Only the request is to
- * leave the machine. Immutable.
+ * A new private key and a CSR for it (PKCS #10, RFC 2986). Only the CSR should leave the host.
+ * Immutable.
  */
 public final class KeyRequest {
   private final KeyPair keys;
@@ -28,11 +28,11 @@ public final class KeyRequest {
   }
 
   /**
-   * Makes both.
+   * Generates a key and its CSR.
    *
-   * @param commonName the user that servers will see
-   * @param organization the group that they will see; empty for none
-   * @param hosts DNS names and addresses of a server; empty for a client
+   * @param commonName the user name
+   * @param organization the group; empty for none
+   * @param hosts the DNS names and IP addresses of a server; empty for a client
    */
   public static KeyRequest of(String commonName, String organization, List<String> hosts) {
     KeyPair keys = CertificateAuthority.newKeys();
@@ -59,21 +59,21 @@ public final class KeyRequest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (OperatorCreationException e) {
-      throw new PkiException("cannot sign a request: " + e.getMessage(), e);
+      throw new PkiException("cannot sign the CSR: " + e.getMessage(), e);
     }
   }
 
-  /** The request: a block CERTIFICATE REQUEST. */
+  /** Returns the CSR as a PEM block of type CERTIFICATE REQUEST. */
   public String pem() {
     return pem;
   }
 
-  /** The private key. */
+  /** Returns the private key as PEM. */
   String key() {
     return CertificateAuthority.encode(keys);
   }
 
-  /** Whether a certificate is for this key. */
+  /** Returns whether the certificate is for this key. */
   boolean isFor(X509Certificate certificate) {
     return certificate.getPublicKey().equals(keys.getPublic());
   }

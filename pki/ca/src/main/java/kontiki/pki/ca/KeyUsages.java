@@ -9,13 +9,13 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 
 /**
- * What a key may be used for.
+ * The key usages and extended key usages of a certificate.
  *
- * @param bits of {@link KeyUsage}; 0 for no such extension
- * @param purposes may be empty: for no such extension
+ * @param bits the {@link KeyUsage} bits; 0 omits the extension
+ * @param purposes the extended key usages; empty omits the extension
  */
 record KeyUsages(int bits, List<KeyPurposeId> purposes) {
-  /** Kubernetes' words for them (certificates.k8s.io/v1, KeyUsage). */
+  /** Keyed by the Kubernetes usage names (certificates.k8s.io/v1, KeyUsage). */
   private static final Map<String, Integer> BITS =
       Map.ofEntries(
           Map.entry("signing", KeyUsage.digitalSignature),
@@ -44,7 +44,9 @@ record KeyUsages(int bits, List<KeyPurposeId> purposes) {
           Map.entry("ocsp signing", KeyPurposeId.id_kp_OCSPSigning));
 
   /**
-   * @throws PkiException for a word that is none of them
+   * Parses Kubernetes usage names.
+   *
+   * @throws PkiException if a name is unknown
    */
   static KeyUsages of(Collection<String> words) {
     int bits = 0;
@@ -55,7 +57,7 @@ record KeyUsages(int bits, List<KeyPurposeId> purposes) {
       } else if (PURPOSES.containsKey(word)) {
         purposes.add(PURPOSES.get(word));
       } else {
-        throw new PkiException("the usage \"" + word + "\" is not known here");
+        throw new PkiException("unknown key usage \"" + word + "\"");
       }
     }
     return new KeyUsages(bits, purposes);

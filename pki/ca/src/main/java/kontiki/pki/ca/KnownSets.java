@@ -12,20 +12,20 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What the sets of a directory trust, to compare certificates with. Immutable.
+ * The CAs and CRLs of each set in a PKI directory, for checking certificates against. Immutable.
  *
- * @param sets those that have an authority
+ * @param sets the sets that have a CA
  */
 record KnownSets(Map<CertificateSet, Trust> sets) {
   static final KnownSets NONE = new KnownSets(Map.of());
 
-  /** The authorities of a set, and what they have revoked. */
+  /** The CA certificates and CRLs of one set. */
   record Trust(List<X509Certificate> authorities, List<X509CRL> revocations) {}
 
   /**
-   * Reads them.
+   * Loads the CAs and CRLs of a directory.
    *
-   * @throws PkiException one of the files cannot be read
+   * @throws PkiException if a file cannot be parsed
    */
   static KnownSets of(PkiDirectory directory) throws IOException {
     Map<CertificateSet, Trust> sets = new EnumMap<>(CertificateSet.class);
@@ -38,7 +38,7 @@ record KnownSets(Map<CertificateSet, Trust> sets) {
     return new KnownSets(sets);
   }
 
-  /** The set whose authority has signed it, or is it. */
+  /** Returns the set whose CA signed the certificate, or whose CA it is. */
   Optional<CertificateSet> signerOf(X509Certificate certificate) {
     return sets.entrySet().stream()
         .filter(one ->
@@ -48,19 +48,16 @@ record KnownSets(Map<CertificateSet, Trust> sets) {
         .findFirst();
   }
 
-  /** When it was revoked by an authority of these. */
+  /** Returns when one of these CAs revoked the certificate; empty if none did. */
   Optional<Instant> revoked(X509Certificate certificate) {
     return sets.values().stream()
         .flatMap(trust -> Revocations.revoked(trust.revocations, certificate).stream())
         .findFirst();
   }
 
-  /**
-   * Why a set does not trust a chain; empty if it does. What the certificate is for is not looked
-   * at.
-   */
+  /** Returns why a set does not trust a chain; empty if it does. Key usages are not checked. */
   Optional<String> refusal(CertificateSet set, List<X509Certificate> chain, Instant now) {
-    Trust trust = Objects.requireNonNull(sets.get(set), "a set that is not there");
+    Trust trust = Objects.requireNonNull(sets.get(set), "unknown certificate set");
     X509Certificate own = chain.getFirst();
     if (Chains.broken(chain, trust.authorities, own.getNotAfter().toInstant()).isPresent()) {
       boolean sameName =
@@ -69,9 +66,9 @@ record KnownSets(Map<CertificateSet, Trust> sets) {
                   one.getSubjectX500Principal().equals(chain.getLast().getIssuerX500Principal()));
       return Optional.of(
           sameName
-              ? "its authority has this name, but another key: it is of another cluster, or from"
-                  + " before the authority was replaced"
-              : "its authority is another");
+              ? "its CA has the same name but a different key: it is from another cluster, or from"
+                    + " before a CA rotation"
+              : "it is signed by a different CA");
     }
     for (X509Certificate one : chain) {
       Optional<Instant> revoked = Revocations.revoked(trust.revocations, one);

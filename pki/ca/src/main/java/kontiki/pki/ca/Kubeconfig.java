@@ -14,22 +14,22 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 
-/** The certificates of a kubeconfig, and how one is written. Immutable. */
+/** Extracts the certificates and keys from a kubeconfig, and generates kubeconfigs. Immutable. */
 record Kubeconfig(List<Part> parts) {
   /**
-   * A cluster or a user.
+   * A cluster or user entry.
    *
-   * @param title what it is, for people
+   * @param title the heading to display
    * @param pem its certificates and keys; empty if it has none
    */
   record Part(String title, String pem) {}
 
   /**
-   * Reads one.
+   * Parses a kubeconfig.
    *
-   * @param directory what its paths are relative to
-   * @return empty if the text is none
-   * @throws PkiException a file that it names cannot be read, or what should be base64 is not
+   * @param directory the base for relative paths
+   * @return empty if the text is not a kubeconfig
+   * @throws PkiException if a referenced file cannot be read, or a data field is not base64
    */
   static Optional<Kubeconfig> parse(String text, Path directory) {
     Object tree;
@@ -61,9 +61,9 @@ record Kubeconfig(List<Part> parts) {
 
   private static String other(Map<?, ?> user) {
     if (user.containsKey("token") || user.containsKey("tokenFile")) {
-      return ", by a token";
+      return ", authenticates with a token";
     }
-    return user.containsKey("exec") ? ", by a command that is run for it" : "";
+    return user.containsKey("exec") ? ", authenticates with an exec plugin" : "";
   }
 
   private static List<Map<?, ?>> entries(@Nullable Object section) {
@@ -88,13 +88,14 @@ record Kubeconfig(List<Part> parts) {
       try {
         return PkiFiles.read(directory.resolve(path)) + "\n";
       } catch (IOException e) {
-        throw new PkiException("the kubeconfig names " + PkiFiles.explain(e), e);
+        throw new PkiException(
+            "cannot read a file referenced by the kubeconfig: " + PkiFiles.explain(e), e);
       }
     }
     return "";
   }
 
-  /** One with a cluster, a user and a context, and all certificates inside. */
+  /** Generates a kubeconfig with one cluster, user and context, and embedded certificates. */
   static String write(
       String name, String server, String authority, String certificate, String key) {
     Map<String, Object> document = new LinkedHashMap<>();

@@ -9,14 +9,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One certificate that a set needs: its file name, its subject, what it may be used for and what it
- * must be valid for.
+ * Specifies one leaf certificate of a set: its file name, subject, usage and SANs.
  *
- * @param name the file name below the set, without its ending
- * @param commonName the user name that servers see in a client certificate
- * @param groups the groups that servers see: its organizations
- * @param use what the extended key usage allows
- * @param sans DNS names and IP addresses; empty in a pure client certificate
+ * @param name the file name in the set's directory, without extension
+ * @param commonName the user name of a client certificate
+ * @param groups the groups, encoded as organizations
+ * @param use the extended key usage
+ * @param sans DNS names and IP addresses; empty for a client-only certificate
  */
 record LeafPlan(
     CertificateSet set,
@@ -32,7 +31,7 @@ record LeafPlan(
     sans = List.copyOf(sans);
   }
 
-  /** Extended key usages: exactly what the holder does, never more. */
+  /** The extended key usages. A certificate gets only those that it needs. */
   enum Use {
     SERVER(true, false, "server"),
     CLIENT(false, true, "client"),
@@ -53,7 +52,7 @@ record LeafPlan(
     }
   }
 
-  /** For a new certificate of this name. */
+  /** Generates a key pair for the certificate with this name. */
   static KeyPair newKeys(CertificateSet set, String name) {
     return isForPeople(set, name)
         ? CertificateAuthority.newRsaKeys()
@@ -61,15 +60,15 @@ record LeafPlan(
   }
 
   /**
-   * Whether people take it to tools of their own. Some of these, as fabric8's client for the JVM,
-   * read RSA keys alone unless they are given another library. On a busy machine such a key takes
-   * seconds.
+   * Returns whether users load this certificate into their own tools. Some tools, such as the
+   * fabric8 client, read only RSA keys unless an extra library is installed. Generating an RSA key
+   * takes seconds on a busy host.
    */
   static boolean isForPeople(CertificateSet set, String name) {
     return set == CertificateSet.API_SERVER && name.equals("admin");
   }
 
-  /** Every leaf of a cluster, in the order in which they are issued. */
+  /** Returns the specs of all leaf certificates of a cluster, in issuing order. */
   static List<LeafPlan> of(ClusterPlan plan) {
     List<LeafPlan> leaves = new ArrayList<>();
     for (ClusterPlan.Member member : plan.members()) {
@@ -92,7 +91,10 @@ record LeafPlan(
     return leaves;
   }
 
-  /** What belongs in a place, whoever else is in the cluster; empty if nothing can. */
+  /**
+   * Returns the spec for a name, independent of the rest of the cluster; empty if the set cannot
+   * have that name.
+   */
   static Optional<LeafPlan> at(CertificateSet set, String name) {
     String node = name.endsWith("-client") ? name.substring(0, name.length() - 7) : name;
     ClusterPlan plan =
@@ -105,7 +107,10 @@ record LeafPlan(
     return of(plan).stream().filter(leaf -> leaf.set == set && leaf.name.equals(name)).findFirst();
   }
 
-  /** What a leaf is for, by its place alone: the plan it was issued under may be gone. */
+  /**
+   * Derives the usage from the set and name only, since the original cluster plan may be
+   * unavailable.
+   */
   static Use use(CertificateSet set, String name) {
     return switch (set) {
       case STORE_PEER, NODE -> Use.PEER;
@@ -116,7 +121,7 @@ record LeafPlan(
     };
   }
 
-  /** The leaves that a set has in every cluster. */
+  /** Returns the names of the leaf certificates that a set has in every cluster. */
   static List<String> alwaysThere(CertificateSet set) {
     return switch (set) {
       case STORE_PEER -> List.of();
@@ -164,7 +169,10 @@ record LeafPlan(
         .toList();
   }
 
-  /** A member called {@code kv} or a node called {@code apiserver} would take another's file. */
+  /**
+   * Rejects file name collisions, such as a member named {@code kv} or a node named {@code
+   * apiserver}.
+   */
   private static void checkNames(List<LeafPlan> leaves) {
     Map<String, LeafPlan> files = new LinkedHashMap<>();
     for (LeafPlan leaf : leaves) {
@@ -175,7 +183,7 @@ record LeafPlan(
                 + leaf.name
                 + "' is taken in the set "
                 + leaf.set.directory()
-                + ": give the member or node another name");
+                + ": rename the member or node");
       }
     }
   }

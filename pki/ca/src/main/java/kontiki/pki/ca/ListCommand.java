@@ -24,14 +24,14 @@ import picocli.CommandLine.Spec;
     name = "list",
     mixinStandardHelpOptions = true,
     description = {
-      "Show every certificate: when it expires, and whose it is.",
-      "In a cluster of several machines it shows those of the others too.",
-      "With --warn the exit code is 3 if one ends within that time, or has ended: for an alarm."
+      "List all certificates with their expiry times and CAs.",
+      "In a multi-machine cluster, the certificates of the other hosts are listed too.",
+      "With --warn, exit with code 3 if a certificate has expired or expires within that time."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki pki list --dir pki",
-      "  kontiki pki list --warn 30d >/dev/null || echo 'look at the certificates'",
+      "  kontiki pki list --warn 30d >/dev/null || echo 'check the certificates'",
       "  kontiki pki list -o json"
     })
 final class ListCommand implements Callable<Integer> {
@@ -45,7 +45,7 @@ final class ListCommand implements Callable<Integer> {
       names = "--warn",
       paramLabel = "TIME",
       converter = Options.Life.class,
-      description = "Alarm this long before an end, as in 30d; says what it is about on stderr.")
+      description = "Warn on stderr about certificates that expire within this time, such as 30d.")
   private @Nullable Duration ahead;
 
   @Option(
@@ -57,7 +57,8 @@ final class ListCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (output != null && !output.equals("json")) {
-      throw new ParameterException(spec.commandLine(), "-o takes json only, not '" + output + "'");
+      throw new ParameterException(
+          spec.commandLine(), "-o supports only json, not '" + output + "'");
     }
     Instant now = InstantSource.system().instant();
     PkiDirectory directory = PkiDirectory.open(place.path());
@@ -67,7 +68,7 @@ final class ListCommand implements Callable<Integer> {
     try {
       others = parent.followers().ends(directory);
     } catch (IOException away) {
-      alarms.add("the certificates of other machines are not known: " + away.getMessage());
+      alarms.add("cannot list the certificates of other hosts: " + away.getMessage());
     }
     PrintWriter out = spec.commandLine().getOut();
     if (output == null) {

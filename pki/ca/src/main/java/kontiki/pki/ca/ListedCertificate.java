@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One certificate that a directory knows of. Immutable.
+ * One certificate in the listing of a PKI directory. Immutable.
  *
- * @param name that of its file, or the user of one that was issued for others
- * @param certificate empty if there is only a key
- * @param revoked when, if it was
+ * @param name the file name, or the user name for a certificate from {@code kontiki pki issue}
+ * @param certificate empty if only the key exists
+ * @param revoked the revocation time, if revoked
  */
 record ListedCertificate(
     CertificateSet set,
@@ -25,17 +25,17 @@ record ListedCertificate(
     Optional<X509Certificate> certificate,
     Optional<Instant> revoked) {
 
-  /** Who has it. */
+  /** The kind of certificate. */
   enum Kind {
-    /** The set's own. */
+    /** The set's CA. */
     AUTHORITY,
-    /** A part of the cluster. */
+    /** The certificate of a cluster component. */
     CERTIFICATE,
-    /** Somebody who took it away. */
+    /** A certificate issued to a user or an external program. */
     ISSUED
   }
 
-  /** Every one, by set; the authority of each first. */
+  /** Lists all certificates by set, with each set's CA first. */
   static List<ListedCertificate> of(PkiDirectory directory, Instant now) throws IOException {
     List<ListedCertificate> all = new ArrayList<>();
     for (CertificateSet set : CertificateSet.values()) {
@@ -74,8 +74,8 @@ record ListedCertificate(
   }
 
   /**
-   * Why somebody should do something about it; empty if it serves for some time yet. One that was
-   * taken back from others is as it should be.
+   * Returns why the certificate needs attention; empty if it stays valid for the given period. A
+   * revoked certificate of a user or external program needs none.
    */
   Optional<String> alarm(Duration ahead, Instant now) {
     if (kind == Kind.ISSUED && revoked.isPresent()) {
@@ -90,13 +90,13 @@ record ListedCertificate(
         : alarm(until, ahead, now);
   }
 
-  /** The same of one of which nothing but its end is known. */
+  /** Returns the warning for a certificate of which only the expiry time is known. */
   static Optional<String> alarm(Instant until, Duration ahead, Instant now) {
     if (until.isBefore(now)) {
       return Optional.of("expired on " + Options.time(until));
     }
     return until.isBefore(now.plus(ahead))
-        ? Optional.of("ends on " + Options.time(until))
+        ? Optional.of("expires on " + Options.time(until))
         : Optional.empty();
   }
 }

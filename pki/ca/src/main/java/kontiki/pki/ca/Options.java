@@ -12,19 +12,19 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** How the words of the PKI commands are read, and times written. Stateless. */
+/** Argument converters and time formatting for the PKI commands. Stateless. */
 final class Options {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("MMM dd, yyyy HH:mm 'UTC'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private Options() {}
 
-  /** A time as people read it, to the minute. */
+  /** Formats a time for display, to the minute. */
   static String time(Instant time) {
     return TIME.format(time);
   }
 
-  /** Reads the name of a set. */
+  /** Parses the name of a certificate set. */
   static final class SetName implements ITypeConverter<CertificateSet> {
     @Override
     public CertificateSet convert(String text) {
@@ -33,14 +33,14 @@ final class Options {
               new TypeConversionException(
                   "'"
                       + text
-                      + "' is none of "
+                      + "' is not one of "
                       + Arrays.stream(CertificateSet.values())
                           .map(CertificateSet::directory)
                           .collect(Collectors.joining(", "))));
     }
   }
 
-  /** Reads what a certificate is for. */
+  /** Parses a certificate usage. */
   static final class UseName implements ITypeConverter<LeafPlan.Use> {
     @Override
     public LeafPlan.Use convert(String text) {
@@ -49,12 +49,12 @@ final class Options {
         case "server" -> LeafPlan.Use.SERVER;
         case "peer" -> LeafPlan.Use.PEER;
         default ->
-            throw new TypeConversionException("'" + text + "' is none of client, server, peer");
+            throw new TypeConversionException("'" + text + "' is not one of client, server, peer");
       };
     }
   }
 
-  /** Reads 90m, 12h, 30d, 2w, 1y. */
+  /** Parses durations such as 90m, 12h, 30d, 2w and 1y. */
   static final class Life implements ITypeConverter<Duration> {
     private static final Pattern FORM = Pattern.compile("(\\d{1,6})([mhdwy])");
 
@@ -62,7 +62,8 @@ final class Options {
     public Duration convert(String text) {
       Matcher parts = FORM.matcher(text);
       if (!parts.matches()) {
-        throw new TypeConversionException("'" + text + "' is not a time such as 12h, 30d or 1y");
+        throw new TypeConversionException(
+            "'" + text + "' is not a duration such as 12h, 30d or 1y");
       }
       long number = Long.parseLong(parts.group(1));
       return switch (parts.group(2)) {

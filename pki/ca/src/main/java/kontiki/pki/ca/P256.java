@@ -26,9 +26,9 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.bc.BcECContentSignerBuilder;
 
 /**
- * New keys of P-256 and what they sign, done by Bouncy Castle. The JDK's own first computes a table
- * of the curve, and a member that has just started waits longer for that than for all the rest of
- * its certificates. Any thread.
+ * Generates P-256 keys and signs with them, using Bouncy Castle. The JDK's implementation first
+ * precomputes a table for the curve, which at member startup takes longer than all other
+ * certificate work. Thread-safe.
  */
 final class P256 {
   private static final String NAME = "secp256r1";
@@ -41,7 +41,7 @@ final class P256 {
 
   private P256() {}
 
-  /** The keys are those of the JDK. */
+  /** Generates a key pair and converts it to JDK key objects. */
   static KeyPair newKeys(SecureRandom random) throws GeneralSecurityException {
     ECKeyPairGenerator generator = new ECKeyPairGenerator();
     generator.init(new ECKeyGenerationParameters(CURVE, random));
@@ -59,12 +59,12 @@ final class P256 {
         keys.generatePrivate(new ECPrivateKeySpec(secret, curve)));
   }
 
-  /** True for keys that {@link #signer} takes. */
+  /** Returns whether {@link #signer} supports the key. */
   static boolean isCurveOf(ECPrivateKey key) {
     return key.getParams().getOrder().equals(CURVE.getN());
   }
 
-  /** ECDSA with SHA-256. */
+  /** Returns a signer for ECDSA with SHA-256. */
   static ContentSigner signer(ECPrivateKey key, SecureRandom random)
       throws OperatorCreationException {
     return new BcECContentSignerBuilder(SIGNATURE, DIGEST)

@@ -9,35 +9,33 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The passphrase of a PKCS #12 file: the first line of a file, or what somebody types at a
- * terminal. Never an argument, which everybody on the machine could read.
+ * Reads the passphrase of a PKCS #12 file from the first line of a file, or from the terminal. It
+ * is never a command-line argument, which any user of the host could read.
  */
 final class Passphrase {
   @Option(
       names = "--passphrase-file",
       paramLabel = "FILE",
-      description =
-          "File whose first line is the passphrase of the PKCS #12 file (default: it is asked"
-              + " for).")
+      description = "File whose first line is the PKCS #12 passphrase (default: prompt for it).")
   private @Nullable Path file;
 
-  /** One that opens what is there. */
+  /** Reads the passphrase of an existing file. */
   char[] present(String what) {
-    return file == null ? typed("Passphrase of " + what + ": ") : ofFile(file);
+    return file == null ? typed("Passphrase for " + what + ": ") : ofFile(file);
   }
 
-  /** One that is to be remembered: it is typed twice, and cannot be empty. */
+  /** Reads a new passphrase, which must not be empty. At a terminal it is entered twice. */
   char[] chosen(String what) {
     char[] first = present(what);
     if (first.length == 0) {
-      throw new PkiException("the passphrase is empty: everybody could read the key");
+      throw new PkiException("the passphrase is empty, which would leave the key unprotected");
     }
     TextFiles.passphraseProblem(first)
         .ifPresent(problem -> {
           throw new PkiException(problem);
         });
-    if (file == null && !Arrays.equals(first, typed("The same again: "))) {
-      throw new PkiException("the two passphrases are not the same: try again");
+    if (file == null && !Arrays.equals(first, typed("Repeat the passphrase: "))) {
+      throw new PkiException("the passphrases do not match: try again");
     }
     return first;
   }
@@ -55,7 +53,7 @@ final class Passphrase {
     char[] typed = console == null || !console.isTerminal() ? null : console.readPassword(prompt);
     if (typed == null) {
       throw new PkiException(
-          "nobody can be asked for the passphrase here: give a file with it, --passphrase-file");
+          "cannot prompt for the passphrase without a terminal: use --passphrase-file");
     }
     return typed;
   }

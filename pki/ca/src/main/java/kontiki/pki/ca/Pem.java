@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * PEM text (RFC 7468) to certificates and keys, and back, with the JDK alone: a client that only
- * reads its identity never loads Bouncy Castle. Stateless; any thread.
+ * Converts between PEM text (RFC 7468) and certificates and keys. Depends only on the JDK, so a
+ * client that only reads its identity never loads Bouncy Castle. Stateless and thread-safe.
  */
 public final class Pem {
   private static final int LINE = 64;
@@ -33,7 +33,9 @@ public final class Pem {
   /** DER of the AlgorithmIdentifier {rsaEncryption, NULL}. */
   private static final byte[] RSA = hex("300d06092a864886f70d0101010500");
 
-  /** DER of the AlgorithmIdentifiers {ecPublicKey, curve}, by the content of the curve's OID. */
+  /**
+   * DER of the OIDs of P-256, P-384 and P-521, for the AlgorithmIdentifier {ecPublicKey, curve}.
+   */
   private static final List<byte[]> CURVES =
       List.of(hex("06082a8648ce3d030107"), hex("06052b81040022"), hex("06052b81040023"));
 
@@ -41,14 +43,14 @@ public final class Pem {
 
   private Pem() {}
 
-  /** One block: its content, and what its first line says that it is. */
+  /** A PEM block: the label from its BEGIN line, and its decoded content. */
   record Block(String label, byte[] der) {}
 
   /**
-   * Every certificate of the text, in its order; other blocks are passed over.
+   * Parses all certificates in the text, in order, skipping other blocks.
    *
-   * @param origin what the text is, for messages: a path, mostly
-   * @throws PkiException if there is none, or one cannot be read
+   * @param origin the source of the text, usually a path, for error messages
+   * @throws PkiException if there is no certificate, or one is malformed
    */
   public static List<X509Certificate> certificates(String text, String origin) {
     List<X509Certificate> certificates = new ArrayList<>();
@@ -61,18 +63,19 @@ public final class Pem {
         }
       }
     } catch (GeneralSecurityException e) {
-      throw new PkiException(origin + ": holds a certificate that cannot be read", e);
+      throw new PkiException(origin + ": contains a malformed certificate", e);
     }
     if (certificates.isEmpty()) {
-      throw new PkiException(origin + ": holds no PEM certificate (BEGIN CERTIFICATE)");
+      throw new PkiException(origin + ": contains no PEM certificate (BEGIN CERTIFICATE)");
     }
     return List.copyOf(certificates);
   }
 
   /**
-   * The first private key of the text: PKCS#8, or the older forms of RSA (PKCS#1) and EC (SEC 1).
+   * Parses the first private key in the text: PKCS#8, or the older RSA (PKCS#1) and EC (SEC 1)
+   * formats.
    *
-   * @throws PkiException if there is none, it is encrypted, or it cannot be read
+   * @throws PkiException if there is no key, or it is encrypted or malformed
    */
   public static PrivateKey privateKey(String text, String origin) {
     Block block = first(text, origin, label -> label.endsWith("PRIVATE KEY"), "private key");
@@ -82,11 +85,11 @@ public final class Pem {
       case "EC PRIVATE KEY" -> pkcs8(wrap(ecAlgorithm(block.der, origin), block.der), origin);
       case "ENCRYPTED PRIVATE KEY" ->
           throw new PkiException(origin + ": the key is encrypted: decrypt it with `openssl pkey`");
-      default -> throw new PkiException(origin + ": cannot read a " + block.label);
+      default -> throw new PkiException(origin + ": unsupported key type " + block.label);
     };
   }
 
-  /** The first public key of the text (SubjectPublicKeyInfo). */
+  /** Parses the first public key (SubjectPublicKeyInfo) in the text. */
   public static PublicKey publicKey(String text, String origin) {
     Block block = first(text, origin, label -> label.equals("PUBLIC KEY"), "public key");
     return (PublicKey)
@@ -94,14 +97,14 @@ public final class Pem {
             origin, factory -> factory.generatePublic(new X509EncodedKeySpec(block.der, "any")));
   }
 
-  /** Whether the private key is the certificate's. */
+  /** Returns whether the private key matches the certificate. */
   public static boolean matches(X509Certificate certificate, PrivateKey key) {
     return matches(certificate.getPublicKey(), key);
   }
 
   /**
-   * Whether the two are one pair of keys. Mostly a look at the public part that a private key
-   * carries (a client starts in milliseconds); else by signing and verifying.
+   * Returns whether the two keys form a pair. Usually compares the public part embedded in the
+   * private key, which keeps client startup fast; otherwise signs and verifies a probe.
    */
   public static boolean matches(PublicKey publicKey, PrivateKey key) {
     if (publicKey instanceof RSAKey rsaPublic && key instanceof RSAKey rsaPrivate) {
@@ -144,9 +147,7 @@ public final class Pem {
     return encode("PRIVATE KEY", key.getEncoded());
   }
 
-  /**
-   * The private key of an EC pair in PKCS#8, with the public point inside, as openssl writes it.
-   */
+  /** Encodes an EC private key as PKCS#8 with the public point embedded, as openssl does. */
   static String encodeEcPair(ECPublicKey publicKey, ECPrivateKey privateKey) {
     int size = (publicKey.getParams().getCurve().getField().getFieldSize() + 7) / 8;
     byte[] secret = new byte[size];
@@ -157,12 +158,12 @@ public final class Pem {
     byte[] bits = concat(new byte[] {0}, point(publicKey));
     byte[] sec1 = der(0x30, concat(concat(version, der(0x04, secret)), der(0xa1, der(0x03, bits))));
     byte[] spki = publicKey.getEncoded();
-    // SubjectPublicKeyInfo begins with the AlgorithmIdentifier that PKCS#8 wants.
+    // SubjectPublicKeyInfo starts with the AlgorithmIdentifier that PKCS#8 needs.
     byte[] algorithm = Arrays.copyOfRange(spki, 2, 2 + 2 + spki[3]);
     return encode("PRIVATE KEY", wrap(algorithm, sec1));
   }
 
-  /** The uncompressed point: the tail of the key's encoding. */
+  /** Returns the uncompressed point, which is the tail of the key's encoding. */
   private static byte[] point(ECPublicKey key) {
     int size = (key.getParams().getCurve().getField().getFieldSize() + 7) / 8;
     byte[] encoded = key.getEncoded();
@@ -184,13 +185,13 @@ public final class Pem {
         return block;
       }
     }
-    throw new PkiException(origin + ": holds no PEM " + what);
+    throw new PkiException(origin + ": contains no PEM " + what);
   }
 
   /**
-   * Every block of the text; what is between them is passed over.
+   * Returns all PEM blocks, skipping any text between them.
    *
-   * @throws PkiException if one has no end, or is not base64
+   * @throws PkiException if a block is truncated or is not base64
    */
   static List<Block> blocks(String text, String origin) {
     List<Block> blocks = new ArrayList<>();
@@ -228,10 +229,10 @@ public final class Pem {
     Key read(KeyFactory factory) throws GeneralSecurityException;
   }
 
-  /** The encoding names its algorithm; each key factory refuses what is not its own. */
+  /** Tries each key factory in turn; a factory rejects keys of other algorithms. */
   private static Key tryEach(String origin, Reader reader) {
     PkiException unreadable =
-        new PkiException(origin + ": holds a key that is neither EC, RSA nor Ed25519");
+        new PkiException(origin + ": contains a key that is not EC, RSA or Ed25519");
     for (String algorithm : List.of("EC", "RSA", "Ed25519")) {
       try {
         return reader.read(KeyFactory.getInstance(algorithm));
@@ -242,14 +243,14 @@ public final class Pem {
     throw unreadable;
   }
 
-  /** SEC 1 keeps its curve inside the key ({@code [0] parameters}); PKCS#8 wants it outside. */
+  /** SEC 1 stores the curve inside the key ({@code [0] parameters}); PKCS#8 needs it outside. */
   private static byte[] ecAlgorithm(byte[] sec1, String origin) {
     for (byte[] curve : CURVES) {
       if (contains(sec1, curve)) {
         return der(0x30, concat(EC_PUBLIC_KEY, curve));
       }
     }
-    throw new PkiException(origin + ": the EC key is on none of the curves P-256, P-384, P-521");
+    throw new PkiException(origin + ": unsupported EC curve: use P-256, P-384 or P-521");
   }
 
   private static byte[] wrap(byte[] algorithm, byte[] key) {

@@ -14,13 +14,15 @@ import java.util.Collections;
 import java.util.List;
 import org.bouncycastle.asn1.pkcs.Pfx;
 
-/** PKCS #12 files (RFC 7292), as browsers and Java keep keys. Stateless. */
+/**
+ * Reads and writes PKCS #12 files (RFC 7292), the key store format of browsers and Java. Stateless.
+ */
 final class Pkcs12 {
   private static final String OWN = "kontiki";
 
   private Pkcs12() {}
 
-  /** Whether the bytes have the outer form. */
+  /** Returns whether the bytes have the outer structure of a PKCS #12 file. */
   static boolean isOne(byte[] der) {
     try {
       return Pfx.getInstance(der) != null;
@@ -30,9 +32,9 @@ final class Pkcs12 {
   }
 
   /**
-   * Adds what is inside to the two lists.
+   * Adds the file's certificates and keys to the two lists.
    *
-   * @throws PkiException the passphrase does not open it
+   * @throws PkiException if the passphrase is wrong
    */
   static void read(
       byte[] der,
@@ -57,12 +59,11 @@ final class Pkcs12 {
         }
       }
     } catch (IOException | GeneralSecurityException e) {
-      throw new PkiException(
-          origin + ": the PKCS #12 file cannot be opened: is the passphrase right?", e);
+      throw new PkiException(origin + ": cannot open the PKCS #12 file: check the passphrase", e);
     }
   }
 
-  /** The key with its chain up to the authority, and the authorities as ones to be trusted. */
+  /** Encodes the key with its chain up to the CA, and the CAs as trusted certificate entries. */
   static byte[] write(Holding holding, List<X509Certificate> authorities, char[] passphrase) {
     List<X509Certificate> chain = new ArrayList<>(holding.chain());
     authorities.stream()

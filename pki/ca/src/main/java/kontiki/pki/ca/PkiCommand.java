@@ -15,10 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki pki}: the certificates of a cluster, from the first to the last. */
+/** {@code kontiki pki}: manages the certificates of a cluster. */
 @Command(
     name = "pki",
-    description = "Make and check certificates.",
+    description = "Create and verify certificates.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -35,16 +35,16 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  # everything for three store members and one node, below ./pki",
+      "  # create all certificates for three etcd members and one node in ./pki",
       "  kontiki pki init --dir pki --members m1=10.0.0.1,m2=10.0.0.2,m3=10.0.0.3 \\",
       "      --nodes n1=10.0.0.11 --api-server-san 10.0.0.1,api.example.com",
-      "  # when does what expire?",
+      "  # show expiry times",
       "  kontiki pki list --dir pki",
-      "  # issue anew what has lived for two thirds of its time",
+      "  # renew certificates that are past two thirds of their validity",
       "  kontiki pki renew --dir pki",
-      "  # is everything as it must be? (exit code 1 if not)",
+      "  # check all certificates and keys (exit code 1 on a problem)",
       "  kontiki pki verify --dir pki",
-      "  # a certificate for a person, and back again",
+      "  # issue a user certificate, then revoke it",
       "  kontiki pki issue apiserver alice --group developers --life 30d --dir pki",
       "  kontiki pki revoke apiserver/alice --dir pki"
     })
@@ -53,15 +53,15 @@ public final class PkiCommand implements Runnable {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** For directories that only those use who read their files. */
+  /** Creates the command for directories whose only users read the files directly. */
   public PkiCommand() {
     this(Followers.OF_FILES);
   }
 
   /**
-   * The command.
+   * Creates the command.
    *
-   * @param followers are waited for while an authority is replaced
+   * @param followers the users to wait for during a CA rotation
    */
   public PkiCommand(Followers followers) {
     this.followers = followers;
@@ -71,19 +71,19 @@ public final class PkiCommand implements Runnable {
     return followers;
   }
 
-  /** Without a subcommand: the help. */
+  /** Prints the help when no subcommand is given. */
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
   }
 
-  /** Where the certificates are. */
+  /** The {@code --dir} option. */
   static final class Place {
     @Option(
         names = "--dir",
         paramLabel = "DIR",
         defaultValue = "/var/lib/kontiki/pki",
-        description = "Directory of the certificates (default: ${DEFAULT-VALUE}).")
+        description = "Certificate directory (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of("/var/lib/kontiki/pki");
 
     Path path() {
@@ -96,9 +96,9 @@ public final class PkiCommand implements Runnable {
       name = "init",
       mixinStandardHelpOptions = true,
       description = {
-        "Make the five authorities, and the certificates and keys of a cluster.",
-        "What is there and still serves is kept; a certificate that has expired or misses a name"
-            + " is issued anew; an authority is never replaced."
+        "Create the five CAs, and the certificates and keys of a cluster.",
+        "Valid certificates are kept. A certificate that has expired or lacks a SAN is reissued. An"
+            + " existing CA is never replaced."
       },
       footerHeading = "%nExamples:%n",
       footer = {
@@ -115,7 +115,7 @@ public final class PkiCommand implements Runnable {
         required = true,
         split = ",",
         paramLabel = "NAME[=SAN[+SAN]]",
-        description = "Store members, with the names and addresses they are reached by.")
+        description = "The etcd members, with their DNS names and IP addresses.")
     private String[] members = {};
 
     @Option(
@@ -129,21 +129,21 @@ public final class PkiCommand implements Runnable {
         names = "--api-server-san",
         split = ",",
         paramLabel = "SAN",
-        description = "Further names and addresses of the API server.")
+        description = "Extra DNS names and IP addresses of the API server.")
     private String[] apiServerSans = {};
 
     @Option(
         names = "--cluster-domain",
         defaultValue = "cluster.local",
         paramLabel = "ZONE",
-        description = "DNS zone of services (default: ${DEFAULT-VALUE}).")
+        description = "DNS domain of the cluster (default: ${DEFAULT-VALUE}).")
     private String clusterDomain = "cluster.local";
 
     @Option(
         names = "--service-address",
         defaultValue = "10.96.0.1",
         paramLabel = "IP",
-        description = "Address of the service 'kubernetes' (default: ${DEFAULT-VALUE}).")
+        description = "Cluster IP of the 'kubernetes' Service (default: ${DEFAULT-VALUE}).")
     private String serviceAddress = "10.96.0.1";
 
     @Override
@@ -163,7 +163,7 @@ public final class PkiCommand implements Runnable {
       }
       PrintWriter out = spec.commandLine().getOut();
       out.printf(
-          "%s: %d authorities, %d certificates and the service-account key are %s%n",
+          "%s: %d CAs, %d certificates and the service-account key are %s%n",
           place.path(), CertificateSet.values().length, certificates, there ? "complete" : "made");
       return 0;
     }

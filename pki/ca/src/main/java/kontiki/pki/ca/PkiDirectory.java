@@ -33,22 +33,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The certificate sets of one cluster on disk: {@code SET/ca.crt, ca.key, NAME.crt, NAME.key} for
- * each {@link CertificateSet}, and {@code service-account.key, .pub}. Keys are readable by their
- * owner alone; each file appears whole or not at all.
+ * each {@link CertificateSet}, and {@code service-account.key, .pub}. Only the owner can read keys,
+ * and every file is written atomically.
  *
- * <p>{@link #create} makes what is missing and re-issues a leaf that no longer serves; it never
- * replaces an authority. Any thread; processes that create at the same time take turns.
+ * <p>{@link #create} creates missing files and reissues invalid leaf certificates; it never
+ * replaces a CA. Thread-safe; a file lock serializes concurrent processes.
  */
 public final class PkiDirectory {
   /**
-   * The leaf, in the set between nodes, with which the parts of a control plane's host show their
-   * health and are asked for it: no key of that set can pass for an API server.
+   * The certificate in the node set that control-plane components use to serve and call health
+   * endpoints. No key of that set can impersonate an API server.
    */
   public static final String HEALTH = "health";
 
   private static final Logger LOG = LoggerFactory.getLogger(PkiDirectory.class);
 
-  /** By directory. A lock of the file system keeps other processes out, not other threads. */
+  /** One lock per directory. The file lock excludes other processes, but not other threads. */
   private static final Map<Path, ReentrantLock> TURNS = new ConcurrentHashMap<>();
 
   private final Path root;
@@ -58,7 +58,7 @@ public final class PkiDirectory {
     this.root = root;
   }
 
-  /** The directory, made if it is not there; it gets what other machines sign. */
+  /** Opens the directory, creating it if needed, to receive certificates signed by other hosts. */
   public static PkiDirectory empty(Path root) {
     try {
       PkiFiles.makeDirectory(root);
@@ -68,26 +68,26 @@ public final class PkiDirectory {
     }
   }
 
-  /** A directory that exists already; nothing is read or checked yet. */
+  /** Opens an existing directory without reading or checking its content. */
   public static PkiDirectory open(Path root) {
     if (!Files.isDirectory(root)) {
-      throw new PkiException(root + ": no such directory: make it with `kontiki pki init`");
+      throw new PkiException(root + ": no such directory: create it with `kontiki pki init`");
     }
     return new PkiDirectory(root);
   }
 
   /**
-   * Makes every authority, certificate and key of the plan that is missing, and re-issues leaves
-   * that have expired, miss a needed name, or were not signed by the present authority.
+   * Creates every missing CA, certificate and key of the plan, and reissues leaf certificates that
+   * have expired, lack a required SAN, or were not signed by the current CA.
    *
-   * @throws PkiException if an authority's key and certificate do not belong together, or it has
-   *     expired: nothing of that set is touched
+   * @throws PkiException if a CA has expired or its key does not match its certificate; that set is
+   *     left unchanged
    */
   public static PkiDirectory create(Path root, ClusterPlan plan, InstantSource clock) {
     return create(root, plan, EnumSet.allOf(CertificateSet.class), clock);
   }
 
-  /** The same for some sets alone; the service-account key comes with that of the API server. */
+  /** Creates only the given sets. The service-account key is created with the API server's set. */
   public static PkiDirectory create(
       Path root, ClusterPlan plan, Set<CertificateSet> sets, InstantSource clock) {
     List<LeafPlan> leaves =
@@ -100,12 +100,12 @@ public final class PkiDirectory {
     return directory;
   }
 
-  /** Something that changes the directory, and what it gives. */
+  /** An action that runs under the directory lock and returns a result. */
   interface Change<T> {
     T make() throws IOException;
   }
 
-  /** Makes the change when nobody else is at one; it may consist of others. */
+  /** Runs an action under the directory lock, which is reentrant. */
   <T> T change(Change<T> change) {
     ReentrantLock turn =
         TURNS.computeIfAbsent(root.toAbsolutePath().normalize(), _ -> new ReentrantLock());
@@ -133,9 +133,9 @@ public final class PkiDirectory {
     return root;
   }
 
-  /** Believes an authority whose key is elsewhere: the sets of a machine that joins a cluster. */
+  /** Installs a set's CA bundle without its key, as a host does when it joins a cluster. */
   public void trust(CertificateSet set, String bundle) {
-    List<X509Certificate> authorities = Pem.certificates(bundle, "the authority");
+    List<X509Certificate> authorities = Pem.certificates(bundle, "the CA bundle");
     change(() -> {
       PkiFiles.makeDirectory(root.resolve(set.directory()));
       PkiFiles.writePublic(
@@ -145,13 +145,14 @@ public final class PkiDirectory {
   }
 
   /**
-   * Puts a certificate that was signed elsewhere in its place. It and its key are one file, to
-   * which both names lead, so that after a crash they still belong together.
+   * Installs a certificate that was signed on another host. The certificate and key are stored in
+   * one file, with both names as symlinks to it, so that they still match after a crash.
    */
   public void install(CertificateSet set, String name, String certificate, KeyRequest made) {
     X509Certificate leaf = Pem.certificates(certificate, "the new certificate").getFirst();
     if (!made.isFor(leaf)) {
-      throw new PkiException("the certificate for " + name + " is for another key: ask again");
+      throw new PkiException(
+          "the certificate for " + name + " is for another key: request a new one");
     }
     change(() -> {
       PkiFiles.makeDirectory(root.resolve(set.directory()));
@@ -168,7 +169,7 @@ public final class PkiDirectory {
     });
   }
 
-  /** The set's trust bundle: the certificate of its authority. */
+  /** Returns the path of the set's CA bundle. */
   public Path authority(CertificateSet set) {
     return root.resolve(set.directory()).resolve("ca.crt");
   }
@@ -185,7 +186,7 @@ public final class PkiDirectory {
     return root.resolve(set.directory()).resolve(name + ".key");
   }
 
-  /** The RSA key (RS256) that signs service-account tokens. */
+  /** Returns the path of the RSA key (RS256) that signs service-account tokens. */
   public Path serviceAccountKey() {
     return root.resolve("service-account.key");
   }
@@ -204,7 +205,7 @@ public final class PkiDirectory {
         signers.put(set, authorities.getOrMake(set, now));
       }
     }
-    // On all processors: an RSA key takes as long as everything else together.
+    // Issue in parallel: generating an RSA key takes as long as everything else together.
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<?>> issued = new ArrayList<>();
       if (sets.contains(CertificateSet.API_SERVER)) {
@@ -227,12 +228,12 @@ public final class PkiDirectory {
       var unused = issued.get();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while certificates were issued", interrupted);
+      throw new IOException("interrupted while issuing certificates", interrupted);
     } catch (ExecutionException failed) {
       switch (failed.getCause()) {
         case IOException cause -> throw cause;
         case RuntimeException cause -> throw cause;
-        case null, default -> throw new IOException("no certificate could be issued", failed);
+        case null, default -> throw new IOException("cannot issue a certificate", failed);
       }
     }
   }
@@ -252,7 +253,7 @@ public final class PkiDirectory {
     return null;
   }
 
-  /** For how long the certificate in the place of this one was issued. */
+  /** Returns the validity period that the existing certificate for this spec was issued with. */
   Duration life(LeafPlan leaf) throws IOException {
     Path file = certificate(leaf.set(), leaf.name());
     if (!Files.exists(file)) {
@@ -263,12 +264,12 @@ public final class PkiDirectory {
           Pem.certificates(PkiFiles.read(file), file.toString()).getFirst(),
           authorities.bundle(leaf.set()));
     } catch (PkiException unreadable) {
-      // It is replaced because of that, and says nothing.
+      // The certificate is being replaced because it is unreadable, so use the default.
       return CertificateAuthority.LEAF_LIFE;
     }
   }
 
-  /** Writes key and certificate, in this order: who reads meanwhile keeps those that it has. */
+  /** Writes the key and then the certificate. A concurrent reader keeps using its current pair. */
   X509Certificate issue(
       LeafPlan leaf, KeyPair keys, CertificateAuthority authority, Duration life, Instant now)
       throws IOException {
@@ -304,9 +305,10 @@ public final class PkiDirectory {
       if (Files.exists(publicFile)) {
         throw new PkiException(
             keyFile
-                + ": is missing while "
+                + ": is missing but "
                 + publicFile
-                + " is there: put it back, or remove the latter (all tokens become void)");
+                + " exists: restore the key, or remove the public key (this invalidates all"
+                + " tokens)");
       }
       KeyPair keys = CertificateAuthority.newRsaKeys();
       PkiFiles.writePrivate(keyFile, Pem.encode(keys.getPrivate()));

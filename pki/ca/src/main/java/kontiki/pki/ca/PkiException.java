@@ -1,8 +1,8 @@
 package kontiki.pki.ca;
 
 /**
- * A certificate, key or PKI directory that cannot be used. The message says what is wrong, where,
- * and what to do; it is fit to be shown to a person as it is.
+ * Thrown when a certificate, key or PKI directory cannot be used. The message says what is wrong,
+ * where, and what to do, and can be shown to the user unchanged.
  */
 public final class PkiException extends RuntimeException {
   public PkiException(String message) {

@@ -17,8 +17,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Files that appear whole or not at all, with the modes that keys need from their first moment:
- * written beside their place, synced, renamed, and the folder synced after. Stateless.
+ * Writes files atomically and with the right permissions from the start: the content goes to a
+ * temporary file that is synced and renamed, and then the directory is synced. Stateless.
  */
 final class PkiFiles {
   private static final FileAttribute<Set<PosixFilePermission>> PRIVATE_FILE = mode("rw-------");
@@ -40,13 +40,13 @@ final class PkiFiles {
   }
 
   /**
-   * For files that people name: theirs are never overwritten.
+   * Prevents overwriting a file at a path that the user specified.
    *
-   * @throws PkiException there is such a file
+   * @throws PkiException if the file exists
    */
   static void requireFree(Path file) {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-      throw new PkiException(file + ": is there already: move it away, or name another");
+      throw new PkiException(file + ": already exists: move it away, or choose another name");
     }
   }
 
@@ -58,7 +58,9 @@ final class PkiFiles {
     return TextFiles.readPem(file);
   }
 
-  /** What to tell a person: the JDK's message of these two is the bare path. */
+  /**
+   * Returns a message for the user. For these two exceptions, the JDK's message is only the path.
+   */
   static String explain(IOException e) {
     return switch (e) {
       case AccessDeniedException denied -> denied.getFile() + ": permission denied";
@@ -82,7 +84,7 @@ final class PkiFiles {
         }
         channel.force(true);
       }
-      // The umask may have taken bits away at creation.
+      // The umask may have cleared permission bits at creation.
       Files.setPosixFilePermissions(temporary, permissions.value());
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
       syncDirectory(temporary.resolveSibling("."));

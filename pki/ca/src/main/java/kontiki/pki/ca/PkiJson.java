@@ -8,13 +8,13 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Certificates as a JSON array, for programs; times as in RFC 3339. Stateless. */
+/** Formats certificates as a JSON array, with RFC 3339 times. Stateless. */
 final class PkiJson {
   private PkiJson() {}
 
   /**
-   * Those of the directory, and behind them the ends of those that other machines have: these say
-   * their {@code machine}.
+   * Formats the local certificates, followed by the expiry times from other hosts, which have a
+   * {@code machine} field.
    */
   static String of(List<ListedCertificate> all, SortedMap<String, CertificateEnds> others) {
     StringWriter text = new StringWriter();

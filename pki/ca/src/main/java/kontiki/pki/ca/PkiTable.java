@@ -9,7 +9,10 @@ import java.util.SortedMap;
 import javax.security.auth.x500.X500Principal;
 import kontiki.pki.ca.ListedCertificate.Kind;
 
-/** Certificates as a table, in the columns of {@code kubeadm certs check-expiration}. Stateless. */
+/**
+ * Formats certificates as a table with the columns of {@code kubeadm certs check-expiration}.
+ * Stateless.
+ */
 final class PkiTable {
   private PkiTable() {}
 
@@ -62,7 +65,7 @@ final class PkiTable {
     return rows;
   }
 
-  /** As Kubernetes prints short durations: the largest unit alone. */
+  /** Formats a duration like Kubernetes' short form, with only the largest unit. */
   static String residual(Duration left) {
     if (left.isNegative()) {
       return "<expired>";

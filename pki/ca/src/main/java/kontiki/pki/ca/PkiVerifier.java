@@ -20,17 +20,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a whole PKI directory and says what is wrong with it; changes nothing. One use, one thread.
+ * Checks a whole PKI directory and reports its problems, without changing it. Single-use; not
+ * thread-safe.
  */
 final class PkiVerifier {
-  /** How the name of the certificate ends by which a kubelet is known to the API server. */
+  /** The name suffix of a kubelet's client certificate for the API server. */
   private static final String CLIENT = "-client";
 
   private final PkiDirectory directory;
   private final Instant now;
   private final List<String> defects = new ArrayList<>();
 
-  /** The node, where the directory is that of a machine without a control plane. */
+  /** The node name, if the directory belongs to a host without a control plane. */
   private final Optional<String> worker;
 
   private PkiVerifier(PkiDirectory directory, Instant now) throws IOException {
@@ -39,7 +40,7 @@ final class PkiVerifier {
     this.worker = worker(directory);
   }
 
-  /** One line a defect, each beginning with the file; empty if all is well. */
+  /** Returns one line per problem, each starting with the file; empty if there are none. */
   static List<String> verify(PkiDirectory directory, Instant now) throws IOException {
     PkiVerifier verifier = new PkiVerifier(directory, now);
     for (CertificateSet set : CertificateSet.values()) {
@@ -51,7 +52,7 @@ final class PkiVerifier {
     return List.copyOf(verifier.defects);
   }
 
-  /** Such a machine has its node's certificates, and nothing of a store or of tokens. */
+  /** A worker has its node's certificates, but no datastore sets and no service-account keys. */
   private static Optional<String> worker(PkiDirectory directory) throws IOException {
     boolean serves =
         Stream.of(
@@ -69,7 +70,7 @@ final class PkiVerifier {
             .findFirst();
   }
 
-  /** The leaves without which the set is not whole. */
+  /** Returns the names of the leaf certificates that the set must have. */
   private List<String> needed(CertificateSet set) {
     if (worker.isEmpty()) {
       return LeafPlan.alwaysThere(set);
@@ -77,7 +78,7 @@ final class PkiVerifier {
     return set == CertificateSet.API_SERVER ? List.of() : List.of(worker.get());
   }
 
-  /** The names of a set's leaves that have a certificate or a key, in their order. */
+  /** Returns the sorted names of a set's leaves that have a certificate or a key. */
   static List<String> names(PkiDirectory directory, CertificateSet set) throws IOException {
     Set<String> names = new TreeSet<>();
     try (DirectoryStream<Path> files =
@@ -117,7 +118,7 @@ final class PkiVerifier {
     List<X509Certificate> bundle = certificates(file);
     for (X509Certificate authority : bundle) {
       if (!Chains.isAuthority(authority)) {
-        defects.add(file + ": is not an authority: it may not sign certificates");
+        defects.add(file + ": is not a CA: it is not allowed to sign certificates");
       }
       checkTime(file, authority);
     }
@@ -125,7 +126,7 @@ final class PkiVerifier {
     if (!bundle.isEmpty() && Files.exists(keyFile)) {
       PrivateKey key = key(keyFile);
       if (key != null && bundle.stream().noneMatch(one -> Pem.matches(one, key))) {
-        defects.add(keyFile + ": does not belong to " + file);
+        defects.add(keyFile + ": does not match " + file);
       }
     }
     return bundle;
@@ -152,7 +153,7 @@ final class PkiVerifier {
     }
     X509Certificate leaf = chain.getFirst();
     if (key != null && !Pem.matches(leaf, key)) {
-      defects.add(keyFile + ": does not belong to " + file);
+      defects.add(keyFile + ": does not match " + file);
     }
     checkTime(file, leaf);
     if (!authorities.isEmpty()) {
@@ -160,22 +161,23 @@ final class PkiVerifier {
     }
     Revocations.revoked(lists, leaf)
         .ifPresent(when ->
-            defects.add(file + ": was revoked on " + when + ": `kontiki pki renew` replaces it"));
+            defects.add(
+                file + ": was revoked on " + when + ": replace it with `kontiki pki renew`"));
     LeafPlan.Use use = LeafPlan.use(set, name);
     if (!Chains.purposes(leaf).equals(Chains.purposes(use))) {
       defects.add(file + ": its extended key usage is not that of a " + use.text());
     }
     if (use.server && Chains.sans(leaf).isEmpty()) {
-      defects.add(file + ": has no subject alternative name: no client can accept it");
+      defects.add(file + ": has no subject alternative name: clients will reject it");
     }
   }
 
-  /** At the certificate's own time: that it has expired is said elsewhere. */
+  /** Validates at the certificate's own expiry time, because expiry is reported separately. */
   private void checkChain(
       Path file, List<X509Certificate> chain, List<X509Certificate> authorities) {
     Instant end = chain.getFirst().getNotAfter().toInstant();
     Chains.broken(chain, authorities, end)
-        .ifPresent(why -> defects.add(file + ": does not chain to the set's authority: " + why));
+        .ifPresent(why -> defects.add(file + ": does not chain to the set's CA: " + why));
   }
 
   private void checkTime(Path file, X509Certificate certificate) {
@@ -191,7 +193,7 @@ final class PkiVerifier {
       try {
         PublicKey publicKey = Pem.publicKey(PkiFiles.read(publicFile), publicFile.toString());
         if (!Pem.matches(publicKey, key)) {
-          defects.add(publicFile + ": does not belong to " + directory.serviceAccountKey());
+          defects.add(publicFile + ": does not match " + directory.serviceAccountKey());
         }
       } catch (PkiException e) {
         defects.add(e.getMessage());
@@ -212,7 +214,7 @@ final class PkiVerifier {
     }
   }
 
-  /** Also checks that nobody but its owner can read it. */
+  /** Also checks that only the owner can read the key. */
   private @Nullable PrivateKey key(Path file) throws IOException {
     if (!Files.exists(file)) {
       defects.add(file + ": is missing");

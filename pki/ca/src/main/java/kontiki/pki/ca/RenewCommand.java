@@ -21,42 +21,45 @@ import picocli.CommandLine.Spec;
     name = "renew",
     mixinStandardHelpOptions = true,
     description = {
-      "Issue certificates anew, with new keys, for the same names and uses.",
-      "Without a name: those that have lived for two thirds of their time. Whatever runs with them"
-          + " reads the new files within a second or two; nothing restarts.",
-      "Each is good for as long as the one before it was, unless --life says otherwise."
+      "Reissue certificates with new keys and the same names and usages.",
+      "By default, renews those past two thirds of their validity. Running components reload the"
+          + " files within two seconds, without a restart.",
+      "Each certificate keeps its previous validity period unless --life is given."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  # what is due; for a timer that runs once a day",
+      "  # renew the certificates that are due, for example from a daily timer",
       "  kontiki pki renew --dir pki",
-      "  # one of them now, as 'kontiki pki list' shows its set and name",
+      "  # renew one now, by the set and name that 'kontiki pki list' shows",
       "  kontiki pki renew --dir pki store-client/kv",
-      "  # all of them; from now on each is good for 30 days, and renewed after 20",
+      "  # renew all; from now on each is valid for 30 days and renewed after 20",
       "  kontiki pki renew --dir pki --all --life 30d"
     })
 final class RenewCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private PkiCommand.Place place = new PkiCommand.Place();
 
-  @Option(names = "--all", description = "Every certificate, due or not.")
+  @Option(names = "--all", description = "Renew all certificates, even if they are not due.")
   private boolean all;
 
   @Option(
       names = "--life",
       paramLabel = "TIME",
       converter = Options.Life.class,
-      description = "How long they, and those that follow them, are good: 12h, 30d, 1y.")
+      description = "Validity period for this and later renewals, such as 12h, 30d or 1y.")
   private @Nullable Duration life;
 
-  @Parameters(paramLabel = "SET/NAME", arity = "0..*", description = "Of these alone.")
+  @Parameters(
+      paramLabel = "SET/NAME",
+      arity = "0..*",
+      description = "Renew only these certificates.")
   private String[] names = {};
 
   @Override
   public Integer call() {
     if (all && names.length > 0) {
       throw new ParameterException(
-          spec.commandLine(), "--all takes every certificate: leave the names away");
+          spec.commandLine(), "--all cannot be combined with certificate names");
     }
     Renewal renewal = new Renewal(PkiDirectory.open(place.path()), InstantSource.system());
     List<Renewal.Leaf> leaves =
@@ -65,11 +68,12 @@ final class RenewCommand implements Callable<Integer> {
             : renewal.all().stream().filter(leaf -> all || renewal.isDue(leaf)).toList();
     PrintWriter out = spec.commandLine().getOut();
     for (Renewal.Leaf leaf : leaves) {
-      out.println(leaf + ": renewed, until " + renewal.renew(leaf, Optional.ofNullable(life)));
+      out.println(
+          leaf + ": renewed, valid until " + renewal.renew(leaf, Optional.ofNullable(life)));
       out.flush();
     }
     if (leaves.isEmpty()) {
-      out.println(place.path() + ": nothing is due");
+      out.println(place.path() + ": no certificate is due for renewal");
     }
     return 0;
   }

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Issues the certificates of a directory anew, with new keys and for the same names and uses: no
- * plan of the cluster is needed. Whoever uses them reads the new files by itself. Any thread.
+ * Reissues the certificates of a directory with new keys and the same names and usages. No cluster
+ * plan is needed. Running components reload the new files automatically. Thread-safe.
  */
 public final class Renewal {
-  /** One certificate of a set, by the name of its file. */
+  /** Identifies a leaf certificate by its set and file name. */
   public record Leaf(CertificateSet set, String name) {
-    /** Reads what {@link #toString} writes; empty if it does not begin with a set. */
+    /** Parses the output of {@link #toString}; empty if the text does not start with a set name. */
     static Optional<Leaf> parse(String text) {
       int slash = text.indexOf('/');
       return slash < 0
@@ -38,7 +38,6 @@ public final class Renewal {
     }
   }
 
-  /** So often at most something is tried again. */
   private static final Duration SHORTEST = Duration.ofSeconds(2);
 
   private final PkiDirectory directory;
@@ -49,7 +48,7 @@ public final class Renewal {
     this.clock = clock;
   }
 
-  /** Every certificate that is there; those whose keys take long come last. */
+  /** Returns all existing leaf certificates. Those with slow-to-generate keys come last. */
   public List<Leaf> all() {
     List<Leaf> all = new ArrayList<>();
     try {
@@ -71,11 +70,12 @@ public final class Renewal {
   }
 
   /**
-   * Whether two thirds of its time are over, or it was revoked, or its authority was replaced, or
-   * its key is not there: that is what an interrupted renewal leaves. One that ends with its
-   * authority gains nothing.
+   * Returns whether the certificate needs renewal: it is past two thirds of its validity, it was
+   * revoked, its CA was rotated, or its key is missing or does not match, as after an interrupted
+   * renewal. A certificate that expires with its CA is not due by age, since renewal cannot extend
+   * it.
    *
-   * @throws PkiException a file cannot be read
+   * @throws PkiException if a file cannot be parsed
    */
   public boolean isDue(Leaf leaf) {
     try {
@@ -90,7 +90,9 @@ public final class Renewal {
     }
   }
 
-  /** Those that the present authority of their set has not signed, because it is a new one. */
+  /**
+   * Returns the certificates that are not signed by their set's current CA, as after a CA rotation.
+   */
   public List<Leaf> outdated() {
     List<Leaf> outdated = new ArrayList<>();
     try {
@@ -113,10 +115,10 @@ public final class Renewal {
   }
 
   /**
-   * When to look again: as soon as the next one is due. What is overdue already, because it could
-   * not be renewed, is tried the more often the less time it has left.
+   * Returns when to check again: as soon as the next certificate is due. An overdue certificate
+   * whose renewal failed is retried more often as its expiry approaches.
    *
-   * @param longest it is never later than that from now
+   * @param longest the maximum delay from now
    */
   public Instant next(Duration longest) {
     Instant now = clock.instant();
@@ -136,7 +138,7 @@ public final class Renewal {
     return now.plus(pause.compareTo(SHORTEST) < 0 ? SHORTEST : pause);
   }
 
-  /** When two thirds of its time are over. */
+  /** Returns the time at which two thirds of the validity period have passed. */
   static Instant due(X509Certificate certificate) {
     Instant begin = certificate.getNotBefore().toInstant();
     Duration life = Duration.between(begin, certificate.getNotAfter().toInstant());
@@ -157,27 +159,28 @@ public final class Renewal {
   }
 
   /**
-   * Issues it anew.
+   * Reissues a certificate.
    *
-   * @return until when the new one is valid
-   * @throws PkiException it cannot be issued here; says why, and nothing is changed
+   * @return the expiry time of the new certificate
+   * @throws PkiException if it cannot be issued on this host; the message says why, and nothing is
+   *     changed
    */
   public Instant renew(Leaf leaf) {
     return renew(leaf, Optional.empty());
   }
 
   /**
-   * The same.
+   * Reissues a certificate with a given validity period.
    *
-   * @param life how long it is good, and its successors; empty: as long as the present one was
+   * @param life the validity period for this and later renewals; empty to keep the current one
    */
   public Instant renew(Leaf leaf, Optional<Duration> life) {
-    // Before its turn, so that nobody else who changes something waits for the key.
+    // Generate the key before taking the lock, so that other changes do not wait for it.
     KeyPair keys = LeafPlan.newKeys(leaf.set, leaf.name);
     return directory.change(() -> {
       Path file = directory.certificate(leaf.set, leaf.name);
       if (!all().contains(leaf)) {
-        throw new PkiException(file + ": no such certificate: `kontiki pki list` shows all");
+        throw new PkiException(file + ": no such certificate: see `kontiki pki list`");
       }
       LeafPlan plan = plan(leaf, certificate(file), file);
       Instant now = clock.instant();
@@ -187,13 +190,13 @@ public final class Renewal {
     });
   }
 
-  /** What the certificate says that it is for. */
+  /** Derives the spec from the existing certificate. */
   private static LeafPlan plan(Leaf leaf, X509Certificate present, Path file) {
     Holder holder = Holder.of(present);
     if (holder.hasMore()) {
       throw new PkiException(
           file
-              + ": was not made by `kontiki pki`: renew it where it comes from ("
+              + ": was not issued by `kontiki pki`: renew it with its issuer ("
               + present.getSubjectX500Principal()
               + ")");
     }

@@ -11,8 +11,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Signs what others ask for, with an authority on disk. It is read for each request, so that one
- * that was replaced counts at once. Thread-safe.
+ * Signs CSRs with a CA on disk. The CA is read for each request, so a rotation takes effect
+ * immediately. Thread-safe.
  */
 public final class RequestSigner {
   private final Path certificate;
@@ -24,12 +24,12 @@ public final class RequestSigner {
   }
 
   /**
-   * A certificate with the subject and the alternative names that were asked for.
+   * Issues a certificate with the requested subject and SANs.
    *
-   * @param usages in Kubernetes' words, as in {@code client auth}
-   * @param life how long it is valid, but no longer than the authority
-   * @return PEM
-   * @throws PkiException if the authority cannot be used, or a usage is unknown
+   * @param usages Kubernetes usage names, such as {@code client auth}
+   * @param life the validity period, capped at the CA's expiry
+   * @return the certificate as PEM
+   * @throws PkiException if the CA cannot be used, or a usage is unknown
    */
   public String sign(
       CertificateRequest request, Collection<String> usages, Duration life, Instant now) {
@@ -37,12 +37,12 @@ public final class RequestSigner {
       PrivateKey own = Pem.privateKey(PkiFiles.read(key), key.toString());
       List<X509Certificate> bundle =
           Pem.certificates(PkiFiles.read(certificate), certificate.toString());
-      // While an authority is replaced, both are in the file.
+      // During a CA rotation, the file contains both CAs.
       X509Certificate signer =
           bundle.stream()
               .filter(one -> Pem.matches(one, own))
               .findFirst()
-              .orElseThrow(() -> new PkiException(key + ": does not belong to " + certificate));
+              .orElseThrow(() -> new PkiException(key + ": does not match " + certificate));
       CertificateAuthority authority = new CertificateAuthority(signer, own);
       return Pem.encode(authority.issue(request, KeyUsages.of(usages), life, now));
     } catch (IOException e) {

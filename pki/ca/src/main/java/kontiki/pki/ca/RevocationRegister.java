@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the authorities of a directory have revoked: the lists beside their certificates, which
- * whoever trusts these reads too. Any thread.
+ * Reads and updates the CRLs of a directory's CAs. Each CRL file is next to its CA bundle, where
+ * the processes that trust the CA read it too. Thread-safe.
  */
 final class RevocationRegister {
   private final PkiDirectory directory;
@@ -27,15 +27,15 @@ final class RevocationRegister {
   }
 
   /**
-   * When a certificate was revoked; empty if it was not.
+   * Returns when a certificate was revoked; empty if it was not.
    *
-   * @throws PkiException the lists of the set cannot be read
+   * @throws PkiException if the set's CRLs cannot be parsed
    */
   Optional<Instant> revoked(CertificateSet set, X509Certificate certificate) throws IOException {
     return Revocations.revoked(lists(set), certificate);
   }
 
-  /** The set's lists: one for each authority that has revoked something. */
+  /** Returns the set's CRLs: one for each CA that has revoked a certificate. */
   List<X509CRL> lists(CertificateSet set) throws IOException {
     return Files.exists(directory.authority(set))
         ? Revocations.of(directory.authority(set), authorities.bundle(set))
@@ -43,9 +43,9 @@ final class RevocationRegister {
   }
 
   /**
-   * Puts serial numbers on the list of the set's authority; those that are on it keep their date.
+   * Adds serial numbers to the CRL of the set's CA. Existing entries keep their date.
    *
-   * @throws PkiException the authority cannot sign here, or the present list cannot be read
+   * @throws PkiException if the CA cannot sign on this host, or the current CRL cannot be parsed
    */
   void revoke(CertificateSet set, Collection<BigInteger> serials, Instant now) {
     var unused = directory.change(() -> write(set, serials, now));
@@ -77,7 +77,7 @@ final class RevocationRegister {
         .toList();
   }
 
-  /** The content of a file with these lists. */
+  /** Encodes CRLs as PEM. */
   static String encode(List<X509CRL> lists) {
     StringBuilder text = new StringBuilder();
     try {
@@ -86,7 +86,7 @@ final class RevocationRegister {
       }
       return text.toString();
     } catch (GeneralSecurityException e) {
-      throw new PkiException("cannot encode a list of revoked certificates", e);
+      throw new PkiException("cannot encode the CRL", e);
     }
   }
 }

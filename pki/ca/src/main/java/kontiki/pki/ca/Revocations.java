@@ -18,9 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The lists of revoked certificates (RFC 5280) that count for a bundle of authorities because they
- * lie beside it: for {@code ca.crt} those in {@code ca.crl}. Read with the JDK alone, as every
- * client does it. Stateless; any thread.
+ * Reads the CRLs (RFC 5280) of a CA bundle from the file next to it: {@code ca.crl} for {@code
+ * ca.crt}. Depends only on the JDK, because every client uses it. Stateless and thread-safe.
  */
 public final class Revocations {
   private static final String ENDING = ".crl";
@@ -28,7 +27,7 @@ public final class Revocations {
 
   private Revocations() {}
 
-  /** Where the lists of a bundle are, if there are any. */
+  /** Returns the path of a bundle's CRL file, which may not exist. */
   public static Path beside(Path bundle) {
     String name = bundle.getFileName().toString();
     int dot = name.lastIndexOf('.');
@@ -36,11 +35,11 @@ public final class Revocations {
   }
 
   /**
-   * The lists beside a bundle; none if there is no such file.
+   * Reads the CRLs next to a bundle; empty if there is no CRL file.
    *
-   * @param authorities those of the bundle
-   * @throws PkiException if they cannot be read, or one of them is signed by somebody else: then
-   *     nobody knows whom the authority has revoked
+   * @param authorities the CAs in the bundle
+   * @throws PkiException if a CRL is malformed or not signed by one of the CAs, because the revoked
+   *     certificates are then unknown
    */
   public static List<X509CRL> of(Path bundle, List<X509Certificate> authorities)
       throws IOException {
@@ -56,19 +55,19 @@ public final class Revocations {
       if (authorities.stream().noneMatch(authority -> isSignedBy(list, authority))) {
         throw new PkiException(
             file
-                + ": a list of revoked certificates is not signed by an authority of "
+                + ": a CRL is not signed by a CA in "
                 + bundle
-                + ": put the right one there, or take it away with its authority");
+                + ": restore the correct CRL, or remove it together with its CA");
       }
     }
     return lists;
   }
 
   /**
-   * Reads lists, PEM or DER.
+   * Parses CRLs in PEM or DER format.
    *
-   * @param origin of the lists, for the message
-   * @throws PkiException these are no revocation lists
+   * @param origin the source of the bytes, for error messages
+   * @throws PkiException if the bytes are not CRLs
    */
   public static List<X509CRL> parse(byte[] lists, String origin) {
     List<byte[]> all =
@@ -79,7 +78,7 @@ public final class Revocations {
                 .map(Pem.Block::der)
                 .toList();
     if (all.isEmpty()) {
-      throw new PkiException(origin + ": no revocation list in it");
+      throw new PkiException(origin + ": no revocation list found");
     }
     return all.stream().map(one -> list(one, origin)).toList();
   }
@@ -93,7 +92,7 @@ public final class Revocations {
     }
   }
 
-  /** When a certificate was revoked by its issuer; empty if it was not. */
+  /** Returns when a certificate was revoked by its issuer; empty if it was not. */
   public static Optional<Instant> revoked(List<X509CRL> lists, X509Certificate certificate) {
     for (X509CRL list : lists) {
       X509CRLEntry entry = list.getRevokedCertificate(certificate);
@@ -104,7 +103,7 @@ public final class Revocations {
     return Optional.empty();
   }
 
-  /** Whether it is the authority's own. */
+  /** Returns whether the CRL is signed by the CA. */
   public static boolean isSignedBy(X509CRL list, X509Certificate authority) {
     if (!list.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
       return false;

@@ -26,23 +26,22 @@ import picocli.CommandLine.Spec;
     name = "revoke",
     mixinStandardHelpOptions = true,
     description = {
-      "Take certificates back: their authority signs a list of them, SET/ca.crl.",
-      "Whatever trusts the authority by the file beside it refuses new connections with them a"
-          + " second later; open ones go on. On other machines, put a copy of the list beside"
-          + " theirs.",
-      "A certificate of the cluster itself gets a successor first, so that the cluster goes on."
+      "Revoke certificates by adding them to their CA's revocation list, SET/ca.crl.",
+      "Servers that read the CRL next to the CA reject new connections within a second; open"
+          + " connections continue. On other hosts, copy the CRL next to the CA bundle.",
+      "A certificate that the cluster itself uses is renewed first, so the cluster keeps running."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  # everything that 'kontiki pki issue' gave to alice",
+      "  # all certificates that 'kontiki pki issue' issued to alice",
       "  kontiki pki revoke apiserver/alice",
-      "  # a certificate that is at hand, such as one that was approved with kubectl",
+      "  # a certificate file, such as one from a CSR approved with kubectl",
       "  kontiki pki revoke eve.crt",
-      "  # one that is not, by the number that 'kontiki pki inspect' or a log shows",
+      "  # by the serial number that 'kontiki pki inspect' or a log shows",
       "  kontiki pki revoke apiserver --serial 8f2c41d09b7e6a35"
     })
 final class RevokeCommand implements Callable<Integer> {
-  /** Within this time whoever uses a certificate has read its successor. */
+  /** The time within which running components reload a renewed certificate. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -51,13 +50,16 @@ final class RevokeCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SET/NAME|FILE|SET",
       arity = "1..*",
-      description = "As 'kontiki pki list' shows it, or a certificate; a set alone with --serial.")
+      description = "A name from 'kontiki pki list', a certificate file, or a set with --serial.")
   private List<String> what = List.of();
 
-  @Option(names = "--serial", paramLabel = "HEX", description = "Of a certificate of the set.")
+  @Option(
+      names = "--serial",
+      paramLabel = "HEX",
+      description = "Serial number of a certificate in the set.")
   private String serial = "";
 
-  /** One certificate to be taken back. */
+  /** A certificate to revoke. */
   private record Target(CertificateSet set, BigInteger serial, String name) {
     static Target of(CertificateSet set, X509Certificate certificate) {
       return new Target(set, certificate.getSerialNumber(), Holder.of(certificate).toString());
@@ -94,12 +96,15 @@ final class RevokeCommand implements Callable<Integer> {
     if (what.size() != 1 || set.isEmpty() || !serial.matches("[0-9a-fA-F]{1,40}")) {
       throw new ParameterException(
           spec.commandLine(),
-          "--serial is one number in hexadecimal digits, of a set: revoke apiserver --serial 8f2c");
+          "--serial takes one hexadecimal number and one set: revoke apiserver --serial 8f2c");
     }
-    return new Target(set.get(), new BigInteger(serial, 16), "one by its number");
+    return new Target(set.get(), new BigInteger(serial, 16), "certificate");
   }
 
-  /** Adds the certificates that are meant, and the places of the cluster that they are in. */
+  /**
+   * Adds the certificates that an argument refers to, and records those that the cluster itself
+   * uses.
+   */
   private void find(
       String one, PkiDirectory directory, Instant now, List<Target> targets, List<Renewal.Leaf> own)
       throws IOException {
@@ -120,7 +125,8 @@ final class RevokeCommand implements Callable<Integer> {
     } else {
       X509Certificate certificate = certificate(Path.of(one));
       if (Chains.isAuthority(certificate)) {
-        throw new PkiException(one + ": is an authority: who trusts it must stop doing so");
+        throw new PkiException(
+            one + ": is a CA and cannot be revoked: remove it from the trust bundles instead");
       }
       KnownSets.of(directory)
           .signerOf(certificate)
@@ -128,7 +134,7 @@ final class RevokeCommand implements Callable<Integer> {
     }
     if (targets.size() == before) {
       throw new PkiException(
-          one + ": no authority below " + place.path() + " has issued this: see 'pki list'");
+          one + ": not issued by any CA in " + place.path() + ": see 'pki list'");
     }
   }
 
@@ -136,7 +142,7 @@ final class RevokeCommand implements Callable<Integer> {
       throws InterruptedException {
     Renewal renewal = new Renewal(directory, InstantSource.system());
     for (Renewal.Leaf leaf : own) {
-      out.println(leaf + ": has a successor, until " + Options.time(renewal.renew(leaf)));
+      out.println(leaf + ": replaced, valid until " + Options.time(renewal.renew(leaf)));
     }
     if (!own.isEmpty()) {
       out.flush();

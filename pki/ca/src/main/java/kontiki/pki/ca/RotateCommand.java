@@ -21,17 +21,17 @@ import picocli.CommandLine.Spec;
     name = "rotate",
     mixinStandardHelpOptions = true,
     description = {
-      "Replace the authority of a set while the cluster runs: first both are trusted, then the new"
-          + " one issues everything again, then the old one is trusted no more.",
-      "Whatever reads the files below --dir follows by itself, and so do the machines of a cluster,"
-          + " which are waited for. Where others have copies, use --step, and bring them the files"
-          + " before the next one.",
-      "If it was interrupted, run it again: it goes on."
+      "Rotate the CA of a set while the cluster runs: trust both CAs, reissue all certificates with"
+          + " the new CA, then stop trusting the old CA.",
+      "Components that read --dir reload automatically, and the command waits for the cluster's"
+          + " other hosts. If you have copied the files elsewhere, use --step and update the copies"
+          + " after each phase.",
+      "If the rotation is interrupted, run the command again to resume it."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki pki rotate store-peer",
-      "  # one phase; says what comes next",
+      "  # run one phase at a time",
       "  kontiki pki rotate apiserver --step"
     })
 final class RotateCommand implements Callable<Integer> {
@@ -42,10 +42,10 @@ final class RotateCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SET",
       converter = Options.SetName.class,
-      description = "As 'kontiki pki list' shows the sets.")
+      description = "The set, as shown by 'kontiki pki list'.")
   private CertificateSet set = CertificateSet.STORE_PEER;
 
-  @Option(names = "--step", description = "Do the next phase only.")
+  @Option(names = "--step", description = "Run only the next phase.")
   private boolean step;
 
   @Override
@@ -55,7 +55,7 @@ final class RotateCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Phase phase = rotation.phase();
     if (!step && phase != Phase.TRUST) {
-      // Who was interrupted does not know who has followed since.
+      // After an interruption, it is unknown which hosts have picked up the last phase.
       await(directory);
     }
     while (true) {
@@ -86,7 +86,7 @@ final class RotateCommand implements Callable<Integer> {
             });
   }
 
-  /** Those who took their certificate away would be shut out without a word. */
+  /** Removing the old CA would silently lock out the holders of certificates that it issued. */
   private void requireNobodyElse(PkiDirectory directory) throws IOException {
     List<X509Certificate> issued =
         new IssuedCertificates(directory).all(set, InstantSource.system().instant());
@@ -100,10 +100,10 @@ final class RotateCommand implements Callable<Integer> {
     if (!holders.isEmpty()) {
       throw new PkiException(
           set.directory()
-              + ": both authorities are still trusted, because these have a certificate of the old"
-              + " one: "
+              + ": both CAs are still trusted, because these users have a certificate from the old"
+              + " CA: "
               + holders
-              + ": issue them new ones, and end with --step");
+              + ": issue new certificates to them, then finish with --step");
     }
   }
 }

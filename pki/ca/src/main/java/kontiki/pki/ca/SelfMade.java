@@ -10,21 +10,21 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A certificate that a server makes for itself: its authority is forgotten as soon as it has
- * signed. Connections are encrypted, and whoever wants to know the server keeps the certificate.
+ * Generates a server certificate from a throwaway CA, whose key is discarded after signing.
+ * Connections are encrypted, and a client can authenticate the server by pinning the certificate.
  * Stateless.
  */
 public final class SelfMade {
-  /** One that ends sooner is made anew. */
+  /** A certificate that expires sooner than this is regenerated. */
   private static final Duration LEAST_LIFE = Duration.ofDays(30);
 
   private SelfMade() {}
 
   /**
-   * Makes both files where they are missing, or end soon.
+   * Generates the certificate and key files if they are missing or expire soon.
    *
-   * @param set whose holders use theirs as this one is used
-   * @param hosts names and addresses that it is good for
+   * @param set the set whose certificates have the usage that this one needs
+   * @param hosts the DNS names and IP addresses that the certificate is valid for
    */
   public static void make(
       CertificateSet set, Path certificate, Path key, List<String> hosts, Instant now)
@@ -33,8 +33,8 @@ public final class SelfMade {
   }
 
   /**
-   * The same for a server that reads its certificate only when it starts: it is good for as long as
-   * an authority, so that the server never has to start anew because of it.
+   * Like {@code make}, for a server that reads its certificate only at startup. The certificate is
+   * valid for as long as a CA, so the server never needs a restart to renew it.
    */
   public static void makeLasting(
       CertificateSet set, Path certificate, Path key, List<String> hosts, Instant now)
@@ -59,13 +59,13 @@ public final class SelfMade {
     }
     Pair made = pair(set, hosts, life, now);
     PkiFiles.makeDirectory(certificate.resolveSibling("."));
-    // The certificate comes last: with it the pair is whole.
+    // Write the certificate last: its presence means that the pair is complete.
     Files.deleteIfExists(certificate);
     PkiFiles.writePrivate(key, made.key);
     PkiFiles.writePublic(certificate, made.certificates);
   }
 
-  /** A certificate with its authority's, and its key, as PEM texts. */
+  /** A certificate followed by its CA certificate, and its key, as PEM. */
   public record Pair(String certificates, String key) {
     @Override
     public String toString() {
@@ -73,7 +73,7 @@ public final class SelfMade {
     }
   }
 
-  /** Makes a pair that stays in memory. */
+  /** Generates a pair in memory. */
   public static Pair pair(CertificateSet set, List<String> hosts, Instant now) {
     return pair(set, hosts, CertificateAuthority.LEAF_LIFE, now);
   }

@@ -10,14 +10,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Files of one set on their way to another directory, as texts by name. Immutable.
+ * Files of one set, as text by name, for copying to another directory. Immutable.
  *
- * @param texts by the names of {@link AuthorityFiles}; others by their paths in the set's folder
+ * @param texts CA files under their {@link AuthorityFiles} names; other files under their paths in
+ *     the set's directory
  */
 public record SetCopy(CertificateSet set, Map<String, String> texts) {
   private static final String ELSEWHERE = "ca.elsewhere";
 
-  /** Leaves with their keys, and what was issued for others. None leads out of the folder. */
+  /**
+   * Matches leaf certificates, their keys and copies of issued certificates, but no path outside
+   * the set's directory.
+   */
   private static final Pattern LEAF =
       Pattern.compile("(?!(next-)?ca\\.(crt|key)$)(issued/)?[^/.][^/]*\\.(crt|key)");
 
@@ -25,7 +29,7 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
     texts = Map.copyOf(texts);
   }
 
-  /** What all control planes have in common: the authority, and whether its key is elsewhere. */
+  /** Reads the files that all control-plane hosts share: the CA, and whether it is external. */
   public static SetCopy ofAuthority(PkiDirectory directory, CertificateSet set) {
     Map<String, String> texts = new TreeMap<>(AuthorityFiles.read(directory, set).texts());
     if (new Authorities(directory).isElsewhere(set)) {
@@ -34,7 +38,9 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
     return new SetCopy(set, texts);
   }
 
-  /** What one machine has for itself: its leaves, and its copies of what it issued for others. */
+  /**
+   * Reads the files of this host only: its leaf certificates and its copies of issued certificates.
+   */
   public static SetCopy ofLeaves(PkiDirectory directory, CertificateSet set) {
     Path folder = directory.root().resolve(set.directory());
     return directory.change(() -> {
@@ -51,19 +57,19 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
     });
   }
 
-  /** Whether the key of the authority is not among them, on purpose. */
+  /** Returns whether the CA is external, so that its key is deliberately absent. */
   public boolean isSignedElsewhere() {
     return texts.containsKey(ELSEWHERE);
   }
 
-  /** A file without which the authority is of no use; empty if it is whole. */
+  /** Returns the name of a required CA file that is missing; empty if the CA is complete. */
   public Optional<String> missing() {
     return (isSignedElsewhere() ? Stream.of("ca.crt") : Stream.of("ca.crt", "ca.key"))
         .filter(name -> !texts.containsKey(name))
         .findFirst();
   }
 
-  /** Puts them into a directory. Names that no set has are left out. */
+  /** Writes the files to a directory, skipping names that are not valid in a set. */
   public void writeTo(PkiDirectory directory) {
     AuthorityFiles authority = new AuthorityFiles(set, texts);
     var unused =
@@ -85,7 +91,7 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
 
   private static void write(Path file, String text) throws IOException {
     PkiFiles.makeDirectory(file.resolveSibling("."));
-    // A certificate and its key may be one text.
+    // A certificate file may also contain its key.
     if (text.contains("PRIVATE KEY")) {
       PkiFiles.writePrivate(file, text);
     } else {

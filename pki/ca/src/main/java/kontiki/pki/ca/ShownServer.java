@@ -23,20 +23,21 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a TLS server shows to somebody without a certificate. Nothing is said to it beyond the
- * handshake. Immutable.
+ * The result of a TLS handshake with a server, made without a client certificate. No application
+ * data is sent. Immutable.
  *
- * @param askedFor the authorities whose clients it wants; empty if it asks for none
+ * @param askedFor the CAs that the server accepts for client certificates; empty if it requests
+ *     none
  */
 record ShownServer(
     String host, String protocol, List<X509Certificate> chain, List<String> askedFor) {
   static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /**
-   * Connects, and looks.
+   * Connects to the server and records the handshake.
    *
-   * @param patience for how long the server may say nothing
-   * @throws PkiException it cannot be reached, or speaks no TLS; says which
+   * @param patience the connect and read timeout
+   * @throws PkiException if the server is unreachable or does not speak TLS; the message says which
    */
   static ShownServer at(String host, int port, Duration patience) {
     String where = host + ":" + port;
@@ -51,14 +52,16 @@ record ShownServer(
         protocol = socket.getSession().getProtocol();
       }
     } catch (SSLException refused) {
-      // A server may end the handshake because of the missing certificate, and has shown its own.
+      // A server may abort the handshake over the missing client certificate after sending its own.
       if (looking.chain.isEmpty()) {
-        throw new PkiException(where + ": speaks no TLS: " + refused.getMessage(), refused);
+        throw new PkiException(where + ": does not speak TLS: " + refused.getMessage(), refused);
       }
     } catch (IOException silent) {
       if (looking.chain.isEmpty()) {
         throw new PkiException(
-            where + ": takes connections, but does not answer to TLS: " + silent.getMessage(),
+            where
+                + ": accepts connections but does not respond to the TLS handshake: "
+                + silent.getMessage(),
             silent);
       }
     }
@@ -69,28 +72,28 @@ record ShownServer(
     try {
       plain.connect(server, millis);
     } catch (IOException unreachable) {
-      String why = server.isUnresolved() ? "nobody knows this name" : unreachable.getMessage();
+      String why = server.isUnresolved() ? "unknown host" : unreachable.getMessage();
       throw new PkiException(
           server.getHostString() + ":" + server.getPort() + ": cannot be reached: " + why,
           unreachable);
     }
   }
 
-  /** Why a client that trusts a set refuses this server; empty if it does not. */
+  /** Returns why a client that trusts the set would reject this server; empty if it would not. */
   Optional<String> refusal(KnownSets sets, CertificateSet set, Instant now) {
     X509Certificate own = chain.getFirst();
     return sets.refusal(set, chain, now)
         .or(() ->
             Chains.purposes(own).isEmpty() || Chains.purposes(own).contains(Chains.SERVER_AUTH)
                 ? Optional.empty()
-                : Optional.of("it is not for a server"))
+                : Optional.of("it is not a server certificate"))
         .or(() ->
             HostNames.isGoodFor(own, host)
                 ? Optional.empty()
-                : Optional.of("it is not good for " + host));
+                : Optional.of("it is not valid for " + host));
   }
 
-  /** Believes whoever is there, to have a look at them, and has nothing to show itself. */
+  /** Accepts any server in order to record its chain, and presents no client certificate. */
   private static final class Looking implements X509TrustManager, X509KeyManager {
     private static final String[] NO_ALIAS = {};
     private static final X509Certificate[] NOBODY = {};
@@ -104,7 +107,7 @@ record ShownServer(
         context.init(new KeyManager[] {this}, new TrustManager[] {this}, null);
         return (SSLSocket) context.getSocketFactory().createSocket(plain, host, port, true);
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("this JDK has no TLS", e);
+        throw new IllegalStateException("TLS is not available in this JDK", e);
       }
     }
 
@@ -115,7 +118,7 @@ record ShownServer(
 
     @Override
     public void checkClientTrusted(X509Certificate[] shown, String type) {
-      throw new IllegalStateException("this is no server");
+      throw new IllegalStateException("not supported on the client side");
     }
 
     @Override

@@ -17,15 +17,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Signs a text with the key of a certificate, and finds out who has signed one. A signature carries
- * its certificate, so that the authority is all that a reader needs. Stateless; any thread.
+ * Signs text with a certificate's key, and verifies such signatures. A signature includes its
+ * certificate chain, so a verifier needs only the CA. Stateless and thread-safe.
  */
 public final class SignedText {
   private static final String BETWEEN = ".";
 
   private SignedText() {}
 
-  /** How the signatures with a certificate begin. */
+  /** Returns the prefix of all signatures made with this certificate. */
   public static String beginning(Path certificate) throws IOException {
     return Pem.certificates(Files.readString(certificate), certificate.toString()).stream()
             .map(SignedText::der)
@@ -35,18 +35,18 @@ public final class SignedText {
   }
 
   /**
-   * The signature of a text, in letters, digits and {@code +/=.,}.
+   * Signs a text. The signature consists of letters, digits and {@code +/=.,}.
    *
-   * @param certificate PEM file; what has signed it may follow
-   * @param key PEM file
-   * @throws PkiException if one cannot be used
+   * @param certificate a PEM file with the certificate, optionally followed by its issuers
+   * @param key a PEM file with the key
+   * @throws PkiException if the certificate or key cannot be used
    */
   public static String sign(String text, Path certificate, Path key) throws IOException {
     X509Certificate holder =
         Pem.certificates(Files.readString(certificate), certificate.toString()).getFirst();
     PrivateKey own = Pem.privateKey(Files.readString(key), key.toString());
     if (!Pem.matches(holder, own)) {
-      throw new PkiException(key + ": does not belong to " + certificate);
+      throw new PkiException(key + ": does not match " + certificate);
     }
     try {
       Signature signature = Signature.getInstance(algorithm(own));
@@ -59,11 +59,10 @@ public final class SignedText {
   }
 
   /**
-   * Who has signed a text: the common name of the certificate.
+   * Verifies a signature and returns the common name of the signer.
    *
-   * @param authority PEM file of those whose certificates count; lists of revoked ones beside it
-   *     count too
-   * @throws PkiException if the signature is not to be believed, with the reason
+   * @param authority a PEM file with the trusted CAs; the CRL file next to it also applies
+   * @throws PkiException if verification fails; the message says why
    */
   public static String signer(String text, String signature, Path authority, Instant now)
       throws IOException {
@@ -71,7 +70,7 @@ public final class SignedText {
         Pem.certificates(Files.readString(authority), authority.toString());
     int between = signature.indexOf(BETWEEN);
     if (between < 0) {
-      throw new PkiException("it is no signature with a certificate");
+      throw new PkiException("it does not include a certificate");
     }
     try {
       List<X509Certificate> chain =
@@ -81,7 +80,7 @@ public final class SignedText {
       X509Certificate holder = chain.getFirst();
       Optional<String> broken = Chains.broken(chain, authorities, now);
       if (broken.isPresent()) {
-        throw new PkiException("its certificate is not to be believed: " + broken.get());
+        throw new PkiException("its certificate is not trusted: " + broken.get());
       }
       if (Revocations.revoked(Revocations.of(authority, authorities), holder).isPresent()) {
         throw new PkiException("its certificate was revoked");
@@ -90,11 +89,11 @@ public final class SignedText {
       check.initVerify(holder.getPublicKey());
       check.update(text.getBytes(StandardCharsets.UTF_8));
       if (!check.verify(Base64.getDecoder().decode(signature.substring(between + 1)))) {
-        throw new PkiException("it is the signature of something else");
+        throw new PkiException("it does not match the signed text");
       }
       return Holder.of(holder).name();
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new PkiException("it cannot be read: " + e.getMessage(), e);
+      throw new PkiException("it is malformed: " + e.getMessage(), e);
     }
   }
 

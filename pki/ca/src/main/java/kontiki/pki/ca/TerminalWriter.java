@@ -16,17 +16,20 @@ public final class TerminalWriter extends PrintWriter {
     this.raw = raw;
   }
 
-  /** A writer that escapes and passes on to this one. */
+  /** Wraps a writer so that its output is escaped. */
   public static PrintWriter over(PrintWriter out) {
     return out instanceof TerminalWriter ? out : new TerminalWriter(out);
   }
 
-  /** The same output without escaping: for data that was asked for, and our own progress bars. */
+  /**
+   * Returns the underlying writer without escaping, for raw data that the user requested and for
+   * progress bars.
+   */
   public static PrintWriter raw(PrintWriter out) {
     return out instanceof TerminalWriter escaping ? escaping.raw : out;
   }
 
-  /** The text with its control characters escaped. */
+  /** Returns the text with its control characters escaped. */
   public static String escape(String text) {
     StringBuilder escaped = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {
@@ -40,7 +43,7 @@ public final class TerminalWriter extends PrintWriter {
     return escaped.toString();
   }
 
-  /** C0, DEL, C1, and the characters that reorder text. */
+  /** Matches C0, DEL, C1 and the bidirectional control characters. */
   private static boolean isControl(char c) {
     return (Character.isISOControl(c) && c != '\n' && c != '\t')
         || (c >= 0x202a && c <= 0x202e)

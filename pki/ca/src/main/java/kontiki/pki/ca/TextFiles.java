@@ -74,14 +74,17 @@ public final class TextFiles {
         .orElse("");
   }
 
-  /** Why a new passphrase could never be typed; empty if it can. */
+  /** Returns why a new passphrase could never be typed; empty if it can. */
   public static Optional<String> passphraseProblem(char[] passphrase) {
     return CharBuffer.wrap(passphrase).chars().anyMatch(c -> c == 0)
         ? Optional.of("the passphrase has NUL characters; save its file as UTF-8")
         : Optional.empty();
   }
 
-  /** A passphrase as release 0.1.0 read it from a file with a BOM; to be tried second. */
+  /**
+   * Returns the passphrase as release 0.1.0 read it from a file with a BOM, to be tried as a
+   * fallback.
+   */
   public static char[] withBom(char[] passphrase) {
     return (BOM + new String(passphrase)).toCharArray();
   }
@@ -90,7 +93,7 @@ public final class TextFiles {
     return BOM_AT_LINE_START.matcher(text).replaceAll("");
   }
 
-  /** By the BOM, or else by the zero byte that UTF-16 has in an ASCII character. */
+  /** Detects the charset from the BOM, or else from the zero byte in a UTF-16 ASCII character. */
   private static Charset charset(byte[] bytes) {
     int first = bytes.length < 2 ? 1 : bytes[0] & 0xff;
     int second = bytes.length < 2 ? 1 : bytes[1] & 0xff;

@@ -19,9 +19,9 @@ import picocli.CommandLine.Spec;
     name = "verify",
     mixinStandardHelpOptions = true,
     description = {
-      "Check every chain, key, file mode, name and date.",
-      "Prints one line a defect; the exit code is 1 if there is one.",
-      "With --connect: show what a server shows, and whether the sets trust it; the exit code is 1"
+      "Check all chains, keys, file permissions, SANs and validity periods.",
+      "Prints one line per problem, and exits with code 1 if there are any.",
+      "With --connect, show a server's certificates and which sets trust them, and exit with code 1"
           + " if none does."
     },
     footerHeading = "%nExamples:%n",
@@ -35,7 +35,7 @@ final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--connect",
       paramLabel = "HOST:PORT",
-      description = "A server to look at, instead of the files.")
+      description = "Check this server instead of the files.")
   private @Nullable String server;
 
   @Override
@@ -49,7 +49,7 @@ final class VerifyCommand implements Callable<Integer> {
     List<String> defects = PkiVerifier.verify(directory, now);
     defects.forEach(out::println);
     if (defects.isEmpty()) {
-      out.println(place.path() + ": every certificate and key is as it must be");
+      out.println(place.path() + ": all certificates and keys are valid");
     }
     return defects.isEmpty() ? 0 : DEFECTS;
   }
@@ -66,13 +66,14 @@ final class VerifyCommand implements Callable<Integer> {
     out.println(where + ": " + shown.protocol());
     Inspection.ofChain(shown.chain(), sets, now).forEach(out::println);
     if (!shown.askedFor().isEmpty()) {
-      out.println("it asks clients for a certificate of " + String.join(" or ", shown.askedFor()));
+      out.println(
+          "the server requests a client certificate issued by "
+              + String.join(" or ", shown.askedFor()));
     }
     boolean trusted = false;
     for (CertificateSet set : sets.sets().keySet()) {
       String why = shown.refusal(sets, set, now).orElse("");
-      out.println(
-          set.directory() + (why.isEmpty() ? ": trusts it" : ": does not trust it: " + why));
+      out.println(set.directory() + (why.isEmpty() ? ": trusted" : ": not trusted: " + why));
       trusted |= why.isEmpty();
     }
     return trusted;

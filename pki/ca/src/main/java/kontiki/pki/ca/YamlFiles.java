@@ -13,10 +13,10 @@ public final class YamlFiles {
   private YamlFiles() {}
 
   /**
-   * The document as maps, lists and scalars. Empty documents around it are skipped.
+   * Parses the document into maps, lists and scalars. Empty documents around it are skipped.
    *
-   * @return null if there is none
-   * @throws IllegalArgumentException with a message that continues the file's name. It quotes no
+   * @return null if there is no document
+   * @throws IllegalArgumentException with a message meant to follow the file name. It quotes no
    *     line, because a line may hold a token or a key.
    */
   public static @Nullable Object parse(String text) {
@@ -30,9 +30,9 @@ public final class YamlFiles {
     } catch (MarkedYamlEngineException e) {
       String line =
           e.getProblemMark().map(mark -> "line " + (mark.getLine() + 1) + ": ").orElse("");
-      throw new IllegalArgumentException("is no YAML: " + line + e.getProblem());
+      throw new IllegalArgumentException("is not valid YAML: " + line + e.getProblem());
     } catch (YamlEngineException e) {
-      throw new IllegalArgumentException("is no YAML: " + e.getMessage());
+      throw new IllegalArgumentException("is not valid YAML: " + e.getMessage());
     }
     if (documents.size() > 1) {
       throw new IllegalArgumentException(

@@ -1,4 +1,4 @@
-/** Certificate authorities: the five sets of a cluster, on disk, issued and checked. */
+/** Creates, stores, renews and verifies the five certificate sets of a cluster and their CAs. */
 @NullMarked
 package kontiki.pki.ca;
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Another machine takes over what was changed on one. */
+/** Replication of CA changes from one host to another. */
 class AuthorityFilesTest {
   private static final CertificateSet SET = CertificateSet.API_SERVER;
 
@@ -32,7 +32,10 @@ class AuthorityFilesTest {
     AuthorityFiles.read(here.directory(), SET).adopt(there, Instant.now());
   }
 
-  /** As a control plane that was off for so long: what it has can be used after each phase. */
+  /**
+   * Simulates a control-plane host that was down in between. Its files must be usable after each
+   * phase.
+   */
   @Test
   void followsFromAnyPhaseToAnyOther() throws IOException {
     PkiDirectory.create(
@@ -64,7 +67,7 @@ class AuthorityFilesTest {
     assertThat(shown.toString()).doesNotContain("BEGIN");
   }
 
-  /** The list from elsewhere does not know it yet. */
+  /** The CRL from the other host does not include the local revocation yet. */
   @Test
   void whatWasRevokedMeanwhileStaysSo() throws IOException {
     here.run("revoke", SET.directory(), "--serial", "a1");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What machines tell each other of the ends of their certificates, and who is warned of them. */
+/** Publishing certificate expiry times between hosts, and the warnings about them. */
 class CertificateEndsTest {
   @TempDir Path folder;
   private Path root;
@@ -27,7 +27,7 @@ class CertificateEndsTest {
     root = Cli.init(folder.resolve("pki")).root();
   }
 
-  /** A cluster with a machine beta, or one that cannot be asked. */
+  /** A cluster with a host named beta, or an unreachable cluster. */
   private record Cluster(@Nullable CertificateEnds ofBeta) implements Followers {
     @Override
     public void await(PkiDirectory directory, CertificateSet set, Consumer<String> progress) {}
@@ -60,7 +60,7 @@ class CertificateEndsTest {
     assertThat(CertificateEnds.parse(ends.text())).isEqualTo(ends);
   }
 
-  /** A machine of a later release may say more, and one that was taken over anything. */
+  /** A later release may publish more fields, and a compromised host may publish anything. */
   @Test
   void whatIsNoEndIsLeftOut() {
     assertThat(CertificateEnds.parse("").all()).isEmpty();

@@ -11,12 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import picocli.CommandLine;
 
-/** Runs {@code kontiki pki} on one directory, as its user does, and openssl. */
+/** Runs {@code kontiki pki} on one directory as a user would, and runs openssl. */
 record Cli(Path root) {
-  /** What a command left behind. */
+  /** The exit code and output of a command. */
   record Outcome(int code, String out) {}
 
-  /** A directory with the certificates of a small cluster. */
+  /** Creates a directory with the certificates of a small cluster. */
   static Cli init(Path root) {
     Cli cli = new Cli(root);
     Outcome made = cli.run("init", "--members", "m1=10.0.0.1", "--nodes", "n1=10.0.0.11");

@@ -13,7 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever is in a file, it is described, or refused with words for people. */
+/** Any file content is either described or rejected with a readable error. */
 class ContentsFuzzTest {
   private static final long SEED = Long.getLong("seed", 20_261_222L);
   private static final int ROUNDS = 1_000;
@@ -42,7 +42,7 @@ class ContentsFuzzTest {
     Random random = new Random(SEED);
     int described = 0;
     for (int i = 0; i < ROUNDS; i++) {
-      // A passphrase is hashed so often that this would take most of the time.
+      // Key derivation from the passphrase is slow and would dominate the run time.
       boolean isStore = i % STORES == 0;
       byte[] bytes = isStore ? store.clone() : good.get(random.nextInt(good.size())).clone();
       for (int change = random.nextInt(3); change >= 0; change--) {
@@ -59,7 +59,7 @@ class ContentsFuzzTest {
     assertThat(described).isPositive();
   }
 
-  /** The PEM text, and the DER inside. */
+  /** Adds the PEM text and its DER content. */
   private static void add(List<byte[]> all, String pem) {
     all.add(pem.getBytes(StandardCharsets.ISO_8859_1));
     all.add(Pem.blocks(pem, "own").getFirst().der());

@@ -9,11 +9,11 @@ import kontiki.pki.ca.Cli.Outcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Authorities of an operator's own, with their key and without. */
+/** Importing an operator's CA, with and without its key. */
 class ImportTest {
   @TempDir Path folder;
 
-  /** An authority as openssl makes it, of another curve than ours. */
+  /** Creates a CA with openssl, on a different curve than Kontiki uses. */
   private Path authority(String name) throws IOException, InterruptedException {
     Path certificate = folder.resolve(name + ".crt");
     Object[] words = {

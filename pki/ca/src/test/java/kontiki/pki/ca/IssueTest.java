@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates for others: issued, looked at, and taken to other programs. */
+/** Issuing, inspecting and exporting certificates for users and external programs. */
 class IssueTest {
   @TempDir Path folder;
   private Cli cli;

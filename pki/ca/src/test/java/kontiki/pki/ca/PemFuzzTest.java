@@ -9,9 +9,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tenants write TLS Secrets and signing requests: damaged PEM is refused with a PkiException alone.
- */
+/** Tenants write TLS Secrets and CSRs, so damaged PEM must fail only with a PkiException. */
 class PemFuzzTest {
   @Test
   void damagedPemIsReadOrRefused() {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The commands, and openssl's opinion of what they made. */
+/** Tests the PKI commands, and checks their output with openssl. */
 class PkiCommandTest {
   @TempDir Path folder;
   private Path root;
@@ -68,7 +68,7 @@ class PkiCommandTest {
     return run("verify", "--dir", root.toString());
   }
 
-  /** The lines of the defects, without the folder. */
+  /** Returns the reported problems, without the directory prefix. */
   private List<String> defects() {
     Outcome found = verify();
     assertThat(found.code).isEqualTo(found.out.contains("as it must be") ? 0 : 1);
@@ -231,7 +231,7 @@ class PkiCommandTest {
     assertThatThrownBy(() -> CertificateRequest.parse("no PEM")).isInstanceOf(PkiException.class);
   }
 
-  /** Keys in the older forms, as openssl writes them. */
+  /** Keys in the older PKCS#1 and SEC 1 formats, as openssl writes them. */
   @Test
   void readsKeysOfOpensslsOtherForms() throws Exception {
     Path ec = folder.resolve("ec.pem");

@@ -47,7 +47,7 @@ class PkiDirectoryTest {
         List.of(apiServerSans));
   }
 
-  /** Every file with its content. */
+  /** Returns the content of every file. */
   private Map<String, String> content() throws IOException {
     Map<String, String> content = new LinkedHashMap<>();
     try (Stream<Path> files = Files.walk(root)) {
@@ -140,7 +140,7 @@ class PkiDirectoryTest {
         .containsExactly(Chains.CLIENT_AUTH);
   }
 
-  /** As fabric8's client for the JVM reads it without a further library. */
+  /** The fabric8 client reads only RSA keys without an extra library. */
   @Test
   void givesPeopleAKeyOfTheMostCommonKind() throws Exception {
     String pem = Files.readString(pki.key(CertificateSet.API_SERVER, "admin"));
@@ -209,7 +209,7 @@ class PkiDirectoryTest {
   }
 
   /**
-   * It has its node's certificates, and nothing of a store, of tokens, or of an authority's key.
+   * A worker has its node's certificates, but no datastore sets, service-account keys or CA keys.
    */
   @Test
   void aMachineWithoutAControlPlaneIsWhole() throws IOException {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Certificates are issued anew in time, for the same names, with nothing but their directory. */
+/** Certificates are renewed on time, with the same names, from only their directory. */
 class RenewalTest {
   private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
   private static final int LEAVES = 16;
@@ -75,7 +75,7 @@ class RenewalTest {
     assertThat(PkiVerifier.verify(pki, BEGIN.plus(Duration.ofDays(600)))).isEmpty();
   }
 
-  /** To the second, however often it is renewed. */
+  /** Exact to the second, however often the certificate is renewed. */
   @Test
   void aNewOneLastsAsLongAsTheOneBefore() {
     Renewal renewal = after(Duration.ofDays(1));
@@ -98,7 +98,7 @@ class RenewalTest {
     assertThat(renewal.renew(leaf)).isEqualTo(BEGIN.plus(Duration.ofDays(366)));
   }
 
-  /** The new key is written first: a crash after that leaves it with the old certificate. */
+  /** The new key is written first, so a crash after that leaves it with the old certificate. */
   @Test
   void goesOnWhereARenewalWasInterrupted() throws IOException {
     Path other = pki.key(CertificateSet.STORE_PEER, "m1");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates are taken back, and stay so. */
+/** Certificates are revoked and stay revoked. */
 class RevokeTest {
   private static final CertificateSet SET = CertificateSet.STORE_CLIENT;
 
@@ -64,7 +64,7 @@ class RevokeTest {
     assertThat(opensslOn(eve).out()).contains("certificate revoked");
     assertThat(opensslOn(bob)).isEqualTo(new Outcome(0, bob + ": OK\n"));
 
-    // The second list has both, with the first one's date, and a higher number.
+    // The second CRL has both entries, keeps the first entry's date, and has a higher number.
     X509CRL first = Revocations.parse(Files.readAllBytes(list), "first").getFirst();
     assertThat(cli.run("revoke", bob).code()).isZero();
     assertThat(cli.run("revoke", "store-client/eve").code()).isZero();
@@ -91,7 +91,7 @@ class RevokeTest {
     assertThat(opensslOn(old).code()).isNotZero();
     assertThat(opensslOn(file).code()).isZero();
     assertThat(cli.run("verify").code()).isZero();
-    // One that lies in its place all the same is a defect, and due.
+    // A revoked certificate that is still installed fails verification and is due for renewal.
     Files.copy(old, file, StandardCopyOption.REPLACE_EXISTING);
     assertThat(cli.run("verify").out()).contains("kv.crt: was revoked on ");
     assertThat(cli.run("list", "--warn", "1d").code()).isEqualTo(3);
@@ -117,7 +117,7 @@ class RevokeTest {
     assertThat(list).doesNotExist();
   }
 
-  /** A list that is lost or another's must be noticed, and never be written anew. */
+  /** A damaged or foreign CRL must be reported and never overwritten. */
   @Test
   void neverForgetsWhomItRevoked() throws Exception {
     Path eve = issue("eve");

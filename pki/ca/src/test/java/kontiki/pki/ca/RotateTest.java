@@ -15,7 +15,7 @@ import kontiki.pki.ca.AuthorityRotation.Step;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An authority is replaced, whenever whoever does it is interrupted. */
+/** CA rotation completes wherever it is interrupted. */
 class RotateTest {
   private static final CertificateSet SET = CertificateSet.STORE_PEER;
 
@@ -27,7 +27,7 @@ class RotateTest {
     return bundle.getFirst();
   }
 
-  /** Everybody who reads the files at any moment finds a leaf that everybody trusts. */
+  /** At any moment, a reader of the files must find a leaf certificate that all peers trust. */
   private static void requireWhole(PkiDirectory pki) throws IOException {
     assertThat(PkiVerifier.verify(pki, Instant.now())).isEmpty();
   }

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whose signatures are believed. */
+/** Which signatures are accepted. */
 class SignedTextTest {
   private static final Instant NOW = Instant.now();
 

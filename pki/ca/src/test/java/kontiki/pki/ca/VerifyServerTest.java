@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kontiki pki verify --connect}, with servers that are right and wrong in all ways. */
+/** {@code kontiki pki verify --connect} against valid and misconfigured servers. */
 @Timeout(60)
 class VerifyServerTest {
   private static final char[] NO_PASSWORD = {};
@@ -39,12 +39,12 @@ class VerifyServerTest {
     cli = Cli.init(folder.resolve("pki"));
   }
 
-  /** What a server does with somebody who has connected. */
+  /** Handles an accepted connection. */
   private interface Manner {
     void receive(Socket client) throws IOException;
   }
 
-  /** A server on loopback, for as long as it is open. */
+  /** A loopback server that runs until it is closed. */
   private record Server(ServerSocket socket) implements AutoCloseable {
     static Server open(ServerSocket socket, Manner manner) {
       Thread.ofVirtual()
@@ -53,7 +53,7 @@ class VerifyServerTest {
               try (Socket client = socket.accept()) {
                 manner.receive(client);
               } catch (IOException gone) {
-                // The client has seen enough, or the test is over.
+                // The client has disconnected, or the test is over.
                 continue;
               }
             }
@@ -75,7 +75,7 @@ class VerifyServerTest {
     return new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
   }
 
-  /** Shows a certificate, and wants one of the same set. */
+  /** Presents a certificate and requests a client certificate of the same set. */
   private Server server(CertificateSet set, X509Certificate own, Holding holding)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("PKCS12");
@@ -106,7 +106,7 @@ class VerifyServerTest {
     return server(set, holding.chain().getFirst(), holding);
   }
 
-  /** With a certificate that the API server's key has got from its authority, but another one. */
+  /** Presents a different certificate for the API server's key, issued by the same CA. */
   private Server changed(List<String> names, Instant at)
       throws IOException, GeneralSecurityException {
     CertificateSet set = CertificateSet.API_SERVER;

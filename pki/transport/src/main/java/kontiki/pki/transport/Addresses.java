@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 
-/** Addresses of unix sockets beside those of the internet. Stateless. */
+/** Converts and resolves Unix domain and IP socket addresses. Stateless. */
 final class Addresses {
   private Addresses() {}
 
@@ -14,7 +14,7 @@ final class Addresses {
     return address instanceof UnixDomainSocketAddress;
   }
 
-  /** As Netty's epoll transport takes it. */
+  /** Converts an address to the type that Netty's epoll transport expects. */
   static SocketAddress forNetty(SocketAddress address) {
     return address instanceof UnixDomainSocketAddress local
         ? new DomainSocketAddress(local.getPath().toFile())
@@ -22,8 +22,8 @@ final class Addresses {
   }
 
   /**
-   * Where HOST:PORT is now; not on an event loop, because a server of names may let one wait. One
-   * that is not known is unresolved, and cannot be connected to.
+   * Resolves HOST:PORT. Must not run on an event loop, because DNS can block. An unknown host
+   * yields an unresolved address, to which connecting fails.
    */
   static InetSocketAddress lookUp(String authority) {
     int colon = authority.lastIndexOf(':');
@@ -31,7 +31,7 @@ final class Addresses {
     return new InetSocketAddress(host, Integer.parseInt(authority.substring(colon + 1)));
   }
 
-  /** Who comes through a unix socket is on this machine. */
+  /** Returns the IP address; a Unix socket peer is on this host and maps to loopback. */
   static InetSocketAddress internet(SocketAddress address) {
     return address instanceof InetSocketAddress internet
         ? internet

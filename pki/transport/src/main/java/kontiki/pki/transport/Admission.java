@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which peers are admitted among those whom a trusted authority has signed.
+ * Further restrictions on peers whose certificates are signed by a trusted CA.
  *
- * @param revocations a file of revocation lists (RFC 5280), PEM or DER: it is followed as the other
- *     files of an identity are
- * @param commonNames a peer has one of them, letter by letter; empty: any
- * @param hostnames a peer's certificate is good for one of them; empty: any
+ * @param revocations a file of CRLs (RFC 5280), PEM or DER; reloaded like the identity's other
+ *     files
+ * @param commonNames the allowed common names, compared exactly; empty allows any
+ * @param hostnames the peer's certificate must be valid for one of these; empty allows any
  */
 public record Admission(
     Optional<Path> revocations, List<String> commonNames, List<String> hostnames) {
-  /** Whoever was signed. */
+  /** Admits every peer that a trusted CA has signed. */
   public static final Admission EVERYBODY = new Admission(Optional.empty(), List.of(), List.of());
 }

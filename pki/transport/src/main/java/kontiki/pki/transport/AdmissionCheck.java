@@ -10,13 +10,13 @@ import kontiki.pki.ca.HostNames;
 import kontiki.pki.ca.Revocations;
 
 /**
- * An {@link Admission} with its lists read. A list counts for the certificates of its issuer, and
- * goes on counting after its next update was due. Immutable; any thread.
+ * An {@link Admission} with its CRLs loaded. A CRL applies to the certificates of its issuer, and
+ * stays in effect after its next update is due. Immutable and thread-safe.
  */
 record AdmissionCheck(List<X509CRL> revocations, List<String> commonNames, List<String> hostnames) {
   static final AdmissionCheck EVERYBODY = new AdmissionCheck(List.of(), List.of(), List.of());
 
-  /** A certificate that its authority has taken back. */
+  /** Thrown for a certificate that its CA has revoked. */
   static final class RevokedException extends CertificateException {
     private static final long serialVersionUID = 1L;
 
@@ -25,7 +25,7 @@ record AdmissionCheck(List<X509CRL> revocations, List<String> commonNames, List<
     }
   }
 
-  /** The chain was found good; its first certificate is the peer's own. */
+  /** Checks an already verified chain, whose first certificate is the peer's. */
   void check(X509Certificate[] chain) throws CertificateException {
     for (X509Certificate one : chain) {
       Optional<Instant> revoked = Revocations.revoked(revocations, one);
@@ -37,13 +37,13 @@ record AdmissionCheck(List<X509CRL> revocations, List<String> commonNames, List<
     if (!commonNames.isEmpty() && !commonNames.contains(GrpcPeer.commonName(own))) {
       throw new CertificateException(
           ExplainedTrust.whose(own)
-              + " is not admitted: its common name is none of "
+              + " is not allowed: its common name is not one of "
               + commonNames);
     }
     if (!hostnames.isEmpty()
         && hostnames.stream().noneMatch(host -> HostNames.isGoodFor(own, host))) {
       throw new CertificateException(
-          ExplainedTrust.whose(own) + " is not admitted: it is good for none of " + hostnames);
+          ExplainedTrust.whose(own) + " is not allowed: it is not valid for any of " + hostnames);
     }
   }
 }

@@ -11,9 +11,9 @@ import kontiki.pki.transport.AdmissionCheck.RevokedException;
 import kontiki.pki.transport.ExplainedTrust.UnknownAuthorityException;
 
 /**
- * Gives BoringSSL the reason why a client is refused, so that the client hears {@code unknown_ca}
- * or {@code certificate_revoked} and not {@code internal_error}. Only where that library is loaded.
- * Immutable; any thread.
+ * Passes the reason for rejecting a client to BoringSSL, so that the client gets the alert {@code
+ * unknown_ca} or {@code certificate_revoked} instead of {@code internal_error}. Used only when that
+ * library is loaded. Immutable and thread-safe.
  */
 final class AlertingTrust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager trust;

@@ -5,7 +5,10 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Believes every peer: that is what was asked for. Immutable; any thread. */
+/**
+ * Trusts every peer. Used only when verification was explicitly disabled. Immutable and
+ * thread-safe.
+ */
 final class AnyTrust extends X509ExtendedTrustManager {
   private static final X509Certificate[] NONE = {};
 

@@ -5,9 +5,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Where the events of gRPC calls run: at once, on the event loop, for methods that never block; on
- * the executor for all others. gRPC's core gives its tasks to an executor without saying what call
- * they are of, so the event loop says so around each event. Thread-safe.
+ * Runs the events of gRPC calls: inline on the event loop for methods that never block, and on the
+ * executor for all others. grpc-java submits tasks without identifying their call, so the event
+ * loop sets a thread-local flag around each event. Thread-safe.
  */
 final class CallExecutor implements Executor {
   private final Executor executor;
@@ -15,19 +15,19 @@ final class CallExecutor implements Executor {
   private final FastThreadLocal<Boolean> here = new FastThreadLocal<>();
 
   /**
-   * @param neverBlocks of full method names
+   * @param neverBlocks tests a full method name
    */
   CallExecutor(Executor executor, Predicate<String> neverBlocks) {
     this.executor = executor;
     this.neverBlocks = neverBlocks;
   }
 
-  /** Asked once for each call. */
+  /** Called once per gRPC call. */
   boolean runsHere(String method) {
     return neverBlocks.test(method);
   }
 
-  /** Runs what gRPC's core makes of an event; on the event loop. */
+  /** Passes an event to grpc-java. Called on the event loop. */
   void event(boolean runsHere, Runnable event) {
     if (!runsHere || here.isSet()) {
       event.run();

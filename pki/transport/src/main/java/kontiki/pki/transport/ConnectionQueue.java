@@ -7,12 +7,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Brings the commands of many threads to a connection's event loop in their order: one wake-up and
- * one flush for all that gathered meanwhile. What may gather is bounded by the callers: each stream
- * has a limit of unsent bytes.
+ * Passes commands from many threads to a connection's event loop, in order, with one wake-up and
+ * one flush per batch. The callers bound the queue: each stream has a limit on unsent bytes.
  */
 final class ConnectionQueue {
-  /** Commands between two flushes, so that a busy connection sends while it works. */
+  /** The maximum number of commands between flushes, so that a busy connection keeps sending. */
   private static final int COMMANDS_A_FLUSH = 128;
 
   private final Channel channel;
@@ -23,13 +22,13 @@ final class ConnectionQueue {
     this.channel = channel;
   }
 
-  /** Runs the command on the event loop, soon, and flushes after it. */
+  /** Schedules the command on the event loop, followed by a flush. */
   void add(Runnable command) {
     commands.add(command);
     schedule();
   }
 
-  /** As {@link #add}, but the command may wait until something is scheduled. */
+  /** Like {@link #add}, but the command may wait until another one is scheduled. */
   void addLazily(Runnable command) {
     commands.add(command);
   }
@@ -39,7 +38,8 @@ final class ConnectionQueue {
       try {
         channel.eventLoop().execute(this::drain);
       } catch (RejectedExecutionException e) {
-        // The loop is shut down: run what releases memory on this thread, the channel is gone.
+        // The loop has shut down and the channel is closed. Drain on this thread to release
+        // buffers.
         drain();
       }
     }

@@ -3,9 +3,10 @@ package kontiki.pki.transport;
 import java.io.InputStream;
 
 /**
- * Both directions of a connection that was upgraded; each may have a thread of its own.
+ * Both directions of an upgraded connection. Each may be used by its own thread.
  *
- * @param in what the client sends; -1 when it has closed
- * @param out to the client; blocks while it is slow, closing it ends the connection
+ * @param in the bytes from the client; returns -1 once the client has closed
+ * @param out the stream to the client; blocks while the client is slow, and closing it closes the
+ *     connection
  */
 public record Duplex(InputStream in, ResponseBody out) {}

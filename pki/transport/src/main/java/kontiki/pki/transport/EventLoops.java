@@ -19,11 +19,11 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The event loops of this process, shared by all its servers and clients: daemon threads, at most
- * {@link #MAX_THREADS}, each started when it is first needed. Epoll where the machine has it.
+ * The event loops that all servers and clients of this process share: at most {@link #MAX_THREADS}
+ * daemon threads, started on demand. Uses epoll where available.
  */
 public final class EventLoops {
-  /** More loops than cores only add switches. */
+  /** More loops than CPUs only add context switches. */
   static final int MAX_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 8);
 
   private static final long END_MILLIS = 2_000;
@@ -45,20 +45,22 @@ public final class EventLoops {
     return Shared.GROUP;
   }
 
-  /** Loops of their own, for connections that must not wait for others; started when needed. */
+  /** Creates dedicated loops, started on demand, for connections that must not wait for others. */
   static EventLoopGroup own(String name, int threads) {
     return new MultiThreadIoEventLoopGroup(
         threads, new DefaultThreadFactory(name, true), Shared.factory());
   }
 
-  /** Ends loops of {@link #own} and their connections; waits for that, but not for ever. */
+  /**
+   * Shuts down a group from {@link #own} and its connections, and waits for that with a timeout.
+   */
   static void end(EventLoopGroup own) {
     var _ =
         own.shutdownGracefully(0, END_MILLIS, TimeUnit.MILLISECONDS)
             .awaitUninterruptibly(END_MILLIS);
   }
 
-  /** Of a server at a unix socket, which needs epoll. */
+  /** Returns the server channel type for Unix sockets, which requires epoll. */
   static Class<? extends ServerChannel> localServerChannel() {
     return EpollServerDomainSocketChannel.class;
   }
@@ -67,7 +69,7 @@ public final class EventLoops {
     return Shared.EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /** Of a client at a unix socket, which needs epoll. */
+  /** Returns the client channel type for Unix sockets, which requires epoll. */
   static Class<? extends DomainSocketChannel> localChannel() {
     return EpollDomainSocketChannel.class;
   }

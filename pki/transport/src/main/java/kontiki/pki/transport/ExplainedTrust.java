@@ -12,9 +12,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Refuses what another trust manager refuses, and says whose certificate it was and what is wrong
- * with it, in words that an operator can act on. What that one trusts must be admitted, too.
- * Immutable; any thread.
+ * Wraps a trust manager so that its errors name the certificate and say what is wrong with it. A
+ * chain that the delegate trusts must also pass the admission check. Immutable and thread-safe.
  */
 final class ExplainedTrust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager trust;
@@ -26,7 +25,10 @@ final class ExplainedTrust extends X509ExtendedTrustManager {
     this.admission = admission;
   }
 
-  /** A certificate that no trusted authority signed: of another set, or of another cluster. */
+  /**
+   * Thrown for a certificate that no trusted CA has signed, such as one from another set or
+   * cluster.
+   */
   static final class UnknownAuthorityException extends CertificateException {
     private static final long serialVersionUID = 1L;
 
@@ -45,7 +47,7 @@ final class ExplainedTrust extends X509ExtendedTrustManager {
       }
       if (from.isAfter(now)) {
         return new CertificateNotYetValidException(
-            whose(one) + " is valid only from " + from + ": is this machine's clock right?");
+            whose(one) + " is not valid before " + from + ": check this host's clock");
       }
     }
     Throwable root = refusal;
@@ -60,7 +62,7 @@ final class ExplainedTrust extends X509ExtendedTrustManager {
               + ", which is not trusted here");
     }
     CertificateException same =
-        new CertificateException(whose(chain[0]) + " is refused: " + root.getMessage());
+        new CertificateException(whose(chain[0]) + " is rejected: " + root.getMessage());
     same.addSuppressed(refusal);
     return same;
   }
@@ -69,7 +71,7 @@ final class ExplainedTrust extends X509ExtendedTrustManager {
     return "the certificate of " + certificate.getSubjectX500Principal().getName();
   }
 
-  /** A check of the other trust manager. */
+  /** A call to the delegate. */
   private interface Check {
     void run() throws CertificateException;
   }

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves {@code kontiki:///HOST:PORT,HOST:PORT} to these endpoints. Each keeps its own name for
- * the check of its certificate. Stateless.
+ * Resolves the gRPC target {@code kontiki:///HOST:PORT,HOST:PORT} to its endpoints. Each endpoint
+ * keeps its own host name for certificate verification. Stateless.
  */
 final class FixedEndpoints extends NameResolverProvider {
   private static final String SCHEME = "kontiki";
@@ -38,9 +38,9 @@ final class FixedEndpoints extends NameResolverProvider {
   }
 
   /**
-   * Whether somebody has written {@code http://}, for all of them.
+   * Returns whether all endpoints use {@code http://}.
    *
-   * @throws IllegalArgumentException for some only
+   * @throws IllegalArgumentException if only some do
    */
   static boolean arePlain(List<URI> endpoints) {
     long plain = endpoints.stream().filter(one -> "http".equals(one.getScheme())).count();
@@ -50,7 +50,7 @@ final class FixedEndpoints extends NameResolverProvider {
     return plain > 0;
   }
 
-  /** The target that stands for the endpoints. */
+  /** Returns the gRPC target for the endpoints. */
   static String target(List<URI> endpoints) {
     if (endpoints.isEmpty() || !Registered.DONE) {
       throw new IllegalArgumentException("no endpoint is given");
@@ -89,7 +89,7 @@ final class FixedEndpoints extends NameResolverProvider {
     return true;
   }
 
-  /** Never the default: targets of other schemes are not ours. */
+  /** The lowest priority: this provider must never be the default for other targets. */
   @Override
   protected int priority() {
     return 0;
@@ -100,7 +100,10 @@ final class FixedEndpoints extends NameResolverProvider {
     return Set.of(InetSocketAddress.class);
   }
 
-  /** A name may move to another address, as that of a pod does, and may have none for a while. */
+  /**
+   * Re-resolves the host names, since a name, such as a pod's, can change its address or briefly
+   * have none.
+   */
   private static final class Fixed extends NameResolver {
     private final List<String> authorities;
     private final Executor lookups;
@@ -126,7 +129,7 @@ final class FixedEndpoints extends NameResolverProvider {
       refresh();
     }
 
-    /** Called when a connection has failed, and now and then. */
+    /** Called after a connection failure, and periodically. */
     @Override
     public void refresh() {
       if (looking.compareAndSet(false, true)) {

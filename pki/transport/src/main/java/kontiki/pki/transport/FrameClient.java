@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens {@link FrameConnection}s; all of them share one thread of its own. A connection that is
- * opened after the identity's files changed uses the new ones. Thread-safe.
+ * Opens {@link FrameConnection}s, which all share one dedicated thread. A connection opened after
+ * the identity's files change uses the new files. Thread-safe.
  */
 public final class FrameClient implements AutoCloseable {
   private final EventLoopGroup loop;
@@ -24,10 +24,10 @@ public final class FrameClient implements AutoCloseable {
   private final Duration handshake;
 
   /**
-   * @param name of the thread
-   * @param maxFrameBytes a peer that sends more is cut off
-   * @param patience for the connection
-   * @param handshake the same for what TLS says on it first
+   * @param name the thread name
+   * @param maxFrameBytes a peer that sends a larger frame is disconnected
+   * @param patience the timeout for the TCP connection
+   * @param handshake the timeout for the TLS handshake
    */
   public FrameClient(
       String name, TlsIdentity identity, int maxFrameBytes, Duration patience, Duration handshake) {
@@ -39,9 +39,10 @@ public final class FrameClient implements AutoCloseable {
   }
 
   /**
-   * Completes when both sides have shown a certificate, or exceptionally where that did not happen.
+   * Connects to a peer. The future completes after the mutual TLS handshake, or exceptionally if
+   * that fails.
    *
-   * @param host is checked against the peer's certificate
+   * @param host verified against the peer's certificate
    */
   public CompletableFuture<FrameConnection> connect(String host, int port, FrameHandler handler) {
     CompletableFuture<FrameConnection> opened = new CompletableFuture<>();
@@ -70,7 +71,7 @@ public final class FrameClient implements AutoCloseable {
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(patience.toMillis()))
             .handler(connected);
-    // The other connections must not wait for a server of names.
+    // Resolve off the event loop, so that DNS does not block the other connections.
     var _ =
         CompletableFuture.supplyAsync(
                 () -> new InetSocketAddress(host, port), Thread::startVirtualThread)
@@ -94,17 +95,17 @@ public final class FrameClient implements AutoCloseable {
     return opened;
   }
 
-  /** Runs a task on the thread of the connections. */
+  /** Runs a task on the connections' thread. */
   public void execute(Runnable task) {
     loop.execute(task);
   }
 
-  /** Runs a task on the thread of the connections after a while. */
+  /** Runs a task on the connections' thread after a delay. */
   public void later(Duration wait, Runnable task) {
     var _ = loop.schedule(task, wait.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Runs a task on the thread of the connections, again and again until the client is closed. */
+  /** Runs a task periodically on the connections' thread until the client is closed. */
   public void every(Duration interval, Runnable task) {
     var _ =
         loop.scheduleWithFixedDelay(

@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection over mutual TLS that carries whole frames, each behind its length in four bytes.
- * Safe for many threads; frames of one thread arrive in their order.
+ * A mutual TLS connection that carries frames, each with a four-byte length prefix. Thread-safe;
+ * the frames sent by one thread arrive in order.
  */
 public final class FrameConnection {
-  /** Of the application protocol that TLS agrees on; a change of the frames is a new name. */
+  /** The ALPN protocol name. A change to the frame format needs a new name. */
   static final String PROTOCOL = "kontiki-frames/1";
 
   private static final Logger LOG = LoggerFactory.getLogger(FrameConnection.class);
@@ -32,7 +32,7 @@ public final class FrameConnection {
     this.channel = channel;
   }
 
-  /** Makes {@code channel} carry frames behind the TLS handler. */
+  /** Installs the TLS handler and the frame decoder on {@code channel}. */
   static FrameConnection on(
       Channel channel, SslHandler tls, int maxFrameBytes, FrameHandler handler) {
     FrameConnection connection = new FrameConnection(channel);
@@ -45,12 +45,12 @@ public final class FrameConnection {
     return connection;
   }
 
-  /** Completes when the handshake is done, or exceptionally where it failed. */
+  /** Completes when the handshake succeeds, or exceptionally if it fails. */
   CompletableFuture<FrameConnection> opened() {
     return opened;
   }
 
-  /** Sends the parts as one frame. Lost without a word where the connection is closed. */
+  /** Sends the parts as one frame. The frame is silently dropped if the connection is closed. */
   public void send(byte[]... parts) {
     int length = 0;
     for (byte[] part : parts) {
@@ -63,7 +63,7 @@ public final class FrameConnection {
     var _ = channel.writeAndFlush(frame, channel.voidPromise());
   }
 
-  /** False while so much waits to be sent that more should not be given. */
+  /** Returns false while the send buffer is full and the caller should stop sending. */
   public boolean isWritable() {
     return channel.isWritable();
   }
@@ -72,7 +72,7 @@ public final class FrameConnection {
     return channel.isActive();
   }
 
-  /** The thread on which the {@link FrameHandler} is called. */
+  /** Returns the thread on which the {@link FrameHandler} is called. */
   public Executor eventLoop() {
     return channel.eventLoop();
   }
@@ -99,7 +99,7 @@ public final class FrameConnection {
           opened.complete(FrameConnection.this);
         } else {
           Throwable why = rootOf(handshake.cause());
-          // Who only looks whether somebody listens says nothing.
+          // Do not log port probes, which close without sending anything.
           if (!(why instanceof ClosedChannelException)) {
             LOG.info(
                 "TLS handshake failed: remote={} reason=\"{}\"",

@@ -1,13 +1,13 @@
 package kontiki.pki.transport;
 
 /**
- * What happens on a {@link FrameConnection} once both sides have shown a certificate. Called on the
- * connection's event loop, in order: what blocks here holds up all connections of that loop.
+ * Receives the events of a {@link FrameConnection} after the mutual TLS handshake. Called in order
+ * on the connection's event loop, so blocking stalls all connections of that loop.
  */
 public interface FrameHandler {
-  /** A whole frame came; the array is the handler's. */
+  /** Called for each complete frame. The handler owns the array. */
   void received(FrameConnection connection, byte[] frame);
 
-  /** Nothing comes any more. */
+  /** Called when the connection has closed; no more frames follow. */
   void closed(FrameConnection connection);
 }

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Serves frames to peers that show a certificate of a trusted authority; nobody else is heard. Up
- * to {@link #MAX_THREADS} connections have a thread each: what blocks one does not hold up the
+ * Accepts frame connections, only from peers with a certificate from a trusted CA. Up to {@link
+ * #MAX_THREADS} connections each get their own thread, so that blocking on one does not stall the
  * others. Thread-safe.
  */
 public final class FrameServer implements AutoCloseable {
@@ -38,10 +38,12 @@ public final class FrameServer implements AutoCloseable {
   }
 
   /**
-   * @param name of the threads
-   * @param addresses port 0 takes a free one
-   * @param maxFrameBytes a peer that sends more is cut off
-   * @throws BindException an address cannot be bound; the message says why
+   * Starts the server.
+   *
+   * @param name the thread name prefix
+   * @param addresses port 0 selects a free port
+   * @param maxFrameBytes a peer that sends a larger frame is disconnected
+   * @throws BindException if an address cannot be bound; the message says why
    */
   public static FrameServer start(
       String name,
@@ -89,7 +91,7 @@ public final class FrameServer implements AutoCloseable {
     return new FrameServer(loop, open, listeners);
   }
 
-  /** The first one, with the real port. */
+  /** Returns the first listen address, with its actual port. */
   public InetSocketAddress address() {
     return (InetSocketAddress) listeners.getFirst().localAddress();
   }

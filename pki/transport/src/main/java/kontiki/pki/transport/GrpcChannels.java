@@ -13,31 +13,30 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens gRPC channels: over mutual TLS, and to servers at unix sockets. A channel follows its
- * identity: connections opened after a reload use the new certificates.
+ * Opens gRPC channels over mutual TLS or to Unix sockets. Connections opened after the identity
+ * reloads use the new certificates.
  */
 public final class GrpcChannels {
-  /** A silent connection is asked for a sign of life after this time. */
+  /** The idle time after which a keepalive ping is sent. */
   public static final Duration KEEP_ALIVE = Duration.ofSeconds(30);
 
   public static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Answers may be long: a range of many keys comes in one message. */
+  /** Responses can be large: a range of many keys is returned in one message. */
   public static final int MAX_MESSAGE_BYTES = Integer.MAX_VALUE;
 
   private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
-  /** Between two attempts to reach an endpoint that cannot be reached. */
+  /** The interval between attempts to connect to an unreachable endpoint. */
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
   private GrpcChannels() {}
 
   /**
-   * A channel to the endpoints, by turns among those that can be reached. Nothing is connected yet.
+   * Opens a channel that balances round-robin across the reachable endpoints. It connects lazily.
    *
-   * @param endpoints {@code https://HOST:PORT}; each host is checked against its certificate. Or
-   *     all {@code http://HOST:PORT}, where somebody has written that: without TLS, and the
-   *     identity is not shown
+   * @param endpoints {@code https://HOST:PORT}, where each host is verified against its
+   *     certificate; or all {@code http://HOST:PORT}, which uses neither TLS nor the identity
    * @throws IllegalArgumentException if an endpoint is not such a URI
    */
   public static ManagedChannel open(List<URI> endpoints, TlsIdentity identity) {
@@ -63,8 +62,8 @@ public final class GrpcChannels {
   }
 
   /**
-   * A channel to a server on this machine, which may start later. There is no TLS: who may open the
-   * socket's file is who the server trusts. Nothing is connected yet.
+   * Opens a channel to a Unix socket, whose server may start later. There is no TLS: the socket's
+   * file permissions control access. It connects lazily.
    */
   public static ManagedChannel local(Path socket) {
     ManagedChannel channel =
@@ -72,7 +71,7 @@ public final class GrpcChannels {
             .usePlaintext()
             .eventLoopGroup(EventLoops.group())
             .channelType(EventLoops.localChannel(), DomainSocketAddress.class)
-            // Without it the authority is the socket's path, which servers reject.
+            // Otherwise the {@code :authority} header is the socket's path, which servers reject.
             .overrideAuthority("localhost")
             // A unix socket has no keep-alive: unset the option that gRPC sets on every channel.
             .withOption(ChannelOption.SO_KEEPALIVE, null)
@@ -82,8 +81,8 @@ public final class GrpcChannels {
   }
 
   /**
-   * gRPC waits longer after each failed attempt to connect, up to two minutes: so long a server
-   * that was away for a while would not be seen when it is back.
+   * Resets the reconnect backoff periodically. gRPC backs off for up to two minutes, and would take
+   * that long to notice that a server is back after an outage.
    */
   private static void lookAgain(ManagedChannel channel) {
     var _ =

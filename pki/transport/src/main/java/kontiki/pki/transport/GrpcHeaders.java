@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * gRPC metadata to HTTP/2 headers and back, as "gRPC over HTTP/2" lays down; values of names in
- * {@code -bin} are base64 on the wire. Stateless.
+ * Converts between gRPC metadata and HTTP/2 headers, as specified in "gRPC over HTTP/2". Values of
+ * names that end in {@code -bin} are base64 on the wire. Stateless.
  */
 final class GrpcHeaders {
   private static final AsciiString STATUS_200 = AsciiString.cached("200");
   private static final AsciiString CONTENT_TYPE = AsciiString.cached("content-type");
   private static final AsciiString GRPC = AsciiString.cached("application/grpc");
 
-  /** The transport's own fields: a service that sets them would break the protocol. */
+  /** Headers reserved for the transport. A service that set them would break the protocol. */
   private static final Set<AsciiString> OWN =
       Set.of(CONTENT_TYPE, AsciiString.cached("te"), AsciiString.cached("user-agent"));
 
@@ -48,7 +48,7 @@ final class GrpcHeaders {
     return InternalMetadata.newMetadata(TransportFrameUtil.toRawSerializedHeaders(exact));
   }
 
-  /** The header of a response; also that of one that is nothing but trailers. */
+  /** Returns the response headers, also used for a trailers-only response. */
   static Http2Headers response(Metadata metadata) {
     return ReadOnlyHttp2Headers.serverHeaders(false, STATUS_200, fields(metadata, true));
   }

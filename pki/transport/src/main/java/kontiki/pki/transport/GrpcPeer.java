@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who calls a gRPC method: read {@link #CONTEXT} inside a call, or {@link #ATTRIBUTE} from {@code
- * ServerCall.getAttributes()} in an interceptor.
+ * The caller of a gRPC method. Read {@link #CONTEXT} inside a call, or {@link #ATTRIBUTE} from
+ * {@code ServerCall.getAttributes()} in an interceptor.
  *
- * @param address the caller's
- * @param certificates its verified chain, its own first; empty if it showed none
+ * @param address the caller's address
+ * @param certificates the caller's verified chain, leaf first; empty if it presented none
  */
 public record GrpcPeer(InetSocketAddress address, List<X509Certificate> certificates) {
   public static final Context.Key<GrpcPeer> CONTEXT = Context.key("kontiki-peer");
@@ -28,12 +28,15 @@ public record GrpcPeer(InetSocketAddress address, List<X509Certificate> certific
     certificates = List.copyOf(certificates);
   }
 
-  /** Of the caller's own certificate; empty where it has none. */
+  /** Returns the common name of the caller's certificate; empty if there is none. */
   public String commonName() {
     return certificates.isEmpty() ? "" : commonName(certificates.getFirst());
   }
 
-  /** Empty where there is none, or the subject is ambiguous: such a caller is no user. */
+  /**
+   * Returns an empty string if there is no common name or the subject is ambiguous, so that the
+   * caller is not authenticated as a user.
+   */
   static String commonName(X509Certificate certificate) {
     try {
       return CertificateSubject.of(certificate).user();

@@ -17,9 +17,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One gRPC call on one HTTP/2 stream. gRPC's core calls the outer class from the call's thread;
- * what it asks goes through the connection's queue; {@link State} and {@link Inbound} live on the
- * event loop.
+ * One gRPC call on one HTTP/2 stream. grpc-java calls the outer class from the call's thread, and
+ * its writes go through the connection's queue. {@link State} and {@link Inbound} are confined to
+ * the event loop.
  */
 final class GrpcServerStream extends AbstractServerStream {
   private final Http2Connection connection;
@@ -32,7 +32,7 @@ final class GrpcServerStream extends AbstractServerStream {
   private final Executor events;
 
   /**
-   * @param events runs, at once, what gRPC's core makes of an event of this call
+   * @param events passes an event of this call to grpc-java, synchronously
    */
   GrpcServerStream(
       Http2Connection connection,
@@ -51,12 +51,14 @@ final class GrpcServerStream extends AbstractServerStream {
     this.state = new State(maxMessageBytes, statistics);
   }
 
-  /** The stream's side towards the connection. */
+  /** Returns the handler for the stream's inbound frames. */
   Http2Streams.Stream inbound() {
     return inbound;
   }
 
-  /** Tells gRPC's core of the call, whose events may begin then; on the event loop. */
+  /**
+   * Registers the call with grpc-java, after which its events may start. Called on the event loop.
+   */
   void begin(ServerTransportListener core, String method, Metadata metadata) {
     events.execute(() -> {
       core.streamCreated(this, method, metadata);
@@ -89,13 +91,13 @@ final class GrpcServerStream extends AbstractServerStream {
     return stream.id();
   }
 
-  /** From the call to the wire. */
+  /** Writes the call's output to the connection. */
   private final class Outbound implements Sink {
-    /** Small messages go together up to so many bytes, as much as one TLS record holds. */
+    /** Small messages are batched up to this size, which is one TLS record. */
     private static final int TOGETHER_BYTES = 16 << 10;
 
     private boolean headSent;
-    // What the event loop has not taken yet and more may be added to; guarded by this object.
+    // The batch that the event loop has not taken yet and that can still grow. Guarded by this.
     private @Nullable ByteBuf open;
 
     @Override
@@ -116,7 +118,7 @@ final class GrpcServerStream extends AbstractServerStream {
     @Override
     public void writeFrame(@Nullable WritableBuffer frame, boolean flush, int messages) {
       if (frame == null) {
-        // Nothing to send: a flush of what was queued before.
+        // No data: flush what was queued earlier.
         connection.queue().schedule();
         return;
       }
@@ -141,8 +143,8 @@ final class GrpcServerStream extends AbstractServerStream {
     }
 
     /**
-     * The command that writes a message of a stream, and with it those that come before the event
-     * loop does.
+     * Returns a command that writes this message, and any others added before the event loop runs
+     * it.
      */
     private Runnable opened(ByteBuf data) {
       int size = data.readableBytes();
@@ -166,7 +168,7 @@ final class GrpcServerStream extends AbstractServerStream {
       };
     }
 
-    /** The command that writes exactly this. */
+    /** Closes the open batch and returns a command that writes only this buffer. */
     private synchronized Runnable closed(ByteBuf data) {
       open = null;
       return () -> write(data);
@@ -194,7 +196,10 @@ final class GrpcServerStream extends AbstractServerStream {
       connection.queue().add(() -> state.fail(status));
     }
 
-    /** On the event loop: says why, if the client has heard nothing yet. */
+    /**
+     * Sends the status if no headers were sent yet, or else resets the stream. Called on the event
+     * loop.
+     */
     private void refuse(Status status) {
       if (headSent) {
         connection.reset(stream, Http2Error.CANCEL);
@@ -210,7 +215,7 @@ final class GrpcServerStream extends AbstractServerStream {
     }
   }
 
-  /** From the wire to the call. */
+  /** Passes inbound frames to the call. */
   private final class Inbound implements Http2Streams.Stream {
     @Override
     public void data(ByteBuf data, boolean end) {
@@ -226,11 +231,12 @@ final class GrpcServerStream extends AbstractServerStream {
     @Override
     public void closed() {
       events.execute(() ->
-          state.transportReportStatus(Status.CANCELLED.withDescription("the client has gone")));
+          state.transportReportStatus(
+              Status.CANCELLED.withDescription("the client has disconnected")));
     }
   }
 
-  /** The call's state; gRPC's deframer and listener are driven from here. */
+  /** The call's transport state, which drives gRPC's deframer and listener. */
   private final class State extends TransportState {
     State(int maxMessageBytes, StatsTraceContext statistics) {
       super(maxMessageBytes, statistics, transport.tracer());

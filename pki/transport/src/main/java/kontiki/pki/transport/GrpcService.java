@@ -28,11 +28,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * gRPC's own server core behind our listener: methods, interceptors, deadlines, compression,
- * contexts and the order of a call's events are grpc-java's; only the bytes are ours. A connection
- * joins when its first gRPC stream comes.
+ * Runs the grpc-java server core on Kontiki's listener. grpc-java handles methods, interceptors,
+ * deadlines, compression, contexts and event ordering; only the transport is custom. A connection
+ * is registered when its first gRPC stream arrives.
  *
- * <p>Thread-safe; a {@link Transport} belongs to its event loop.
+ * <p>Thread-safe; a {@link Transport} is confined to its event loop.
  */
 final class GrpcService implements InternalServer {
   private final Server server;
@@ -60,7 +60,7 @@ final class GrpcService implements InternalServer {
     assert started == server;
   }
 
-  /** Calls under way go on; new ones are refused. */
+  /** Rejects new calls; calls in progress continue. */
   void stop() {
     var stopping = server.shutdown();
     assert stopping.isShutdown();
@@ -122,7 +122,7 @@ final class GrpcService implements InternalServer {
     return null;
   }
 
-  /** One connection, as gRPC's core sees it. */
+  /** Represents one connection to grpc-java. */
   static final class Transport implements ServerTransport {
     private final InternalLogId id = InternalLogId.allocate(Transport.class, null);
     private final Channel channel;
@@ -155,7 +155,7 @@ final class GrpcService implements InternalServer {
 
     @Override
     public void shutdown() {
-      // The listener that owns the connection says GOAWAY when it closes.
+      // The listener that owns the connection sends GOAWAY when it closes.
     }
 
     @Override

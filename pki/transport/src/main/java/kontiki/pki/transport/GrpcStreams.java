@@ -14,7 +14,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of one HTTP/2 connection: gRPC calls by their content type, HTTP exchanges otherwise.
+ * Routes the streams of one HTTP/2 connection by content type, to gRPC calls or HTTP exchanges.
  * Confined to the connection's event loop.
  */
 final class GrpcStreams implements Http2Streams {
@@ -24,7 +24,7 @@ final class GrpcStreams implements Http2Streams {
    */
   private static final long HANDLERS_PER_STREAM = 2;
 
-  /** HTTP handlers that have not returned yet; each counts itself out on its own thread. */
+  /** The number of HTTP handlers that have not returned. Each decrements it on its own thread. */
   private final AtomicLong running = new AtomicLong();
 
   private final @Nullable HttpHandler http;
@@ -133,7 +133,7 @@ final class GrpcStreams implements Http2Streams {
     return new Refused(connection, stream);
   }
 
-  /** What a refused client still sends is passed over. */
+  /** Discards the data that the client still sends on a rejected stream. */
   private record Refused(Http2Connection connection, Http2Stream stream) implements Stream {
     @Override
     public void data(ByteBuf data, boolean end) {

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Header fields in their order; names compare without case and are kept in lower case (as HTTP/2
- * sends them). Immutable.
+ * An ordered list of HTTP headers. Names are case-insensitive and stored in lower case, as in
+ * HTTP/2. Immutable.
  */
 public final class Headers {
   private static final Headers EMPTY = new Headers(List.of());
 
-  /** Name, value, name, value. */
+  /** Alternating names and values. */
   private final List<String> fields;
 
   private Headers(List<String> fields) {
@@ -25,7 +25,7 @@ public final class Headers {
   }
 
   /**
-   * @param namesAndValues name, value, name, value
+   * @param namesAndValues alternating names and values
    */
   public static Headers of(String... namesAndValues) {
     if (namesAndValues.length % 2 != 0) {
@@ -42,7 +42,7 @@ public final class Headers {
     return new Builder();
   }
 
-  /** The first value of the name. */
+  /** Returns the first value of a header. */
   public Optional<String> first(String name) {
     for (int i = 0; i < fields.size(); i += 2) {
       if (fields.get(i).equalsIgnoreCase(name)) {
@@ -52,7 +52,7 @@ public final class Headers {
     return Optional.empty();
   }
 
-  /** Every value of the name. */
+  /** Returns all values of a header. */
   public List<String> all(String name) {
     List<String> values = new ArrayList<>();
     for (int i = 0; i < fields.size(); i += 2) {
@@ -73,7 +73,7 @@ public final class Headers {
     }
   }
 
-  /** These and one more field. */
+  /** Returns a copy with one more header. */
   public Headers with(String name, String value) {
     Builder builder = new Builder();
     builder.fields.addAll(fields);
@@ -87,7 +87,7 @@ public final class Headers {
     return text.toString();
   }
 
-  /** Collects fields; one thread. */
+  /** Builds a header list. Not thread-safe. */
   public static final class Builder {
     private final List<String> fields = new ArrayList<>();
 

@@ -31,18 +31,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One HTTP/1.1 connection of a server: one request at a time, in their order. While a request is
- * under way, what the client sends beyond it waits, and reading stops at {@link #MAX_PIPELINED}
- * messages (a client that sends more than Netty's codec allows at once, 128, is cut off); reading
- * also stops while the handler leaves too much of a body unread.
+ * The server side of an HTTP/1.1 connection. Handles one request at a time, in order. Pipelined
+ * messages are queued, and reading pauses at {@link #MAX_PIPELINED} of them; a client that exceeds
+ * the Netty codec's limit of 128 at once is disconnected. Reading also pauses while the handler
+ * leaves too much of a body unread.
  *
  * <p>Confined to its event loop.
  */
 final class Http1Connection extends ChannelInboundHandlerAdapter {
-  /** Messages of later requests that may wait for the present one. */
+  /** The maximum number of pipelined messages queued behind the current request. */
   static final int MAX_PIPELINED = 64;
 
-  /** Bytes of a body that may wait unread before reading from the socket stops. */
+  /** The number of unread body bytes at which reading from the socket pauses. */
   static final int MAX_UNREAD = 256 * 1024;
 
   private static final Logger LOG = LoggerFactory.getLogger(Http1Connection.class);
@@ -63,7 +63,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     this.limits = limits;
   }
 
-  /** Stands before the codec: begins the time of a request's header with its first bytes. */
+  /** Precedes the codec, and starts the header timeout when the first bytes of a request arrive. */
   final class FirstBytes extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -107,7 +107,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** A message that is the present exchange's, or begins the next. */
+  /** Handles a message that belongs to the current exchange or starts the next one. */
   private void accept(Object message) {
     try {
       if (message instanceof HttpRequest request) {
@@ -164,14 +164,14 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** On the event loop: nobody needs the rest of the present request, but it must end. */
+  /** Limits the wait for the unneeded rest of the current request. Called on the event loop. */
   void awaitRest() {
     closeAfter(limits.reading());
   }
 
-  /** What cannot be understood is answered once; the connection is of no more use. */
+  /** Responds to a malformed request and closes the connection. */
   private void refuse(HttpResponseStatus status, DecoderResult result) {
-    LOG.debug("refused a request: remote={} cause={}", peer.remote(), result.toString());
+    LOG.debug("rejected a request: remote={} cause={}", peer.remote(), result.toString());
     Http1Exchange exchange = current;
     closing = true;
     if (exchange != null) {
@@ -185,7 +185,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     var unused = context().writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }
 
-  /** On the event loop: the exchange is over; the next request's turn. */
+  /** Finishes the exchange and starts the next request. Called on the event loop. */
   void finished(Http1Exchange exchange) {
     if (current != exchange) {
       return;
@@ -209,7 +209,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     adjustReading();
   }
 
-  /** On the event loop: reads from the socket only while there is room for what comes. */
+  /** Pauses or resumes reading, depending on the buffered input. Called on the event loop. */
   void adjustReading() {
     Http1Exchange exchange = current;
     boolean room =
@@ -220,14 +220,14 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** On the event loop: from now on the connection carries bytes of the exchange's own protocol. */
+  /** Switches the connection to raw bytes for an upgraded protocol. Called on the event loop. */
   void becomeRaw() {
-    // Bytes that the codec holds already come again as they are.
+    // Bytes that the codec has already buffered are passed on unchanged.
     var codec = context().pipeline().remove(HttpServerCodec.class);
     assert codec != null;
   }
 
-  /** On the event loop: after the present request no other is read. */
+  /** Closes the connection after the current request. Called on the event loop. */
   void closeAfterCurrent() {
     closing = true;
     if (current == null) {

@@ -21,11 +21,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP exchange on an HTTP/1.1 connection. Its state is confined to the event loop; its wire
- * side may be called from anywhere and goes through the connection's queue.
+ * An HTTP exchange on an HTTP/1.1 connection. Its state is confined to the event loop. The {@link
+ * HttpWire} methods may be called from any thread and go through the connection's queue.
  */
 final class Http1Exchange implements HttpWire {
-  /** How much of a body that nobody reads is passed over to keep the connection. */
+  /** How much of an unread body is discarded in order to keep the connection alive. */
   static final int MAX_DISCARDED = 256 * 1024;
 
   private final Http1Connection connection;
@@ -79,12 +79,12 @@ final class Http1Exchange implements HttpWire {
     return unread;
   }
 
-  /** Nothing more to receive, to send or to run. */
+  /** Returns whether there is nothing more to receive, send or run. */
   boolean finished() {
     return handlerDone && responseEnded && (requestEnded || !keepAlive);
   }
 
-  /** A piece of the body has come. */
+  /** Handles a chunk of the request body. */
   void received(ByteBuf content, boolean last) {
     int size = content.readableBytes();
     if (handlerDone) {
@@ -102,7 +102,7 @@ final class Http1Exchange implements HttpWire {
     }
   }
 
-  /** Bytes of an upgraded connection. */
+  /** Handles bytes on an upgraded connection. */
   void receivedRaw(ByteBuf bytes) {
     unread += bytes.readableBytes();
     Objects.requireNonNull(raw, "not upgraded").offer(bytes);
@@ -120,7 +120,7 @@ final class Http1Exchange implements HttpWire {
           new IOException(
               over
                   ? "the client has closed the connection"
-                  : "the client sent a body with its wish to upgrade"));
+                  : "the client sent a body with its upgrade request"));
       abort();
       return;
     }
@@ -135,7 +135,7 @@ final class Http1Exchange implements HttpWire {
             .write(Unpooled.copiedBuffer(head.append("\r\n"), StandardCharsets.ISO_8859_1));
   }
 
-  /** The answer was sent. */
+  /** Called when the response has been sent. */
   void ended() {
     over = true;
     exchange.closed(null);
@@ -173,7 +173,7 @@ final class Http1Exchange implements HttpWire {
       }
     }
     if (expectsContinue && !continued && !requestEnded) {
-      // The client may send its body or not: the next request could not be told from it.
+      // The client may or may not send its body, so the start of the next request is ambiguous.
       keepAlive = false;
     }
     if (headers.first("connection").filter("close"::equalsIgnoreCase).isPresent()) {

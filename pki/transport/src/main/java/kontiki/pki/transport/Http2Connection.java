@@ -29,11 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One HTTP/2 connection of a server: hands each stream to {@link Http2Streams}, writes its answer
- * under the peer's windows, asks a silent peer for a sign of life, and says GOAWAY before it
- * closes.
+ * The server side of an HTTP/2 connection. Passes each stream to {@link Http2Streams}, writes
+ * responses under flow control, pings an idle peer, and sends GOAWAY before closing.
  *
- * <p>Confined to its event loop; {@link #queue} is the way in from other threads.
+ * <p>Confined to its event loop; other threads use {@link #queue}.
  */
 final class Http2Connection extends Http2ConnectionHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);
@@ -102,7 +101,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     return limits;
   }
 
-  /** Commands for this connection's event loop. */
+  /** Returns the command queue of this connection's event loop. */
   ConnectionQueue queue() {
     return Objects.requireNonNull(queue);
   }
@@ -127,7 +126,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     }
   }
 
-  /** Looks again when the connection may have been without a stream for long enough. */
+  /** Schedules a check that closes the connection if it has had no stream for the idle timeout. */
   private void watchIdle(ChannelHandlerContext ctx, long delayNanos) {
     var watch =
         ctx.executor()
@@ -151,7 +150,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     assert !watch.isCancelled();
   }
 
-  /** On the event loop: writes a header frame that data or trailers follow. */
+  /** Writes a HEADERS frame that data or trailers will follow. Called on the event loop. */
   void writeHeaders(Http2Stream stream, Http2Headers headers) {
     if (!gone(stream)) {
       var unused =
@@ -160,9 +159,10 @@ final class Http2Connection extends Http2ConnectionHandler {
   }
 
   /**
-   * On the event loop: writes a header frame that ends the stream, after what waits for the window.
+   * Writes a HEADERS frame that ends the stream, after any flow-controlled data. Called on the
+   * event loop.
    *
-   * @param ended called when it was sent; not called if the stream goes before
+   * @param ended called once the frame is sent; not called if the stream closes first
    */
   void writeLastHeaders(Http2Stream stream, Http2Headers headers, Runnable ended) {
     if (gone(stream)) {
@@ -179,9 +179,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     endWhenWritten(stream, written);
   }
 
-  /**
-   * On the event loop: writes a piece of the body as far as the peer's window allows, when it does.
-   */
+  /** Writes body data as the peer's flow-control window allows. Called on the event loop. */
   void writeData(Http2Stream stream, ByteBuf data, boolean end, Runnable written) {
     if (gone(stream)) {
       data.release();
@@ -196,7 +194,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     }
   }
 
-  /** On the event loop: lets the peer send so many bytes more on this stream. */
+  /** Returns bytes to the stream's flow-control window. Called on the event loop. */
   void consume(Http2Stream stream, int bytes) {
     if (bytes <= 0 || gone(stream)) {
       return;
@@ -210,7 +208,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     }
   }
 
-  /** On the event loop: ends the stream at once. */
+  /** Resets the stream. Called on the event loop. */
   void reset(Http2Stream stream, Http2Error error) {
     if (!gone(stream)) {
       var unused =
@@ -222,10 +220,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     return stream.state() == Http2Stream.State.CLOSED;
   }
 
-  /**
-   * An answer may end before its request did: the client is told not to send the rest (RFC 9113,
-   * 8.1).
-   */
+  /** If the response ends before the request, asks the client to stop sending (RFC 9113, 8.1). */
   private void endWhenWritten(Http2Stream stream, ChannelFuture written) {
     var unused =
         written.addListener(future -> {
@@ -258,7 +253,7 @@ final class Http2Connection extends Http2ConnectionHandler {
                 () -> {
                   if (pinged && ctx.channel().isActive()) {
                     LOG.info(
-                        "closed a connection whose peer is silent: remote={}",
+                        "closed a connection after a ping timeout: remote={}",
                         ctx.channel().remoteAddress());
                     closeNow(ctx);
                   }
@@ -268,7 +263,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     assert !alarm.isCancelled();
   }
 
-  /** Anything the peer sends is a sign of life. */
+  /** Any data from the peer shows that it is alive. */
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
     pinged = false;
@@ -281,7 +276,8 @@ final class Http2Connection extends Http2ConnectionHandler {
       super.exceptionCaught(ctx, cause);
       return;
     }
-    // What TLS cannot read comes as a DecoderException. Nothing may pass on: nobody is behind.
+    // TLS decoding errors arrive as DecoderException. This is the last handler, so do not
+    // propagate.
     if (cause instanceof IOException || cause instanceof DecoderException) {
       LOG.debug(
           "connection lost: remote={} cause={}", ctx.channel().remoteAddress(), cause.toString());
@@ -291,9 +287,9 @@ final class Http2Connection extends Http2ConnectionHandler {
     closeNow(ctx);
   }
 
-  /** On the event loop: closes without waiting for streams; each of them hears of it. */
+  /** Closes without waiting for streams, and notifies each of them. Called on the event loop. */
   void closeNow(ChannelHandlerContext ctx) {
-    // From here on out: past this handler's own close, which waits.
+    // Close through the context to bypass this handler's graceful close, which waits.
     var unused = ctx.close();
   }
 
@@ -315,7 +311,7 @@ final class Http2Connection extends Http2ConnectionHandler {
     super.onStreamError(ctx, outbound, cause, http);
   }
 
-  /** Frames in, to the stream they belong to. */
+  /** Dispatches inbound frames to their streams. */
   private static final class Listener extends Http2FrameAdapter {
     private final io.netty.handler.codec.http2.Http2Connection.PropertyKey streamKey;
     private final Http2Streams streams;

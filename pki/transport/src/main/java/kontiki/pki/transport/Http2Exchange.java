@@ -10,11 +10,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP exchange on one HTTP/2 stream. Its stream side runs on the event loop; its wire side may
- * be called from anywhere and goes through the connection's queue.
+ * An HTTP exchange on one HTTP/2 stream. The stream callbacks run on the event loop. The {@link
+ * HttpWire} methods may be called from any thread and go through the connection's queue.
  */
 final class Http2Exchange implements Http2Streams.Stream, HttpWire {
-  /** Fields that HTTP/2 forbids (RFC 9113, 8.2.2): they were meant for one HTTP/1.1 hop. */
+  /** The HTTP/1.1 hop-by-hop headers, which HTTP/2 forbids (RFC 9113, 8.2.2). */
   private static final Set<String> HOP_FIELDS =
       Set.of("connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade");
 
@@ -34,7 +34,7 @@ final class Http2Exchange implements Http2Streams.Stream, HttpWire {
             request, peer, this, connection.context().alloc(), connection.limits().reading());
   }
 
-  /** Begins the exchange and starts its handler. */
+  /** Creates the exchange and starts its handler. */
   static Http2Exchange start(
       Http2Connection connection,
       Http2Stream stream,
@@ -140,6 +140,6 @@ final class Http2Exchange implements Http2Streams.Stream, HttpWire {
 
   @Override
   public void done() {
-    // The stream closes by itself when both sides have ended.
+    // The stream closes automatically once both sides have ended it.
   }
 }

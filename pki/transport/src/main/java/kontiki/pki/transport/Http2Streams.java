@@ -4,24 +4,24 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 
-/** What the requests of an HTTP/2 connection become. */
+/** Creates a handler for each request stream of an HTTP/2 connection. */
 interface Http2Streams {
-  /** One stream, from its header on; every call is on the event loop. */
+  /** Receives the events of one stream after its headers. All calls are on the event loop. */
   interface Stream {
     /**
-     * Bytes of the body.
+     * Called with body data.
      *
-     * @param data borrowed: retain it to keep it
+     * @param data borrowed; retain it to use it after the call
      */
     void data(ByteBuf data, boolean end);
 
-    /** The request has ended with a header frame (trailers, or no body). */
+    /** Called when the request ends with a HEADERS frame (trailers, or no body). */
     void end();
 
-    /** The stream is gone, whole or not. */
+    /** Called when the stream has closed, whether or not it completed. */
     void closed();
   }
 
-  /** A request's header has come; {@code end} if no body follows. */
+  /** Called when a request's headers arrive; {@code end} is true if no body follows. */
   Stream open(Http2Connection connection, Http2Stream stream, Http2Headers headers, boolean end);
 }

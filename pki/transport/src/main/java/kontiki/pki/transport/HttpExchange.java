@@ -17,20 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request and its answer. It belongs to the handler's thread, until the handler returns; {@link
- * #onClose}, {@link #isClosed}, the body and the response stream may be used by others meanwhile.
+ * One HTTP request and its response. The handler's thread owns it until the handler returns; other
+ * threads may use {@link #onClose}, {@link #isClosed}, the body and the response stream meanwhile.
  */
 public final class HttpExchange {
   private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
 
-  /** For upgraded connections: somebody reads what a command wrote, page by page. */
+  /** Long, because a user may be paging through a command's output on an upgraded connection. */
   private static final Duration UPGRADED_PATIENCE = Duration.ofHours(4);
 
-  /** What a request says of itself. */
+  /** The request line and headers. */
   record Request(
       String method, String target, String protocol, String authority, Headers headers) {}
 
-  /** Who sent it. */
+  /** The connection's addresses and the client's certificates. */
   record Peer(
       InetSocketAddress remote, InetSocketAddress local, List<X509Certificate> certificates) {}
 
@@ -49,8 +49,8 @@ public final class HttpExchange {
   private volatile @Nullable ResponseBody response;
 
   /**
-   * @param patience how long the client may take for a part of an answer that waits for it, or for
-   *     a body of which all is needed
+   * @param patience how long the client may take to read pending response data, or to send a body
+   *     that is needed in full
    */
   HttpExchange(
       Request request, Peer peer, HttpWire wire, ByteBufAllocator allocator, Duration patience) {
@@ -62,48 +62,51 @@ public final class HttpExchange {
     this.patience = patience;
   }
 
-  /** When the request's header was read, by {@link System#nanoTime}: before a thread had it. */
+  /**
+   * Returns the {@link System#nanoTime} at which the request headers were read, before a handler
+   * thread started.
+   */
   public long arrivedNanos() {
     return arrivedNanos;
   }
 
-  /** The method in upper case, as sent: {@code GET}. */
+  /** Returns the method as sent, in upper case, such as {@code GET}. */
   public String method() {
     return request.method;
   }
 
-  /** The path with its percent-escapes resolved: {@code /api/v1/pods}. */
+  /** Returns the percent-decoded path, such as {@code /api/v1/pods}. */
   public String path() {
     return target().path();
   }
 
-  /** The path as sent. */
+  /** Returns the path as sent. */
   public String rawPath() {
     return target().rawPath();
   }
 
-  /** What stands behind the question mark, as sent; empty if nothing does. */
+  /** Returns the query string as sent; empty if there is none. */
   public String rawQuery() {
     return target().rawQuery();
   }
 
-  /** The parameters of the query, resolved, in their order. */
+  /** Returns the decoded query parameters, in order. */
   public Map<String, List<String>> query() {
     return target().query();
   }
 
-  /** The first value of a parameter of the query. */
+  /** Returns the first value of a query parameter. */
   public Optional<String> query(String name) {
     List<String> values = query().get(name);
     return values == null ? Optional.empty() : Optional.of(values.getFirst());
   }
 
-  /** {@code HTTP/1.1} or {@code HTTP/2.0}. */
+  /** Returns {@code HTTP/1.1} or {@code HTTP/2.0}. */
   public String protocol() {
     return request.protocol;
   }
 
-  /** The host (and port) that the client asked for; empty if it said none. */
+  /** Returns the requested host and optional port; empty if the client sent none. */
   public String authority() {
     return request.authority;
   }
@@ -112,12 +115,12 @@ public final class HttpExchange {
     return request.headers;
   }
 
-  /** The first value of a header. */
+  /** Returns the first value of a header. */
   public Optional<String> header(String name) {
     return request.headers.first(name);
   }
 
-  /** The verified chain of the client, its own certificate first; empty if it showed none. */
+  /** Returns the client's verified chain, leaf first; empty if it presented none. */
   public List<X509Certificate> peerCertificates() {
     return peer.certificates;
   }
@@ -130,14 +133,14 @@ public final class HttpExchange {
     return peer.local;
   }
 
-  /** The request's body: reads block; unread bytes hold the sender back. */
+  /** Returns the request body. Reads block, and unread bytes apply backpressure to the client. */
   public InputStream body() {
     return body;
   }
 
   /**
-   * The same, for a handler that needs all of it: reads fail with a {@link SlowSenderException}
-   * where the client takes longer for it than it may for a part of an answer.
+   * Returns the request body for a handler that needs all of it. Reads fail with a {@link
+   * SlowSenderException} if the whole body does not arrive within {@link TransportLimits#reading}.
    */
   public InputStream wholeBody() {
     body.expectWithin(patience);
@@ -145,10 +148,10 @@ public final class HttpExchange {
   }
 
   /**
-   * Answers with the whole body at once; {@code content-length} is added.
+   * Sends a complete response and adds {@code content-length}.
    *
-   * @param content not copied: must not be changed afterwards
-   * @throws IllegalStateException if a response was begun
+   * @param content not copied; must not be modified afterwards
+   * @throws IllegalStateException if a response was already started
    */
   public void respond(int status, Headers headers, byte[] content) {
     begin();
@@ -167,7 +170,7 @@ public final class HttpExchange {
     whole.markEnded();
   }
 
-  /** Answers with a line of plain text. */
+  /** Sends a plain-text response. */
   public void respond(int status, String text) {
     respond(
         status,
@@ -176,10 +179,10 @@ public final class HttpExchange {
   }
 
   /**
-   * Begins an answer whose body is written piece by piece; nothing is sent before the first flush
-   * or full chunk but the header, which goes at once.
+   * Starts a streaming response. The headers are sent immediately; body data is sent on a flush or
+   * when a chunk is full.
    *
-   * @throws IllegalStateException if a response was begun
+   * @throws IllegalStateException if a response was already started
    */
   public ResponseBody stream(int status, Headers headers) {
     begin();
@@ -193,21 +196,22 @@ public final class HttpExchange {
   }
 
   /**
-   * Answers 101 and turns the connection into a pipe for another protocol (SPDY/3.1, WebSocket):
-   * what the client sends from now on is read from {@link Duplex#in}, what is written to {@link
-   * Duplex#out} goes as it is. The handler ends the connection by returning.
+   * Responds with 101 and switches the connection to another protocol (SPDY/3.1, WebSocket). From
+   * then on, the client's bytes are read from {@link Duplex#in}, and bytes written to {@link
+   * Duplex#out} are sent unchanged. The connection closes when the handler returns.
    *
-   * @param headers of the 101: {@code connection}, {@code upgrade} and what the protocol asks for
-   * @throws IOException if the request came over HTTP/2, which has no upgrade
-   * @throws IllegalStateException if a response was begun
+   * @param headers the headers of the 101 response: {@code connection}, {@code upgrade} and any
+   *     that the protocol requires
+   * @throws IOException if the request used HTTP/2, which does not support upgrades
+   * @throws IllegalStateException if a response was already started
    */
   public Duplex upgrade(Headers headers) throws IOException {
     RequestBody inbound = new RequestBody(wire);
     if (begun) {
-      throw new IllegalStateException("the response was begun already");
+      throw new IllegalStateException("the response has already started");
     }
     if (!wire.upgrade(headers, inbound)) {
-      throw new IOException("HTTP/2 has no upgrade: the client must use HTTP/1.1");
+      throw new IOException("HTTP/2 does not support upgrades: the client must use HTTP/1.1");
     }
     begun = true;
     ResponseBody outbound = new ResponseBody(wire, allocator, UPGRADED_PATIENCE);
@@ -220,7 +224,9 @@ public final class HttpExchange {
     return new Duplex(inbound, outbound);
   }
 
-  /** Ends an answer that cannot be completed, so that the client does not take it for whole. */
+  /**
+   * Aborts a response that cannot be completed, so that the client does not treat it as complete.
+   */
   public void breakOff() {
     wire.abort();
   }
@@ -230,8 +236,8 @@ public final class HttpExchange {
   }
 
   /**
-   * Runs the action once when the exchange is over: the answer was sent, or the peer has gone. Runs
-   * it at once if it is over already. The action must not block: it runs on an event loop.
+   * Runs the action once when the response has been sent or the peer has disconnected, or
+   * immediately if that has already happened. The action runs on an event loop and must not block.
    */
   public void onClose(Runnable action) {
     synchronized (closeActions) {
@@ -253,14 +259,17 @@ public final class HttpExchange {
     return body;
   }
 
-  /** Runs the handler to its end, on the calling thread. */
+  /** Runs the handler to completion on the calling thread. */
   void run(HttpHandler handler) {
     try {
       handler.handle(this);
       finish();
     } catch (Exception e) {
       if (isClosed()) {
-        LOG.debug("handler ended after its peer: path={} error={}", rawPath(), e.toString());
+        LOG.debug(
+            "handler failed after the peer disconnected: path={} error={}",
+            rawPath(),
+            e.toString());
       } else {
         LOG.error("handler failed: method={} path={}", method(), rawPath(), e);
       }
@@ -281,7 +290,7 @@ public final class HttpExchange {
     }
   }
 
-  /** The protocol says that the exchange is over; on the event loop. */
+  /** Called by the protocol, on the event loop, when the exchange is over. */
   void closed(@Nullable IOException cause) {
     List<Runnable> actions;
     synchronized (closeActions) {
@@ -315,7 +324,7 @@ public final class HttpExchange {
 
   private void begin() {
     if (begun) {
-      throw new IllegalStateException("the response was begun already");
+      throw new IllegalStateException("the response has already started");
     }
     begun = true;
   }

@@ -5,20 +5,20 @@ import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
-/** Asks servers, by whatever proof of who they are. Thread-safe. */
+/** An HTTP client. Implementations differ in how they authenticate the server. Thread-safe. */
 public interface HttpRequester {
   /**
-   * Sends the request and waits for the header of the answer; the body is read from the stream,
-   * which must be closed.
+   * Sends the request and waits for the response headers. The caller reads the body from the stream
+   * and must close it.
    *
-   * @throws IOException if the server cannot be reached or does not prove what it must
+   * @throws IOException if the server is unreachable or fails authentication
    */
   HttpResponse<InputStream> send(HttpRequest request) throws IOException, InterruptedException;
 
   /**
-   * Asks the server to speak another protocol, on a connection of its own that the caller closes.
+   * Sends an upgrade request on a new connection, which the caller must close.
    *
-   * @throws IOException if the server cannot be reached or does not prove what it must
+   * @throws IOException if the server is unreachable or fails authentication
    */
   UpgradedConnection upgrade(UpgradedConnection.Request request) throws IOException;
 }

@@ -3,45 +3,47 @@ package kontiki.pki.transport;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What an exchange asks of its protocol. Every method may be called on any thread and returns at
- * once; calls of one thread take effect in their order. After the peer has gone they do nothing but
- * release what they were given.
+ * The protocol-specific operations of an HTTP exchange. Every method may be called on any thread
+ * and returns immediately; calls from one thread take effect in order. After the peer disconnects,
+ * they only release their arguments.
  */
 interface HttpWire {
   /**
-   * Begins the response.
+   * Starts the response.
    *
-   * @param end whether it has no body
+   * @param end whether the response has no body
    */
   void head(int status, Headers headers, boolean end);
 
   /**
-   * Sends a piece of the body and flushes.
+   * Sends body data and flushes.
    *
-   * @param data handed over: released by the wire
-   * @param end whether it is the last
-   * @param written called once, on the event loop, when the piece has left for the socket or is
-   *     lost
+   * @param data released by the transport
+   * @param end whether this is the last data
+   * @param written called once, on the event loop, when the data has been written to the socket or
+   *     dropped
    */
   void data(ByteBuf data, boolean end, Runnable written);
 
   /**
-   * Answers 101 and makes the connection a bare pipe for this exchange: bytes that come go to
-   * {@code inbound}, and {@link #data} sends bytes as they are.
+   * Responds with 101 and switches the connection to raw bytes: received bytes go to {@code
+   * inbound}, and {@link #data} sends bytes unchanged.
    *
-   * @return whether the protocol can do so; if not, nothing was sent
+   * @return whether the protocol supports upgrades; if not, nothing was sent
    */
   boolean upgrade(Headers headers, RequestBody inbound);
 
-  /** The handler wants the request's body: a client that waits for 100 (continue) gets it. */
+  /**
+   * Signals that the handler is reading the body, and sends 100 Continue if the client expects it.
+   */
   void bodyWanted();
 
-  /** The handler has taken so many bytes of the body: the peer may send as many more. */
+  /** Signals that the handler has consumed body bytes, so the peer may send as many more. */
   void bodyTaken(int bytes);
 
-  /** Ends the exchange without an answer, or in the midst of it. */
+  /** Aborts the exchange, before or during the response. */
   void abort();
 
-  /** The handler has returned and the response is ended. */
+  /** Signals that the handler has returned and the response is complete. */
   void done();
 }

@@ -20,11 +20,11 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one HTTP client: HTTP/2 over mutual TLS, bodies as streams. When its identity has changed,
- * the next request uses a new connection with the new certificates; requests under way end
- * undisturbed.
+ * The standard HTTP client: HTTP/2 over mutual TLS, with streaming bodies. After its identity
+ * changes, the next request uses a new connection with the new certificates; requests in progress
+ * are unaffected.
  *
- * <p>Thread-safe; meant to be shared and kept.
+ * <p>Thread-safe; meant to be shared and reused.
  */
 public final class HttpsClient implements HttpRequester, AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -41,18 +41,19 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     this.server = server;
   }
 
-  /** A client that prefers HTTP/2. */
+  /** Creates a client that prefers HTTP/2. */
   public static HttpsClient create(TlsIdentity identity) {
     return new HttpsClient(identity, true, null);
   }
 
-  /** A client that speaks HTTP/1.1 only: one connection a request under way. */
+  /** Creates a client that uses only HTTP/1.1, with one connection per concurrent request. */
   public static HttpsClient createHttp1(TlsIdentity identity) {
     return new HttpsClient(identity, false, null);
   }
 
   /**
-   * A client of one server of somebody else's, to which the identity's own trust does not apply.
+   * Creates a client for one external server, which is verified by {@code server} instead of the
+   * identity's CAs.
    */
   public static HttpsClient createTowards(TlsIdentity identity, ServerProof server) {
     return new HttpsClient(identity, true, server);
@@ -64,7 +65,7 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     return send(request, HttpResponse.BodyHandlers.ofInputStream());
   }
 
-  /** As {@link #send}, with a handler of one's own for the body. */
+  /** Like {@link #send}, with a custom body handler. */
   public <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body)
       throws IOException, InterruptedException {
     try {
@@ -72,7 +73,8 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     } catch (ConnectException | HttpTimeoutException unreached) {
       throw unreached;
     } catch (IOException refused) {
-      // The server's alert, which a reset may overtake, does not say what of ours it refuses.
+      // The server's alert does not say why it rejected the certificate, and a reset may arrive
+      // first.
       Optional<String> expired = identity.expired();
       if (expired.isEmpty()) {
         throw refused;
@@ -108,8 +110,8 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     SSLContext wanted = identity.sslContext();
     HttpClient client = current;
     if (client == null || wanted != context) {
-      // The one before is not shut down: another thread may have got it, and not sent with it yet.
-      // It ends by itself once nobody has it and its requests are answered.
+      // Do not shut down the previous client: another thread may be about to send with it. It stops
+      // once it is unreferenced and its requests have completed.
       client =
           HttpClient.newBuilder()
               .sslContext(server == null ? wanted : identity.contextTowards(server))
@@ -125,7 +127,7 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     return client;
   }
 
-  /** Names the server in the handshake where its address does not. */
+  /** Sets SNI if the server's name differs from its address. */
   private SSLParameters parameters(SSLContext tls) {
     SSLParameters parameters = tls.getDefaultSSLParameters();
     String name = server == null ? null : server.name();
@@ -135,7 +137,7 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     return parameters;
   }
 
-  /** Ends every request under way. */
+  /** Aborts all requests in progress. */
   @Override
   public synchronized void close() {
     if (current != null) {

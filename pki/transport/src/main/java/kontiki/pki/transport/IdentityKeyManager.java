@@ -12,9 +12,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offers the one certificate of an identity. The alias carries the generation it was chosen from;
- * certificate and key are asked for one after the other, and must be of one generation: an alias of
- * the generation before the present one still answers. Thread-safe.
+ * Presents an identity's certificate. The alias is the generation number, because TLS fetches the
+ * certificate and the key separately and both must be from one generation. An alias of the previous
+ * generation still resolves. Thread-safe.
  */
 final class IdentityKeyManager extends X509ExtendedKeyManager {
   private final Supplier<TlsMaterial> identity;
@@ -73,7 +73,7 @@ final class IdentityKeyManager extends X509ExtendedKeyManager {
     return material == null ? null : material.key();
   }
 
-  /** Key types are named as {@code EC}, {@code EC_EC}, {@code ECDHE_ECDSA} or {@code RSA}. */
+  /** Key types have names such as {@code EC}, {@code EC_EC}, {@code ECDHE_ECDSA} or {@code RSA}. */
   private @Nullable String alias(List<String> keyTypes) {
     TlsMaterial material = identity.get();
     if (material.chain().isEmpty()) {

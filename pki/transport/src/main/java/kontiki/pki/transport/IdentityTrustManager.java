@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Asks the trust manager of the identity's present generation. Thread-safe. */
+/** Delegates to the trust manager of the identity's current generation. Thread-safe. */
 final class IdentityTrustManager extends X509ExtendedTrustManager {
   private final Supplier<TlsMaterial> identity;
 

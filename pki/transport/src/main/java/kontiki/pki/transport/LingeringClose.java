@@ -10,19 +10,21 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands before TLS: what was sent last reaches the client. A connection that is closed with bytes
- * unread, or that gets more of them afterwards, is reset, and the reset discards what the client
- * has not taken yet: the alert that says why its certificate was refused (a TLS 1.3 client sends
- * its first request before it knows), the answer that a closing server had waited for, the end of a
- * long one. So this side only stops sending, and throws away what still comes until the client
- * closes, or for {@link #LINGER_MILLIS}, and where epoll tells that the client has not taken all,
- * {@link #MOST_ROUNDS} times as long. One connection, its event loop.
+ * Closes a connection gracefully so that the last bytes reach the client; precedes the TLS handler.
+ * Closing with unread input, or receiving more afterwards, resets the connection, and the reset
+ * discards what the client has not read yet. That could be the alert that explains a rejected
+ * certificate (a TLS 1.3 client sends its first request before it sees the alert), a response
+ * completed during shutdown, or the end of a long response.
+ *
+ * <p>This handler therefore only shuts down output, and discards input until the client closes or
+ * {@link #LINGER_MILLIS} have passed. While epoll reports unacknowledged data, it waits up to
+ * {@link #MOST_ROUNDS} times as long. One instance per connection, confined to its event loop.
  */
 public final class LingeringClose extends ChannelDuplexHandler {
   static final long LINGER_MILLIS = 500;
   private static final int MOST_ROUNDS = 60;
 
-  /** Linux' number for a connection whose end the other side has not acknowledged. */
+  /** The Linux TCP state in which the peer has not yet acknowledged the FIN. */
   private static final int FIN_WAIT1 = 4;
 
   private boolean lingers;

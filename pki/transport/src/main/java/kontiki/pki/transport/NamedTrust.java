@@ -5,7 +5,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Trusts a server whose certificate is good for one name. Immutable; any thread. */
+/** Trusts a server only if its certificate is valid for a fixed name. Immutable and thread-safe. */
 final class NamedTrust extends ServerTrust {
   private final X509ExtendedTrustManager trust;
   private final AdmissionCheck named;

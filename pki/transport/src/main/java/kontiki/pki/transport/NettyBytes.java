@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/** Netty's buffers as gRPC's framer and deframer see them: no copy on the way. */
+/** Adapts Netty buffers to gRPC's framer and deframer without copying. */
 final class NettyBytes {
-  /** A first buffer of a message: small answers fit, long ones grow by further buffers. */
+  /** The size of a message's first buffer. Small responses fit; larger ones get more buffers. */
   private static final int MIN_BUFFER = 512;
 
   private static final int MAX_BUFFER = 1 << 20;
@@ -26,7 +26,7 @@ final class NettyBytes {
     };
   }
 
-  /** What the framer writes a message into. */
+  /** The buffer that the framer writes a message to. */
   static final class Writable implements WritableBuffer {
     private final ByteBuf buffer;
 
@@ -64,12 +64,12 @@ final class NettyBytes {
     }
   }
 
-  /** What the deframer reads a message from; closing releases the buffer. */
+  /** The buffer that the deframer reads a message from. Closing releases it. */
   static final class Readable extends AbstractReadableBuffer {
     private final ByteBuf buffer;
     private boolean closed;
 
-    /** Takes over the buffer. */
+    /** Takes ownership of the buffer. */
     Readable(ByteBuf buffer) {
       this.buffer = buffer;
     }

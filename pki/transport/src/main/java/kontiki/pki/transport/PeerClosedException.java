@@ -3,8 +3,8 @@ package kontiki.pki.transport;
 import java.io.IOException;
 
 /**
- * The peer has ended a stream or its connection. Every request ends so, and hardly anybody asks: it
- * does not say where it was made, which would cost more than all else about it.
+ * Signals that the peer closed a stream or connection. It has no stack trace: one is created for
+ * every request and rarely inspected, and the trace would dominate its cost.
  */
 final class PeerClosedException extends IOException {
   private static final long serialVersionUID = 1L;

@@ -7,7 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
-/** Brings the caller's identity from the connection into the call's context. Stateless. */
+/** Copies the caller's identity from the connection to the call's context. Stateless. */
 final class PeerInterceptor implements ServerInterceptor {
   @Override
   public <ReqT, RespT> ServerCall.Listener<ReqT> interceptCall(

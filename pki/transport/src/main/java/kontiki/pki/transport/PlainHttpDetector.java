@@ -9,9 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Stands before TLS for the first five bytes of a connection: a client that speaks plain HTTP is
- * told so, in the words of Go's servers, instead of getting a TLS alert it cannot read. One
- * connection, its event loop.
+ * Inspects the first five bytes of a connection before TLS. A plain HTTP client gets the same error
+ * response as from a Go server, instead of a TLS alert that it cannot read. One instance per
+ * connection, confined to its event loop.
  */
 final class PlainHttpDetector extends ByteToMessageDecoder {
   private static final int ENOUGH = 5;
@@ -30,7 +30,7 @@ final class PlainHttpDetector extends ByteToMessageDecoder {
     String begin = in.toString(in.readerIndex(), ENOUGH, StandardCharsets.ISO_8859_1);
     if (METHODS.contains(begin)) {
       in.skipBytes(in.readableBytes());
-      // From this handler on, outbound: past the TLS handler behind it.
+      // Write through this handler's context to bypass the TLS handler after it.
       var unused =
           ctx.writeAndFlush(Unpooled.copiedBuffer(ANSWER, StandardCharsets.US_ASCII))
               .addListener(ChannelFutureListener.CLOSE);

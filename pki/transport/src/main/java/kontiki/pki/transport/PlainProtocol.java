@@ -11,12 +11,13 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands at the head of a connection without TLS, where no handshake says what is spoken: HTTP/2
- * begins with its preface, as gRPC's clients do; everything else is HTTP/1.1. Who says neither in
- * time is cut off. One connection, its event loop.
+ * Detects the protocol of a plaintext connection, which has no ALPN. A connection that starts with
+ * the HTTP/2 preface, as gRPC clients do, is HTTP/2; anything else is HTTP/1.1. The connection is
+ * closed if the protocol is not detected in time. One instance per connection, confined to its
+ * event loop.
  */
 public final class PlainProtocol extends ByteToMessageDecoder {
-  /** Adds what serves the connection from now on. */
+  /** Adds the handlers for the detected protocol. */
   public interface Install {
     void run(ChannelHandlerContext ctx, boolean http2, @Nullable SSLSession session);
   }
@@ -52,7 +53,7 @@ public final class PlainProtocol extends ByteToMessageDecoder {
       int seen = Math.min(in.readableBytes(), preface.readableBytes());
       boolean http2 = in.slice(in.readerIndex(), seen).equals(preface.slice(0, seen));
       if (http2 && seen < preface.readableBytes()) {
-        return; // so far it may become either
+        return; // still ambiguous
       }
       decided = true;
       install.run(ctx, http2, null);

@@ -14,35 +14,35 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Asks a server one question on a new connection, to find out whether it is reached, and if not,
- * how far the way goes. Any thread; blocks it.
+ * Probes a server with one request on a new connection, to find out whether it is reachable and, if
+ * not, at which stage it fails. Blocking and thread-safe.
  */
 public final class Reach {
 
   private Reach() {}
 
-  /** What is in the way. */
+  /** The reason why a server is unreachable. */
   public enum Obstacle {
-    /** Nothing listens at the port, or a firewall says so. */
+    /** The connection was refused: nothing listens on the port, or a firewall rejects it. */
     REFUSED,
-    /** There was no answer in time. */
+    /** The connection or the response timed out. */
     SILENT,
-    /** The network knows no way to this address, or nobody has it. */
+    /** There is no route to the address, or no host has it. */
     NO_ROUTE,
-    /** One of the two does not accept the certificate of the other. */
+    /** One side rejected the other's certificate. */
     CERTIFICATE,
-    /** The connection ended before the answer. */
+    /** The connection closed before the response. */
     BROKEN
   }
 
   /**
-   * What a server that is reached says.
+   * The response of a reachable server.
    *
-   * @param roundTrip from the first packet to the one that answers it: the network alone
+   * @param roundTrip the TCP connect time, which measures only the network
    */
   public record Answer(int status, String body, Duration roundTrip) {}
 
-  /** That a server is not reached. */
+  /** Thrown when a server is unreachable. */
   public static final class UnreachedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -60,10 +60,10 @@ public final class Reach {
   }
 
   /**
-   * Asks with GET, over mutual TLS.
+   * Sends a GET request over mutual TLS.
    *
-   * @param patience for the connection, and once more for each part of the answer
-   * @throws UnreachedException if there is no answer
+   * @param patience the timeout for connecting, and again for each read of the response
+   * @throws UnreachedException if there is no response
    */
   public static Answer ask(
       TlsIdentity identity, InetSocketAddress server, String path, Duration patience)
@@ -127,7 +127,7 @@ public final class Reach {
     }
   }
 
-  /** An own certificate that has expired is refused without a word about it. */
+  /** Reports an expired local certificate, which the server rejects without giving the reason. */
   private static Exception explained(TlsIdentity identity, SSLException refused) {
     Optional<String> expired = identity.expired();
     return expired.isEmpty() ? refused : new SSLException(expired.get(), refused);

@@ -9,13 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins a client that asked for another protocol with the server that speaks it. What either sends
- * goes to the other as it comes; a slow reader holds back its sender, and nobody else. When one of
- * them ends, the other gets what was sent to it before, and is ended too. Only a client that goes
- * while nobody takes what it sends is missed until somebody does: its end waits behind its bytes.
+ * Relays bytes between a client and a server on an upgraded connection. Data is forwarded as it
+ * arrives, and a slow reader blocks only its own sender. When one side closes, the other receives
+ * the remaining data and is then closed too. One exception: if a client disconnects while the
+ * server is not reading, this is noticed only once the server reads, because the EOF is queued
+ * behind the data.
  */
 public final class Relay {
-  /** How long a server may take for what a client that has gone had sent. */
+  /** How long the server may take to read the remaining data of a disconnected client. */
   private static final Duration LAST_WORDS = Duration.ofSeconds(5);
 
   private static final int BUFFER_BYTES = 32 * 1024;
@@ -24,10 +25,10 @@ public final class Relay {
   private Relay() {}
 
   /**
-   * Blocks until both sides have ended; for the exchange's own thread.
+   * Relays until both sides have closed. Call it on the exchange's thread.
    *
-   * @param client what {@link HttpExchange#upgrade} of this exchange gave
-   * @param server is closed
+   * @param client the result of {@link HttpExchange#upgrade} on this exchange
+   * @param server closed by this method
    */
   public static void run(HttpExchange exchange, Duplex client, UpgradedConnection server)
       throws InterruptedException {
@@ -49,7 +50,7 @@ public final class Relay {
       throws InterruptedException {
     Thread requests = Thread.startVirtualThread(() -> pass(fromClient, server.out()));
     exchange.onClose(() -> {
-      // Not on the event loop: both steps may wait for the server.
+      // Leave the event loop: both steps may block on the server.
       var unused = Thread.startVirtualThread(() -> endAfter(requests, server));
     });
     pass(server.in(), toClient);
@@ -61,7 +62,7 @@ public final class Relay {
   private static void endAfter(Thread requests, UpgradedConnection server) {
     try {
       if (!requests.join(LAST_WORDS)) {
-        LOG.debug("the server does not take what its client has left");
+        LOG.debug("timed out forwarding the remaining data of a disconnected client");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -70,7 +71,7 @@ public final class Relay {
     }
   }
 
-  /** Copies until either end is closed. */
+  /** Copies until either stream is closed. */
   private static void pass(InputStream from, OutputStream to) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
@@ -79,7 +80,7 @@ public final class Relay {
         to.flush();
       }
     } catch (IOException e) {
-      LOG.debug("one side of an upgraded connection has ended cause={}", e.getMessage());
+      LOG.debug("one side of an upgraded connection has closed cause={}", e.getMessage());
     }
   }
 
@@ -87,7 +88,7 @@ public final class Relay {
     try {
       side.close();
     } catch (IOException e) {
-      LOG.debug("closing one side of an upgraded connection cause={}", e.getMessage());
+      LOG.debug("cannot close one side of an upgraded connection cause={}", e.getMessage());
     }
   }
 }

@@ -20,15 +20,15 @@ import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Netty TLS context that follows its identity: each new connection uses the context of the
- * present generation, with tickets and sessions of its own, so that no session outlives the
- * authorities it was opened under. Thread-safe.
+ * A Netty TLS context that reloads with its identity. Each new connection uses the context of the
+ * current generation, which has its own tickets and sessions, so that no session outlives the CAs
+ * that it was established under. Thread-safe.
  */
 final class ReloadingSslContext extends SslContext {
-  /** Hybrid first: today's recordings must not be readable to tomorrow's machines. */
+  /** The post-quantum hybrid comes first, so that recorded traffic cannot be decrypted later. */
   private static final String[] GROUPS = {"X25519MLKEM768", "X25519", "P-256"};
 
-  /** How the contexts of all generations are made. */
+  /** Creates the context for a generation. */
   interface Maker {
     SslContext make(TlsMaterial material) throws SSLException;
   }
@@ -83,7 +83,7 @@ final class ReloadingSslContext extends SslContext {
     return builder
         .sslProvider(boring ? SslProvider.OPENSSL : SslProvider.JDK)
         .trustManager(boring ? new AlertingTrust(material.trust()) : material.trust())
-        // It never leaves the memory: PKCS #12 would hash its empty password 10,000 times.
+        // The key store stays in memory; PKCS #12 would hash its empty password 10,000 times.
         .keyStoreType("JKS")
         .protocols("TLSv1.3", "TLSv1.2")
         .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
@@ -95,7 +95,7 @@ final class ReloadingSslContext extends SslContext {
                 protocols));
   }
 
-  /** The context for the next connection. */
+  /** Returns the context for a new connection. */
   SslContext present() {
     TlsMaterial material = identity.material();
     Generation generation = current;
@@ -115,7 +115,7 @@ final class ReloadingSslContext extends SslContext {
     try {
       return new Generation(material.generation(), maker.make(material));
     } catch (SSLException e) {
-      throw new PkiException("cannot make a TLS context: " + e.getMessage(), e);
+      throw new PkiException("cannot create a TLS context: " + e.getMessage(), e);
     }
   }
 
@@ -129,7 +129,7 @@ final class ReloadingSslContext extends SslContext {
     return current.context.cipherSuites();
   }
 
-  /** Deprecated in Netty, but asked for by grpc-netty. */
+  /** Deprecated in Netty, but called by grpc-netty. */
   @Deprecated
   @Override
   public ApplicationProtocolNegotiator applicationProtocolNegotiator() {

@@ -12,11 +12,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request's body as the handler reads it: blocks until bytes have come, the body ends (-1) or
- * the peer goes (IOException). What waits unread is bounded by the protocol's window, because the
- * peer may send more only as bytes are taken.
+ * The request body as the handler reads it. A read blocks until data arrives, the body ends (-1) or
+ * the peer disconnects (IOException). The protocol's flow-control window bounds the unread data.
  *
- * <p>The event loop puts bytes in; one other thread takes them.
+ * <p>The event loop adds data; one other thread reads it.
  */
 final class RequestBody extends InputStream {
   private final HttpWire wire;
@@ -34,7 +33,7 @@ final class RequestBody extends InputStream {
     this.wire = wire;
   }
 
-  /** Takes over the buffer. */
+  /** Takes ownership of the buffer. */
   void offer(ByteBuf piece) {
     int size = piece.readableBytes();
     lock.lock();
@@ -51,7 +50,7 @@ final class RequestBody extends InputStream {
     wire.bodyTaken(size);
   }
 
-  /** From now on reads fail that wait for longer than this, all of them together. */
+  /** Sets one deadline for all further reads. */
   void expectWithin(Duration most) {
     lock.lock();
     try {
@@ -72,7 +71,7 @@ final class RequestBody extends InputStream {
     }
   }
 
-  /** The peer has gone: a waiting read fails, and so do later ones. */
+  /** Fails pending and later reads after the peer has disconnected. */
   void fail(IOException cause) {
     lock.lock();
     try {
@@ -85,7 +84,7 @@ final class RequestBody extends InputStream {
     }
   }
 
-  /** Drops what is here and what comes: nobody reads any more, and a waiting read fails. */
+  /** Discards buffered and future data, and fails a pending read. */
   void discard() {
     int dropped = 0;
     lock.lock();
@@ -159,7 +158,7 @@ final class RequestBody extends InputStream {
   private void arriveWithin(Duration most, long left) throws IOException, InterruptedException {
     if (left <= 0) {
       throw new SlowSenderException(
-          "the client has not sent the request's body in %d s".formatted(most.toSeconds()));
+          "the client did not send the request body within %d s".formatted(most.toSeconds()));
     }
     var unused = arrived.awaitNanos(left);
   }
@@ -167,7 +166,7 @@ final class RequestBody extends InputStream {
   private void await() throws IOException {
     while (pieces.isEmpty() && !ended && failure == null) {
       if (discarding) {
-        throw new IOException("the request's body is closed");
+        throw new IOException("the request body is closed");
       }
       if (!wanted) {
         wanted = true;
@@ -181,7 +180,7 @@ final class RequestBody extends InputStream {
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new IOException("interrupted while reading the request's body", e);
+        throw new IOException("interrupted while reading the request body", e);
       }
     }
   }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A request target in origin form (RFC 9112, 3.2.1), taken apart. A percent sign that begins no
- * escape stands for itself. Immutable.
+ * A parsed request target in origin form (RFC 9112, 3.2.1). A percent sign that does not start a
+ * valid escape is kept literally. Immutable.
  */
 record RequestTarget(
     String path, String rawPath, String rawQuery, Map<String, List<String>> query) {
@@ -23,7 +23,10 @@ record RequestTarget(
     return new RequestTarget(decode(rawPath, false), rawPath, rawQuery, parameters(rawQuery));
   }
 
-  /** A proxy's client sends the absolute form: {@code https://host/path}. */
+  /**
+   * Strips the scheme and host from the absolute form, {@code https://host/path}, which proxy
+   * clients send.
+   */
   private static String withoutAuthority(String target) {
     int scheme = target.indexOf("://");
     if (scheme < 0 || target.startsWith("/")) {

@@ -12,24 +12,24 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response's body as the handler writes it. Bytes gather until {@link #flush} or until {@link
- * #CHUNK} of them are there. About {@link #MAX_UNSENT} bytes wait for a slow reader: then writing
- * blocks until half of them have gone, so that the writer is not woken for each piece; it fails
- * with an IOException once the peer has gone.
+ * The response body as the handler writes it. Data is buffered until {@link #flush} or until {@link
+ * #CHUNK} bytes have accumulated. Once about {@link #MAX_UNSENT} bytes are pending for a slow
+ * reader, writes block until half of them are sent, so that the writer is not woken for every
+ * chunk. Writes fail with an IOException after the peer disconnects.
  *
- * <p>Any thread; writes of several threads do not mix within one call.
+ * <p>Thread-safe; the bytes of one call are not interleaved with another thread's.
  */
 public final class ResponseBody extends OutputStream {
-  /** How many bytes gather before they are sent without a flush. */
+  /** The number of bytes buffered before they are sent without a flush. */
   public static final int CHUNK = 64 * 1024;
 
-  /** How many bytes may be on their way to a reader that does not take them. */
+  /** The maximum number of bytes pending for a slow reader. */
   public static final int MAX_UNSENT = 256 * 1024;
 
-  /** How many of these must have gone before the writer goes on. */
+  /** The number of pending bytes that must be sent before a blocked writer resumes. */
   public static final int LEAST_READ = MAX_UNSENT / 2;
 
-  /** What a chunk has room for at first, where nothing tells that more will come. */
+  /** The initial capacity of a chunk when no more data is known to follow. */
   private static final int LEAST_CAPACITY = 256;
 
   private final HttpWire wire;
@@ -45,7 +45,7 @@ public final class ResponseBody extends OutputStream {
   private @Nullable IOException failure;
 
   /**
-   * @param patience how long a reader may take for {@link #LEAST_READ} bytes
+   * @param patience how long the client may take to read {@link #LEAST_READ} bytes
    */
   ResponseBody(HttpWire wire, ByteBufAllocator allocator, Duration patience) {
     this.wire = wire;
@@ -69,7 +69,7 @@ public final class ResponseBody extends OutputStream {
     }
   }
 
-  /** Writes pieces that belong together: no other thread's come between. */
+  /** Writes the pieces together, without interleaving another thread's writes. */
   public void writeAll(byte[]... pieces) throws IOException {
     long left = 0;
     for (byte[] piece : pieces) {
@@ -87,9 +87,9 @@ public final class ResponseBody extends OutputStream {
   }
 
   /**
-   * Under the lock.
+   * Requires the lock.
    *
-   * @param expected how many bytes are known to come, these among them
+   * @param expected the number of bytes known to follow, including these
    */
   private void append(byte[] source, int offset, int length, long expected) throws IOException {
     int at = offset;
@@ -106,7 +106,7 @@ public final class ResponseBody extends OutputStream {
       chunk.writeBytes(source, at, count);
       at += count;
       if (chunk.maxWritableBytes() == 0) {
-        // A long body: the next chunk need not grow, which would copy it again and again.
+        // The body is long: allocate the next chunk at full size to avoid repeated copying.
         firstCapacity = CHUNK;
         sendGathered(false);
       }
@@ -114,8 +114,8 @@ public final class ResponseBody extends OutputStream {
   }
 
   /**
-   * Sends bytes that the caller will never change, without copying them: one encoded event can go
-   * to many readers. What was gathered before goes first.
+   * Sends bytes without copying them, so that one encoded event can go to many clients. The caller
+   * must never modify the array. Buffered data is sent first.
    */
   public void writeShared(byte[] immutable) throws IOException {
     lock.lock();
@@ -143,7 +143,7 @@ public final class ResponseBody extends OutputStream {
     }
   }
 
-  /** Ends the response; a second close does nothing. */
+  /** Completes the response. Idempotent. */
   @Override
   public void close() throws IOException {
     lock.lock();
@@ -161,7 +161,7 @@ public final class ResponseBody extends OutputStream {
     }
   }
 
-  /** The whole body was sent beside this stream. */
+  /** Records that the whole body was sent without this stream. */
   void markEnded() {
     lock.lock();
     try {
@@ -171,7 +171,7 @@ public final class ResponseBody extends OutputStream {
     }
   }
 
-  /** The peer has gone: waiting and later writes fail. */
+  /** Fails pending and later writes after the peer has disconnected. */
   void fail(IOException cause) {
     lock.lock();
     try {
@@ -197,7 +197,7 @@ public final class ResponseBody extends OutputStream {
       throw new IOException(failure.getMessage(), failure);
     }
     if (ended) {
-      throw new IOException("the response is ended");
+      throw new IOException("the response is already complete");
     }
   }
 
@@ -208,7 +208,7 @@ public final class ResponseBody extends OutputStream {
       if (left <= 0) {
         SlowReaderException tooSlow =
             new SlowReaderException(
-                "the client has taken less than %d bytes in %d s"
+                "the client read fewer than %d bytes in %d s"
                     .formatted(LEAST_READ, patience.toSeconds()));
         fail(tooSlow);
         wire.abort();
@@ -218,7 +218,7 @@ public final class ResponseBody extends OutputStream {
         left = room.awaitNanos(left);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new IOException("interrupted while the peer is slow", e);
+        throw new IOException("interrupted while waiting for a slow client", e);
       }
     }
     checkOpen();

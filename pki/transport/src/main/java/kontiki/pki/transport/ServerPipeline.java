@@ -26,14 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an accepted connection goes through: the limit of connections, the close that loses no
- * refused client, the plain-HTTP detector, TLS, then HTTP/2 or HTTP/1.1 as ALPN decides; on a plain
- * port as its first bytes decide. Shared by all connections of a server; thread-safe.
+ * Sets up an accepted connection: the connection limit, lingering close, plain-HTTP detection, TLS,
+ * and then HTTP/2 or HTTP/1.1 as negotiated by ALPN. On a plaintext port, the first bytes select
+ * the protocol. Shared by all connections of a server; thread-safe.
  */
 final class ServerPipeline extends ChannelInitializer<Channel> {
   private static final Logger LOG = LoggerFactory.getLogger(ServerPipeline.class);
 
-  /** Set on the connections of ports without TLS. */
+  /** Set on connections to plaintext ports. */
   static final AttributeKey<Boolean> PLAIN = AttributeKey.valueOf("kontiki-plain");
 
   private final @Nullable ReloadingSslContext tls;
@@ -44,7 +44,7 @@ final class ServerPipeline extends ChannelInitializer<Channel> {
   private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param tls null where every port is a plain one
+   * @param tls null if all ports are plaintext
    */
   ServerPipeline(
       @Nullable ReloadingSslContext tls,
@@ -57,7 +57,7 @@ final class ServerPipeline extends ChannelInitializer<Channel> {
     this.grpc = grpc;
   }
 
-  /** Every connection that is open now. */
+  /** Returns the open connections. */
   Set<Channel> channels() {
     return channels;
   }
@@ -97,9 +97,9 @@ final class ServerPipeline extends ChannelInitializer<Channel> {
   }
 
   /**
-   * Adds what serves the connection from now on.
+   * Adds the handlers for the selected protocol.
    *
-   * @param session null on a plain port
+   * @param session null on a plaintext port
    */
   private void install(ChannelHandlerContext ctx, boolean http2, @Nullable SSLSession session) {
     HttpExchange.Peer peer =
@@ -130,7 +130,7 @@ final class ServerPipeline extends ChannelInitializer<Channel> {
     }
   }
 
-  /** Installs the protocol that the handshake chose. */
+  /** Installs the protocol that ALPN selected. */
   private final class Negotiated extends ApplicationProtocolNegotiationHandler {
     private final SslHandler handshake;
 

@@ -3,12 +3,12 @@ package kontiki.pki.transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody else's server must show to be believed, where that is not a matter of files.
+ * How to verify an external server whose CAs are not read from files.
  *
- * @param name the one name that its certificate must be good for, at whatever address it is
- *     reached; null for the host of the URL
- * @param authorities of which one must have signed it, in PEM; null means those of the JDK
- * @param waived whether nothing is asked of it: whoever answers is believed
+ * @param name the name that the certificate must be valid for, whatever the server's address; null
+ *     for the host of the URL
+ * @param authorities the trusted CAs as PEM; null for the JDK's default CAs
+ * @param waived whether to skip verification and trust any server
  */
 public record ServerProof(@Nullable String name, @Nullable String authorities, boolean waived) {
   public ServerProof(@Nullable String name, @Nullable String authorities) {
@@ -16,10 +16,10 @@ public record ServerProof(@Nullable String name, @Nullable String authorities, b
   }
 
   /**
-   * Any certificate will do, for where somebody has said so of this one server: what is sent there
-   * is hidden from those who listen, and not from those who stand in between.
+   * Skips verification, for a server that is explicitly configured as insecure. Traffic is
+   * protected from eavesdropping, but not from a man in the middle.
    *
-   * @param name that the handshake asks for
+   * @param name the server name to send with SNI
    */
   public static ServerProof waived(String name) {
     return new ServerProof(name, null, true);

@@ -6,7 +6,10 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** What a client believes of servers by their certificates alone, whatever their addresses are. */
+/**
+ * A base class for client-side trust managers that verify a server by its certificate only,
+ * ignoring its address.
+ */
 abstract class ServerTrust extends X509ExtendedTrustManager {
   @Override
   public final void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
@@ -23,7 +26,7 @@ abstract class ServerTrust extends X509ExtendedTrustManager {
   @Override
   public final void checkClientTrusted(X509Certificate[] chain, String type)
       throws CertificateException {
-    throw new CertificateException("this is the trust of a client");
+    throw new CertificateException("this trust manager verifies only servers");
   }
 
   @Override

@@ -13,18 +13,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a service manager that this process serves: systemd waits for that with units of {@code
- * Type=notify}, as etcd's are, and ends who does not say it. Stateless.
+ * Notifies the service manager that this process is ready. systemd waits for this in {@code
+ * Type=notify} units, such as etcd's, and kills a process that does not send it. Stateless.
  */
 public final class ServiceNotice {
-  /** The variable in which the service manager names its socket. */
+  /** The environment variable that holds the service manager's socket path. */
   public static final String VARIABLE = "NOTIFY_SOCKET";
 
   private static final Logger LOG = LoggerFactory.getLogger(ServiceNotice.class);
 
   private ServiceNotice() {}
 
-  /** Blocks until it is said. What goes wrong is logged: the service itself is well. */
+  /**
+   * Sends the notification and blocks until it is written. A failure is only logged, since the
+   * service itself is healthy.
+   */
   public static void ready(Path socket) {
     Channel channel =
         new Bootstrap()
@@ -39,7 +42,7 @@ public final class ServiceNotice {
             .writeAndFlush(Unpooled.copiedBuffer("READY=1", StandardCharsets.US_ASCII))
             .awaitUninterruptibly();
     if (!sent.isSuccess()) {
-      LOG.warn("the service manager was not told: socket={}", socket, sent.cause());
+      LOG.warn("cannot notify the service manager: socket={}", socket, sent.cause());
     }
     var _ = channel.close();
   }

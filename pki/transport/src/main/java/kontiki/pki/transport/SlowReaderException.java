@@ -2,7 +2,7 @@ package kontiki.pki.transport;
 
 import java.io.IOException;
 
-/** An answer was broken off because its reader took too little of it for too long. */
+/** Thrown when a response is aborted because the client read too slowly. */
 public final class SlowReaderException extends IOException {
   private static final long serialVersionUID = 1L;
 

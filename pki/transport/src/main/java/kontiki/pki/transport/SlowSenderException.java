@@ -2,7 +2,7 @@ package kontiki.pki.transport;
 
 import java.io.IOException;
 
-/** A request's body, all of which was needed, has not come in time. */
+/** Thrown when a request body that is needed in full does not arrive in time. */
 public final class SlowSenderException extends IOException {
   private static final long serialVersionUID = 1L;
 

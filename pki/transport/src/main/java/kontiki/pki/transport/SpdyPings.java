@@ -12,20 +12,20 @@ import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Answers the pings of a client that speaks SPDY/3.1 through a relay, which the server behind it
- * then never sees. A container engine closes as soon as a command has ended and its output is
- * written; whatever comes after that makes its system throw away what was not taken yet. Clients of
- * Kubernetes ping every 5 s, so that a slow one would lose the end of a long output.
+ * Replies to the SPDY/3.1 pings of a relayed client, so that the backend never sees them. A
+ * container runtime closes its socket as soon as a command has exited and its output is written;
+ * any data that arrives later makes the kernel discard the unread output. Kubernetes clients ping
+ * every 5 s, so a slow client would lose the end of a long output.
  *
- * <p>Each direction has a thread of its own.
+ * <p>Each direction has its own thread.
  */
 final class SpdyPings {
   private static final int HEAD_BYTES = 8;
 
-  /** What follows the head of a ping. */
+  /** The size of a ping's payload. */
   private static final int NUMBER_BYTES = 4;
 
-  /** A control frame of version 3 whose type is 6. */
+  /** The start of a control frame with version 3 and type 6. */
   private static final byte[] PING = {(byte) 0x80, 3, 0, 6};
 
   private final ReentrantLock writing = new ReentrantLock();
@@ -38,17 +38,17 @@ final class SpdyPings {
     this.out = new ToClient(toClient);
   }
 
-  /** What the client sends, without its pings. */
+  /** Returns the client's input without its pings. */
   InputStream in() {
     return in;
   }
 
-  /** To the client: what the server sends, and between its frames the answers. */
+  /** Returns the stream to the client, which inserts ping replies between the server's frames. */
   OutputStream out() {
     return out;
   }
 
-  /** How many bytes follow the head of a frame. */
+  /** Returns the payload length from a frame header. */
   private static int following(byte[] head) {
     return (head[5] & 0xff) << 16 | (head[6] & 0xff) << 8 | head[7] & 0xff;
   }
@@ -67,7 +67,9 @@ final class SpdyPings {
       return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
-    /** Gives the head of a frame together with what follows it, so that they go on as one. */
+    /**
+     * Returns a frame's header together with its payload, so that they are forwarded in one write.
+     */
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
       if (!head.hasRemaining() && left == 0 && !next()) {
@@ -78,7 +80,7 @@ final class SpdyPings {
       if (given < length && left > 0) {
         int more = in.read(target, offset + given, Math.min(left, length - given));
         if (more < 0) {
-          throw new EOFException("the client has closed within a frame");
+          throw new EOFException("the client closed the connection in the middle of a frame");
         }
         left -= more;
         given += more;
@@ -86,7 +88,7 @@ final class SpdyPings {
       return given;
     }
 
-    /** Reads the head of the next frame that goes on to the server, or the end. */
+    /** Reads the header of the next frame to forward; returns false at the end of the stream. */
     private boolean next() throws IOException {
       while (true) {
         byte[] bytes = in.readNBytes(HEAD_BYTES);
@@ -105,7 +107,7 @@ final class SpdyPings {
           return false;
         }
         byte[] ping = ByteBuffer.allocate(HEAD_BYTES + NUMBER_BYTES).put(bytes).put(number).array();
-        // A client's own pings have odd numbers; with even ones it answers the server's.
+        // Client pings have odd IDs; even IDs are replies to the server's pings.
         if ((number[NUMBER_BYTES - 1] & 1) == 0) {
           head = ByteBuffer.wrap(ping);
           return true;
@@ -125,7 +127,7 @@ final class SpdyPings {
       this.out = out;
     }
 
-    /** Waits while the server's bytes wait for the client. */
+    /** Blocks while a write of server data to the client is blocked. */
     void answer(byte[] ping) throws IOException {
       writing.lock();
       try {

@@ -32,19 +32,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who this process is, and whom it trusts, on one hop: a certificate chain with its key, and the
- * authorities of the peers.
+ * The TLS credentials of this process for one kind of connection: a certificate chain with its key,
+ * and the CAs trusted for peers.
  *
- * <p>An identity from files follows them: at most once in {@link #RECHECK} a handshake looks at
- * their time, size and inode, and a changed set is read. A set that does not fit together (a
- * rotation half done, a broken file) is refused with a warning, and the last good one stays in use.
- * Open connections go on; new ones use the new set, without resuming sessions of the old. A list of
- * revoked certificates beside a file of authorities ({@link Revocations}) belongs to the set.
+ * <p>An identity loaded from files reloads them. At most once per {@link #RECHECK}, a handshake
+ * checks their modification time, size and inode, and reads them if they changed. Inconsistent
+ * files (a partial rotation, a corrupt file) are rejected with a warning, and the last good version
+ * stays in use. Open connections continue; new ones use the new files and do not resume old
+ * sessions. A CRL file next to a CA bundle ({@link Revocations}) is reloaded too.
  *
- * <p>Thread-safe. Handshakes see one generation from start to end.
+ * <p>Thread-safe. A handshake sees one generation from start to end.
  */
 public final class TlsIdentity {
-  /** How stale a look at the files may be. */
+  /** The minimum interval between checks of the files. */
   public static final Duration RECHECK = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
@@ -62,10 +62,10 @@ public final class TlsIdentity {
   private long contextGeneration;
   private volatile long warnedGeneration;
 
-  /** Where the parts come from. */
+  /** The source of the certificates and the key. */
   private sealed interface Source {
     /**
-     * @param trust null: everybody is believed
+     * @param trust null to trust every peer
      */
     record FromFiles(
         @Nullable Path chain, @Nullable Path key, @Nullable List<Path> trust, Admission admission)
@@ -79,7 +79,7 @@ public final class TlsIdentity {
         implements Source {}
   }
 
-  /** What changes when a file is replaced or rewritten. */
+  /** The file attributes that change when a file is replaced or rewritten. */
   private record Stamp(Path file, long modified, long size, @Nullable Object inode) {
     static Stamp of(Path file) throws IOException {
       BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
@@ -103,27 +103,28 @@ public final class TlsIdentity {
   }
 
   /**
-   * An identity from PEM files, followed as they change.
+   * Loads an identity from PEM files, which are reloaded when they change.
    *
-   * @param trust files with the authorities of the peers; together they are the bundle
-   * @throws PkiException if a file is missing or unreadable, or the key is not the certificate's
+   * @param trust files with the CAs trusted for peers; together they form the bundle
+   * @throws PkiException if a file is missing or unreadable, or the key does not match the
+   *     certificate
    */
   public static TlsIdentity load(Path chain, Path key, Path... trust) {
     return load(Admission.EVERYBODY, chain, key, trust);
   }
 
   /**
-   * The same, where an authority's signature alone does not admit a peer.
+   * Loads an identity whose peers must also satisfy {@code admission}.
    *
-   * @throws PkiException also if the revocation lists cannot be read
+   * @throws PkiException also if the CRLs cannot be read
    */
   public static TlsIdentity load(Admission admission, Path chain, Path key, Path... trust) {
     return new TlsIdentity(new Source.FromFiles(chain, key, List.of(trust), admission));
   }
 
   /**
-   * An identity that believes every peer, whatever it shows: what is said is encrypted, and nobody
-   * knows to whom. Only for an operator who has asked for it.
+   * Loads an identity that skips peer verification: traffic is encrypted, but the peer is not
+   * authenticated. Use it only when the operator has asked for that.
    *
    * @param chain and {@code key}: both or neither
    */
@@ -131,45 +132,50 @@ public final class TlsIdentity {
     return new TlsIdentity(new Source.FromFiles(chain, key, null, Admission.EVERYBODY));
   }
 
-  /** Trusts the authorities in the files and has no certificate of its own: a token's holder. */
+  /**
+   * Loads an identity that trusts the CAs in the files and has no certificate, as for a client with
+   * a token.
+   */
   public static TlsIdentity trusting(Path... trust) {
     return new TlsIdentity(new Source.FromFiles(null, null, List.of(trust), Admission.EVERYBODY));
   }
 
   /**
-   * An identity from PEM text, as a kubeconfig carries it; never reloads.
+   * Creates an identity from PEM text, as embedded in a kubeconfig. It never reloads.
    *
    * @param chain and {@code key}: both or neither
-   * @param trust null means the authorities of the JDK
+   * @param trust null for the JDK's default CAs
    */
   public static TlsIdentity ofPem(
       @Nullable String chain, @Nullable String key, @Nullable String trust) {
     return new TlsIdentity(new Source.FromText(chain, key, trust));
   }
 
-  /** Own certificate first; empty if there is none. */
+  /** Returns the certificate chain, leaf first; empty if there is none. */
   public List<X509Certificate> certificateChain() {
     return material().chain();
   }
 
-  /** The authorities that peers must chain to. */
+  /** Returns the CAs that peers must chain to. */
   public List<X509Certificate> trustAnchors() {
     return material().anchors();
   }
 
-  /** For libraries that take managers: always answers from the present generation. */
+  /** Returns a key manager that always uses the current generation, for libraries that need one. */
   public X509ExtendedKeyManager keyManager() {
     return keyManager;
   }
 
-  /** For libraries that take managers: always answers from the present generation. */
+  /**
+   * Returns a trust manager that always uses the current generation, for libraries that need one.
+   */
   public X509ExtendedTrustManager trustManager() {
     return trustManager;
   }
 
   /**
-   * A JDK context for the present generation; the same one until the identity changes. A new
-   * generation gets a new context, so that no session of the old is resumed.
+   * Returns the JDK context for the current generation. Each generation gets a new context, so that
+   * no old session is resumed.
    */
   public SSLContext sslContext() {
     TlsMaterial material = material();
@@ -187,21 +193,22 @@ public final class TlsIdentity {
       }
       return made;
     } catch (GeneralSecurityException e) {
-      throw new PkiException("cannot make a TLS context", e);
+      throw new PkiException("cannot create a TLS context", e);
     } finally {
       reloading.unlock();
     }
   }
 
-  /** A new context that shows this identity to one server, which is not judged by its trust. */
+  /**
+   * Creates a context that presents this identity, but verifies the server by {@code server}
+   * instead of the identity's CAs.
+   */
   SSLContext contextTowards(ServerProof server) {
     TlsMaterial material = material();
     String name = server.name();
     String authorities = server.authorities();
     List<X509Certificate> anchors =
-        authorities == null
-            ? List.of()
-            : Pem.certificates(authorities, "the authorities of the server");
+        authorities == null ? List.of() : Pem.certificates(authorities, "the server's CA bundle");
     X509ExtendedTrustManager trust = TlsMaterial.trustManager(anchors, AdmissionCheck.EVERYBODY);
     try {
       SSLContext made = SSLContext.getInstance("TLS");
@@ -213,11 +220,11 @@ public final class TlsIdentity {
           null);
       return made;
     } catch (GeneralSecurityException e) {
-      throw new PkiException("cannot make a TLS context", e);
+      throw new PkiException("cannot create a TLS context", e);
     }
   }
 
-  /** Looks at the files now, however short ago that was; says whether a new set is in use. */
+  /** Checks the files now, regardless of the last check, and returns whether they were reloaded. */
   public boolean reload() {
     reloading.lock();
     try {
@@ -227,7 +234,7 @@ public final class TlsIdentity {
     }
   }
 
-  /** The present generation, after a look at the files if the last is too long ago. */
+  /** Returns the current generation, first checking the files if a check is due. */
   TlsMaterial material() {
     long now = System.nanoTime();
     if (now - lookAgainNanos >= 0 && reloading.tryLock()) {
@@ -242,13 +249,13 @@ public final class TlsIdentity {
       expired(material)
           .ifPresent(text -> {
             warnedGeneration = material.generation();
-            LOG.warn("{}: peers will refuse it", text);
+            LOG.warn("{}: peers will reject it", text);
           });
     }
     return material;
   }
 
-  /** That the own certificate has expired, in words that name its file; empty if it has not. */
+  /** Returns a message that names the certificate if it has expired; empty otherwise. */
   public Optional<String> expired() {
     return expired(current);
   }
@@ -275,14 +282,14 @@ public final class TlsIdentity {
       if (seen.equals(stamps)) {
         return false;
       }
-      // Kept even if the set is refused: the same broken set is reported once.
+      // Record the stamps even if loading fails, so that the same broken files are reported once.
       stamps = seen;
       current = read(current.generation() + 1);
       LOG.info("reloaded identity subject={} files={}", subject(current), seen.size());
       return true;
     } catch (IOException | PkiException e) {
       String reason = e instanceof IOException io ? explain(io) : e.getMessage();
-      LOG.warn("kept the identity in use, the new one is unusable: reason=\"{}\"", reason);
+      LOG.warn("cannot reload the TLS identity, keeping the current one: reason=\"{}\"", reason);
       return false;
     }
   }
@@ -342,7 +349,7 @@ public final class TlsIdentity {
       }
     }
     if (key != null && !Pem.matches(chain.getFirst(), key)) {
-      throw new PkiException(describe() + ": the key does not belong to the certificate");
+      throw new PkiException(describe() + ": the key does not match the certificate");
     }
     trusted = bundles;
     return source instanceof Source.FromFiles files && files.trust == null

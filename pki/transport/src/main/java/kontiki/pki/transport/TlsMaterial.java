@@ -19,13 +19,14 @@ import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One generation of an identity: what a handshake uses from start to end. Immutable; any thread.
+ * One generation of an identity, which a handshake uses from start to end. Immutable and
+ * thread-safe.
  *
- * @param generation grows with each reload; contexts made for an older one are made anew
- * @param chain own certificate first; empty if the holder has none
- * @param key null exactly if the chain is empty
- * @param anchors authorities that peers must chain to; empty means those of the JDK
- * @param trust checks peers against the anchors, and whether they are admitted
+ * @param generation increases with each reload; contexts of an older generation are recreated
+ * @param chain the leaf certificate first; empty if the identity has none
+ * @param key null if and only if the chain is empty
+ * @param anchors the CAs that peers must chain to; empty for the JDK's default CAs
+ * @param trust verifies peers against the anchors and the admission check
  */
 record TlsMaterial(
     long generation,
@@ -43,7 +44,7 @@ record TlsMaterial(
     return new TlsMaterial(generation, chain, key, anchors, trustManager(anchors, admission));
   }
 
-  /** Trusts whom one of the anchors has signed, or one of the JDK's where there are none. */
+  /** Returns a trust manager for the anchors, or for the JDK's default CAs if there are none. */
   static X509ExtendedTrustManager trustManager(
       List<X509Certificate> anchors, AdmissionCheck admission) {
     try {
@@ -58,13 +59,13 @@ record TlsMaterial(
           return new ExplainedTrust(extended, admission);
         }
       }
-      throw new IllegalStateException("this JDK has no PKIX trust manager");
+      throw new IllegalStateException("no PKIX trust manager is available in this JDK");
     } catch (GeneralSecurityException e) {
       throw new PkiException("cannot use the trust bundle", e);
     }
   }
 
-  /** Without a key store, which would take a client longer to start than its handshake. */
+  /** Avoids a key store, whose initialization would take a client longer than its handshake. */
   private static CertPathTrustManagerParameters parameters(List<X509Certificate> anchors)
       throws GeneralSecurityException {
     Set<TrustAnchor> trusted =

@@ -27,27 +27,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one server: HTTP/1.1, HTTP/2 and gRPC on each of its ports, under TLS but where {@link
- * Builder#listenPlain} was asked for. Certificates and authorities follow their files while
- * connections go on.
+ * The standard server: HTTP/1.1, HTTP/2 and gRPC on every port, over TLS except on {@link
+ * Builder#listenPlain} addresses. Certificates and CAs are reloaded from their files without
+ * closing connections.
  *
- * <p>Thread-safe. HTTP handlers run on a virtual thread a request; gRPC methods on virtual threads,
- * or on the executor that was given, one event of a call at a time and in order.
+ * <p>Thread-safe. HTTP handlers run on one virtual thread per request. gRPC methods run on virtual
+ * threads or the configured executor, with the events of a call delivered one at a time and in
+ * order.
  */
 public final class TlsServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TlsServer.class);
   private static final int BACKLOG = 1024;
 
-  /** How long TLS tries to send its goodbye to a peer that does not read. */
+  /** How long TLS tries to send close_notify to a peer that is not reading. */
   private static final long LAST_BYTES_MILLIS = 5_000;
 
-  /** What the server asks of its clients. */
+  /** The client certificate policy. */
   public enum ClientAuth {
-    /** A client without a certificate from a trusted authority is refused in the handshake. */
+    /** The handshake fails unless the client has a certificate from a trusted CA. */
     REQUIRED,
-    /** A client may come without a certificate; one it shows must be from a trusted authority. */
+    /** A client certificate is optional, but must be from a trusted CA if presented. */
     OPTIONAL,
-    /** Clients are not asked for a certificate. */
+    /** No client certificate is requested. */
     NONE
   }
 
@@ -72,8 +73,8 @@ public final class TlsServer implements AutoCloseable {
   }
 
   /**
-   * The addresses that are listened on, in the order in which they were given, those under TLS
-   * first; real ports. Unix sockets are not among them.
+   * Returns the listen addresses with their actual ports, TLS addresses first, each group in the
+   * order given. Unix sockets are not included.
    */
   public List<InetSocketAddress> addresses() {
     return listeners.stream()
@@ -83,14 +84,14 @@ public final class TlsServer implements AutoCloseable {
         .toList();
   }
 
-  /** Connections that are open now. */
+  /** Returns the number of open connections. */
   public int connections() {
     return pipeline.channels().size();
   }
 
   /**
-   * Stops listening, tells clients to go (GOAWAY), waits {@link TransportLimits#drain} for requests
-   * under way, and closes what is left.
+   * Stops listening, sends GOAWAY, waits up to {@link TransportLimits#drain} for requests in
+   * progress, and closes the remaining connections.
    */
   @Override
   public void close() {
@@ -114,12 +115,12 @@ public final class TlsServer implements AutoCloseable {
     }
     for (Channel channel : open) {
       if (!channel.closeFuture().awaitUninterruptibly(LAST_BYTES_MILLIS)) {
-        LOG.warn("a connection does not close: remote={}", channel.remoteAddress());
+        LOG.warn("timed out closing a connection: remote={}", channel.remoteAddress());
       }
     }
   }
 
-  /** On the event loop: the time for requests under way is over. */
+  /** Closes the connection after the drain timeout. Called on the event loop. */
   private static void end(Channel channel) {
     Http2Connection http2 = channel.pipeline().get(Http2Connection.class);
     if (http2 == null) {
@@ -129,18 +130,18 @@ public final class TlsServer implements AutoCloseable {
     }
   }
 
-  /** On the event loop: no further request, and the end after those under way. */
+  /** Stops accepting requests, and closes after those in progress. Called on the event loop. */
   private static void leave(Channel channel) {
     Http1Connection http1 = channel.pipeline().get(Http1Connection.class);
     if (http1 == null) {
-      // HTTP/2 says GOAWAY and waits for its streams by itself.
+      // The HTTP/2 handler sends GOAWAY and waits for its streams.
       var unused = channel.close();
     } else {
       http1.closeAfterCurrent();
     }
   }
 
-  /** Settings of a server; one thread. */
+  /** Configures a server. Not thread-safe. */
   public static final class Builder {
     private final List<SocketAddress> addresses = new ArrayList<>();
     private final List<SocketAddress> plain = new ArrayList<>();
@@ -156,8 +157,8 @@ public final class TlsServer implements AutoCloseable {
     private Builder() {}
 
     /**
-     * Port 0 takes a free one: see {@link TlsServer#addresses}. A {@link UnixDomainSocketAddress}
-     * is a socket on this machine, whose file takes the place of an old one.
+     * Adds TLS listen addresses. Port 0 selects a free port; see {@link TlsServer#addresses}. For a
+     * {@link UnixDomainSocketAddress}, an existing socket file is replaced.
      */
     public Builder listen(SocketAddress... more) {
       addresses.addAll(List.of(more));
@@ -165,8 +166,8 @@ public final class TlsServer implements AutoCloseable {
     }
 
     /**
-     * The same without TLS: whoever reaches such an address is served, read by all on the way, and
-     * nobody proves who he is. Only for an operator who has asked for it in so many words.
+     * Adds plaintext listen addresses. Traffic is not encrypted and clients are not authenticated
+     * by certificate. Use it only when the operator has explicitly asked for that.
      */
     public Builder listenPlain(SocketAddress... more) {
       plain.addAll(List.of(more));
@@ -194,15 +195,18 @@ public final class TlsServer implements AutoCloseable {
       return this;
     }
 
-    /** Interceptors of every gRPC method; the last one added is called first, as in grpc-java. */
+    /**
+     * Adds an interceptor for all gRPC methods. The last one added is called first, as in
+     * grpc-java.
+     */
     public Builder intercept(ServerInterceptor interceptor) {
       interceptors.add(interceptor);
       return this;
     }
 
     /**
-     * Where gRPC methods run; by default a virtual thread. {@code Runnable::run} runs them on the
-     * event loop: only for methods that never block.
+     * Sets the executor for gRPC methods; the default uses virtual threads. {@code Runnable::run}
+     * runs them on the event loop, which is only safe for methods that never block.
      */
     public Builder grpcExecutor(Executor executor) {
       grpcExecutor = executor;
@@ -210,8 +214,8 @@ public final class TlsServer implements AutoCloseable {
     }
 
     /**
-     * Methods that run on the event loop, for those that only hand on what they are given; by full
-     * name, asked at each call.
+     * Selects the methods that run on the event loop because they only hand off their input. The
+     * predicate is tested with the full method name on each call.
      */
     public Builder neverBlocks(Predicate<String> methods) {
       neverBlocks = methods;
@@ -224,13 +228,14 @@ public final class TlsServer implements AutoCloseable {
     }
 
     /**
-     * Binds every address, or none.
+     * Starts the server, binding either all addresses or none.
      *
-     * @throws IOException if one cannot be bound; the message says which and why
+     * @throws IOException if an address cannot be bound; the message says which and why
      */
     public TlsServer start() throws IOException {
       if ((addresses.isEmpty() && plain.isEmpty()) || (http == null && services.isEmpty())) {
-        throw new IllegalStateException("a server needs an address and something to serve");
+        throw new IllegalStateException(
+            "a server needs an address, and an HTTP handler or a gRPC service");
       }
       ReloadingSslContext tls = addresses.isEmpty() ? null : encryption();
       GrpcService grpc = services.isEmpty() ? null : grpcService();
@@ -289,9 +294,9 @@ public final class TlsServer implements AutoCloseable {
       if (socket != null && Files.exists(socket)) {
         if (!Files.readAttributes(socket, BasicFileAttributes.class).isOther()) {
           throw new IOException(
-              "cannot listen on " + socket + ": there is a file that is no socket");
+              "cannot listen on " + socket + ": the file exists and is not a socket");
         }
-        Files.delete(socket); // of a server that is gone
+        Files.delete(socket); // stale socket
       }
       ChannelFuture bound = bootstrap.bind(Addresses.forNetty(address)).awaitUninterruptibly();
       if (!bound.isSuccess()) {

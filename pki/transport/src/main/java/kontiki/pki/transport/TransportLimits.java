@@ -3,25 +3,29 @@ package kontiki.pki.transport;
 import java.time.Duration;
 
 /**
- * What one listener allows its clients. A connection that goes beyond is refused or closed; the
- * others do not notice.
+ * The limits that a listener enforces on its clients. A connection that exceeds one is refused or
+ * closed without affecting the others.
  *
- * @param connections open connections; one more is closed at once
- * @param streamsPerConnection concurrent HTTP/2 streams; the client waits for a free one. While
- *     twice as many HTTP handlers of the connection still run, new streams are refused
- * @param headerBytes size of a request's header; beyond, the answer is 431 or a stream reset
- * @param streamWindow bytes of one HTTP/2 stream that wait unread
- * @param connectionWindow bytes of one HTTP/2 connection that wait unread
- * @param grpcMessageBytes size of one gRPC request message; beyond, RESOURCE_EXHAUSTED
- * @param resetsPerHalfMinute streams that a client may cancel, or make the server reset, in 30 s
- * @param handshake time for the TLS handshake, from the first byte to the last
- * @param requestHeader time for an HTTP/1.1 request's header
- * @param idle how long a connection without a request stays open
- * @param pingInterval silence of an HTTP/2 connection after which the peer is asked for a sign
- * @param pingTimeout how long to wait for that sign before the connection is closed
- * @param drain how long {@link TlsServer#close} waits for requests under way
- * @param reading how long a client may take for {@link ResponseBody#LEAST_READ} bytes of an answer
- *     that waits for it, or for a body of which all is needed; beyond, it is broken off
+ * @param connections the maximum number of open connections; further ones are closed immediately
+ * @param streamsPerConnection the maximum number of concurrent HTTP/2 streams; the client waits for
+ *     a free one. New streams are refused while twice as many HTTP handlers of the connection are
+ *     still running
+ * @param headerBytes the maximum size of the request headers; exceeding it causes a 431 or a stream
+ *     reset
+ * @param streamWindow the maximum unread bytes per HTTP/2 stream
+ * @param connectionWindow the maximum unread bytes per HTTP/2 connection
+ * @param grpcMessageBytes the maximum size of a gRPC request message; exceeding it causes
+ *     RESOURCE_EXHAUSTED
+ * @param resetsPerHalfMinute how many streams a client may cancel, or cause the server to reset, in
+ *     30 s
+ * @param handshake the timeout for the whole TLS handshake
+ * @param requestHeader the timeout for the headers of an HTTP/1.1 request
+ * @param idle how long a connection without requests stays open
+ * @param pingInterval how long an HTTP/2 peer may send nothing before it is pinged
+ * @param pingTimeout how long to wait for the ping response before closing the connection
+ * @param drain how long {@link TlsServer#close} waits for requests in progress
+ * @param reading how long a client may take to read {@link ResponseBody#LEAST_READ} bytes of a
+ *     pending response, or to send a body that is needed in full, before the exchange is aborted
  */
 public record TransportLimits(
     int connections,
@@ -39,7 +43,7 @@ public record TransportLimits(
     Duration drain,
     Duration reading) {
 
-  /** Fit for the API server and the store on one machine. */
+  /** Defaults that suit the API server and the datastore on one host. */
   public static final TransportLimits DEFAULT =
       new TransportLimits(
           10_000,

@@ -11,18 +11,16 @@ import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.ca.TextFiles;
 
-/**
- * The authorities in some files, and what they have revoked by the lists beside these. Immutable.
- */
+/** The CA certificates from a list of bundle files, and the CRLs next to those files. Immutable. */
 record TrustBundles(List<X509Certificate> anchors, List<X509CRL> revocations) {
   static final TrustBundles NONE = new TrustBundles(List.of(), List.of());
 
   /**
-   * Reads them.
+   * Reads the bundles and their CRLs.
    *
-   * @param before what counted until now
-   * @throws PkiException a file cannot be used, or a list is gone whose authority is still trusted:
-   *     whom it keeps out would come in again
+   * @param before the bundles in use until now
+   * @throws PkiException if a file is unusable, or the CRL of a CA that is still trusted has
+   *     disappeared, which would readmit revoked certificates
    */
   static TrustBundles read(List<Path> files, TrustBundles before) throws IOException {
     List<X509Certificate> anchors = new ArrayList<>();
@@ -35,9 +33,9 @@ record TrustBundles(List<X509Certificate> anchors, List<X509CRL> revocations) {
     for (X509Certificate anchor : anchors) {
       if (hasListOf(anchor, before.revocations) && !hasListOf(anchor, revocations)) {
         throw new PkiException(
-            "the list of what "
+            "the CRL of "
                 + anchor.getSubjectX500Principal().getName()
-                + " has revoked is gone: put it back beside "
+                + " is missing: restore it next to "
                 + files);
       }
     }

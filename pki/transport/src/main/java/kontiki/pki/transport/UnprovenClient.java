@@ -16,9 +16,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import kontiki.pki.ca.PkiException;
 
 /**
- * Asks servers that cannot prove who they are, as those in pods: in HTTP/1.1, in the clear or over
- * TLS with whatever certificate they have. It shows no certificate of its own. What is sent this
- * way must be fit for anybody's eyes. Thread-safe.
+ * An HTTP/1.1 client for servers that cannot be authenticated, such as those in pods. It uses
+ * plaintext, or TLS without verification, and presents no client certificate. Never send secrets
+ * with it. Thread-safe.
  */
 public final class UnprovenClient implements HttpRequester, AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -39,7 +39,7 @@ public final class UnprovenClient implements HttpRequester, AutoCloseable {
       made.init(null, new TrustManager[] {new AnyCertificate()}, null);
       return made;
     } catch (GeneralSecurityException e) {
-      throw new PkiException("cannot make a TLS context", e);
+      throw new PkiException("cannot create a TLS context", e);
     }
   }
 
@@ -56,7 +56,7 @@ public final class UnprovenClient implements HttpRequester, AutoCloseable {
     return UpgradedConnection.open(socket, CONNECT_TIMEOUT, request);
   }
 
-  /** Ends every request under way. */
+  /** Aborts all requests in progress. */
   @Override
   public void close() {
     client.shutdownNow();
@@ -74,17 +74,17 @@ public final class UnprovenClient implements HttpRequester, AutoCloseable {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {
-      throw new UnsupportedOperationException("this is for clients");
+      throw new UnsupportedOperationException("this trust manager verifies only servers");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {
-      throw new UnsupportedOperationException("this is for clients");
+      throw new UnsupportedOperationException("this trust manager verifies only servers");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {
-      throw new UnsupportedOperationException("this is for clients");
+      throw new UnsupportedOperationException("this trust manager verifies only servers");
     }
 
     @Override

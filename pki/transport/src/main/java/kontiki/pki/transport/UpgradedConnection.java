@@ -22,16 +22,16 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * A connection to a server that was asked to speak another protocol on it (SPDY/3.1, WebSocket):
- * what it answered, and then both directions as they are. The server has agreed exactly if the
- * status is 101. Each direction may have a thread of its own; a third may close.
+ * A client connection on which a protocol upgrade (SPDY/3.1, WebSocket) was requested: the server's
+ * response, and then the raw streams. The upgrade succeeded if and only if the status is 101. Each
+ * direction may be used by its own thread, and a third thread may close the connection.
  */
 public final class UpgradedConnection implements Closeable {
   private static final int HEAD_MAX_BYTES = 64 * 1024;
   private static final int REFUSAL_MAX_BYTES = 1024 * 1024;
   private static final int SWITCHING = 101;
 
-  /** How long closing waits for a writer that the server holds up. */
+  /** How long closing waits for a write that is blocked on the server. */
   private static final int LINGER_SECONDS = 1;
 
   private final Socket socket;
@@ -51,7 +51,7 @@ public final class UpgradedConnection implements Closeable {
     String[] lines = head.split("\r\n");
     String[] first = lines[0].split(" ", 3);
     if (first.length < 2 || !first[0].startsWith("HTTP/1.") || !first[1].matches("[1-5]\\d\\d")) {
-      throw new IOException("the server does not answer in HTTP/1.1");
+      throw new IOException("the server's response is not HTTP/1.1");
     }
     this.status = Integer.parseInt(first[1]);
     Headers.Builder fields = Headers.builder();
@@ -67,8 +67,10 @@ public final class UpgradedConnection implements Closeable {
   }
 
   /**
-   * @param socket not connected yet; one of TLS judges the server
-   * @param patience until the connection stands, and for the answer
+   * Connects and sends the request.
+   *
+   * @param socket an unconnected socket; a TLS socket verifies the server
+   * @param patience the timeout for connecting and for the response
    */
   static UpgradedConnection open(Socket socket, Duration patience, Request request)
       throws IOException {
@@ -85,9 +87,9 @@ public final class UpgradedConnection implements Closeable {
   }
 
   /**
-   * Asks on a connection that stands; who calls closes it if this fails.
+   * Sends the request on a connected socket, which the caller must close on failure.
    *
-   * @param patience for the answer
+   * @param patience the timeout for the response
    */
   static UpgradedConnection over(Socket socket, Duration patience, Request request)
       throws IOException {
@@ -101,9 +103,9 @@ public final class UpgradedConnection implements Closeable {
   }
 
   /**
-   * What is asked of the server.
+   * The upgrade request.
    *
-   * @param headers with {@code connection}, {@code upgrade} and what the protocol needs
+   * @param headers including {@code connection}, {@code upgrade} and any that the protocol requires
    */
   public record Request(String method, URI uri, Headers headers) {
     private String text() {
@@ -126,7 +128,7 @@ public final class UpgradedConnection implements Closeable {
         throw new EOFException("the server has closed the connection");
       }
       if (read.length() == HEAD_MAX_BYTES) {
-        throw new IOException("the header of the answer is longer than " + HEAD_MAX_BYTES);
+        throw new IOException("the size of the response headers exceeds " + HEAD_MAX_BYTES);
       }
       read.append((char) next);
     }
@@ -153,7 +155,7 @@ public final class UpgradedConnection implements Closeable {
     return out;
   }
 
-  /** The whole body of an answer that does not agree. */
+  /** Reads the whole body of a response other than 101. */
   public byte[] refusal() throws IOException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     EmbeddedChannel decoder = new EmbeddedChannel(new HttpResponseDecoder());
@@ -170,7 +172,7 @@ public final class UpgradedConnection implements Closeable {
       }
       decoder.finish();
       if (!takeBody(decoder, body)) {
-        throw new EOFException("the server has closed the connection within its answer");
+        throw new EOFException("the server closed the connection in the middle of its response");
       }
       return body.toByteArray();
     } finally {
@@ -178,14 +180,14 @@ public final class UpgradedConnection implements Closeable {
     }
   }
 
-  /** Whether the body ends with what was decoded. */
+  /** Appends the decoded content to the body, and returns whether the body is complete. */
   private static boolean takeBody(EmbeddedChannel decoder, ByteArrayOutputStream body)
       throws IOException {
     for (Object part = decoder.readInbound(); part != null; part = decoder.readInbound()) {
       try {
         if (part instanceof HttpContent content) {
           if (body.size() + content.content().readableBytes() > REFUSAL_MAX_BYTES) {
-            throw new IOException("the answer is longer than " + REFUSAL_MAX_BYTES);
+            throw new IOException("the size of the response body exceeds " + REFUSAL_MAX_BYTES);
           }
           content.content().readBytes(body, content.content().readableBytes());
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients whom the authority has signed, and who are refused all the same. */
+/** Clients that are rejected although a trusted CA signed their certificates. */
 @Timeout(60)
 class AdmissionTest {
   private static final CertificateSet SET = CertificateSet.API_SERVER;
@@ -50,7 +50,7 @@ class AdmissionTest {
       assertThatThrownBy(() -> call(server, pki.admin()))
           .isInstanceOf(StatusRuntimeException.class);
       assertThat(call(server, pki.identity(SET, "scheduler"))).isEqualTo("hello");
-      // What is no list does not let anybody in again.
+      // A malformed CRL file does not readmit revoked clients.
       Files.writeString(lists, "nonsense");
       assertThat(identity.reload()).isFalse();
       assertThatThrownBy(() -> call(server, pki.admin()))

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client that breaks its connection is an everyday matter: no warning, and where it is told at
- * all, one line without a stack trace.
+ * Broken client connections are routine. They log no warning, and at most one line without a stack
+ * trace.
  */
 @Timeout(60)
 class BrokenConnectionTest {
@@ -37,7 +37,7 @@ class BrokenConnectionTest {
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
   private static final byte[] SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
 
-  /** GET https://x/ in one frame of headers, on stream 1. */
+  /** GET https://x/ as one HEADERS frame on stream 1. */
   private static final byte[] GET = {
     0, 0, 6, 1, 5, 0, 0, 0, 1, (byte) 0x82, (byte) 0x84, (byte) 0x87, 0x41, 1, 'x'
   };
@@ -51,7 +51,7 @@ class BrokenConnectionTest {
   private final CountDownLatch handled = new CountDownLatch(1);
   private TlsServer server;
 
-  /** What the client has done when it breaks the connection. */
+  /** How far the client gets before it breaks the connection. */
   enum After {
     CONNECTING,
     HALF_A_HANDSHAKE,
@@ -62,10 +62,10 @@ class BrokenConnectionTest {
     HTTP2_REQUEST
   }
 
-  /** How it breaks it. */
+  /** How the client breaks the connection. */
   enum By {
     RESET,
-    /** Bytes that are no TLS record. */
+    /** Bytes that are not a TLS record. */
     GARBAGE
   }
 
@@ -147,7 +147,7 @@ class BrokenConnectionTest {
         }
         case HTTP2_HANDSHAKE -> handshake(socket, "h2");
         case HTTP2_PREFACE -> {
-          // The server's own settings come: it has understood.
+          // The server's SETTINGS frame shows that it has processed the preface.
           assertThat(http2(socket).getInputStream().read()).isNotNegative();
         }
         case HTTP2_REQUEST -> {
@@ -159,13 +159,13 @@ class BrokenConnectionTest {
         case RESET -> reset(socket);
         case GARBAGE -> {
           send(socket, "this is no TLS record at all\n".getBytes(US_ASCII));
-          // Ends when the server has closed.
+          // Returns when the server has closed the connection.
           var unused = socket.getInputStream().readAllBytes();
         }
       }
     }
     await(0);
-    // A handler that is still at work answers into the void.
+    // A handler that is still running responds on the closed connection.
     answering.countDown();
     if (handling.getCount() == 0) {
       handled.await();

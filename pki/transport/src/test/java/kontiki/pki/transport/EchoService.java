@@ -17,27 +17,27 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A gRPC service of plain bytes: one method of each kind. */
+/** A gRPC test service with raw byte messages and one method of each kind. */
 final class EchoService {
   static final MethodDescriptor<byte[], byte[]> UNARY =
       method("Unary", MethodDescriptor.MethodType.UNARY);
 
-  /** Streams as many messages of one kilobyte as the request's text says, when it may. */
+  /** Streams the requested number of 1 KB messages, respecting flow control. */
   static final MethodDescriptor<byte[], byte[]> COUNT =
       method("Count", MethodDescriptor.MethodType.SERVER_STREAMING);
 
   static final MethodDescriptor<byte[], byte[]> BIDI =
       method("Bidi", MethodDescriptor.MethodType.BIDI_STREAMING);
 
-  /** Answers with the sum of the sizes of all messages. */
+  /** Responds with the total size of all messages. */
   static final MethodDescriptor<byte[], byte[]> SUM =
       method("Sum", MethodDescriptor.MethodType.CLIENT_STREAMING);
 
-  /** Takes no message until the test requests one. */
+  /** Reads no message until the test requests one. */
   static final MethodDescriptor<byte[], byte[]> SLOW_SUM =
       method("SlowSum", MethodDescriptor.MethodType.CLIENT_STREAMING);
 
-  /** Never answers. */
+  /** Never responds. */
   static final MethodDescriptor<byte[], byte[]> NEVER =
       method("Never", MethodDescriptor.MethodType.UNARY);
 
@@ -149,7 +149,7 @@ final class EchoService {
             .asRuntimeException(trailers));
   }
 
-  /** Sums up sizes. */
+  /** Adds up the message sizes. */
   private static class Collector implements StreamObserver<byte[]> {
     private final StreamObserver<byte[]> out;
     private long size;

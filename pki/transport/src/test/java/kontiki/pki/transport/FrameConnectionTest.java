@@ -34,7 +34,7 @@ class FrameConnectionTest {
     pki = TestPki.create(folder);
   }
 
-  /** Answers each frame with itself; closes on BYE. */
+  /** Echoes each frame, and closes on BYE. */
   private static final class Echo implements FrameHandler {
     final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
@@ -138,7 +138,7 @@ class FrameConnectionTest {
       for (TlsIdentity identity : List.of(pki.stranger(), pki.anonymous())) {
         Inbox inbox = new Inbox();
         try (FrameClient client = client(identity)) {
-          // In TLS 1.3 a client learns of its refusal after it has begun to speak.
+          // In TLS 1.3, a client learns that it was rejected only after it has started sending.
           client
               .connect("localhost", server.address().getPort(), inbox)
               .thenAccept(connection -> connection.send(new byte[10]))

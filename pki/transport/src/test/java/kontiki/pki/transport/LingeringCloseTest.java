@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class LingeringCloseTest {
-  /** More than the client's system takes unread, less than the server's holds. */
+  /** More than the client's receive buffer holds, but less than the server's send buffer. */
   private static final int BODY_BYTES = 300_000;
 
   private static final int FEW_BYTES = 8 * 1024;

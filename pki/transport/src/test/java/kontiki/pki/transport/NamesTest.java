@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Peers that are known by name. */
+/** Connections to peers that are addressed by DNS name. */
 @Timeout(60)
 class NamesTest {
-  /** The certificate of the tests' server has it. */
+  /** A SAN of the test server's certificate. */
   private static final String NAME = "kubernetes.default.svc";
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -55,7 +55,7 @@ class NamesTest {
         UTF_8);
   }
 
-  /** As a pod that is started anew has another address. */
+  /** A restarted pod gets a new IP address in the same way. */
   @Test
   void aChannelFollowsANameToItsNextAddress() throws Exception {
     TestNames.put(NAME, "127.0.0.1");
@@ -104,7 +104,7 @@ class NamesTest {
     try (FrameServer server = FrameServer.start("in", List.of(here), pki.server(), 1_000, echo);
         FrameClient client = new FrameClient("out", pki.admin(), 1_000, PATIENCE, PATIENCE)) {
       int port = server.address().getPort();
-      // On the thread that serves all connections, as members of the store open them.
+      // Connect from the thread that serves all connections, as etcd members do.
       CompletableFuture<CompletableFuture<FrameConnection>> lost = new CompletableFuture<>();
       client.execute(() -> lost.complete(client.connect("lost.test", port, asker)));
       client.connect("localhost", port, asker).get().send("hello".getBytes(UTF_8));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Servers on loopback that answer, and such that do not. */
+/** Probes loopback servers that respond, and servers that do not. */
 @Timeout(60)
 class ReachTest {
   private static final Duration PATIENCE = Duration.ofSeconds(10);

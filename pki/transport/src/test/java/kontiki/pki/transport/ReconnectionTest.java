@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReconnectionTest {
-  /** The tenth attempt would come after two minutes and a half if the waits grew. */
+  /** With exponential backoff, the tenth attempt would come after two and a half minutes. */
   private static final int ATTEMPTS = 10;
 
   @TempDir Path folder;
 
-  /** The test waits for its attempts; it fails by taking too long. */
+  /** The test waits for the attempts, so it fails by timing out. */
   @Test
   @Timeout(60)
   void aServerThatIsAwayForLongIsLookedForAsOftenAsBefore() throws IOException {

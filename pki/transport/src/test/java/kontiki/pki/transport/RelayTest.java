@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client, a relay and a server behind it, on real connections. */
+/** A client, a relay and a backend server, on real connections. */
 @Timeout(60)
 class RelayTest {
   private static final int DEADLINE_SECONDS = 20;
   private static final Headers ASKED = Headers.of("connection", "Upgrade", "upgrade", "bytes");
 
-  /** More than all buffers on the way hold. */
+  /** More than all buffers on the path can hold. */
   private static final int MUCH = 16 << 20;
 
   @TempDir Path folder;
@@ -36,7 +36,7 @@ class RelayTest {
   private TlsServer server;
   private TlsServer relay;
 
-  /** What the server does on an upgraded connection. */
+  /** The server's behavior on an upgraded connection. */
   private interface Speech {
     void hold(Duplex pipe) throws IOException, InterruptedException;
   }
@@ -133,7 +133,7 @@ class RelayTest {
     }
   }
 
-  /** Until every buffer on the way is full. */
+  /** Waits until all buffers on the path are full. */
   private static void awaitStandstill(AtomicLong written) throws InterruptedException {
     CountDownLatch never = new CountDownLatch(1);
     long before;

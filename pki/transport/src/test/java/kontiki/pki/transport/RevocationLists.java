@@ -9,7 +9,7 @@ import java.util.List;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
-/** An authority that takes certificates back, with openssl. */
+/** Revokes certificates and writes CRLs with openssl. */
 final class RevocationLists {
   private final PkiDirectory pki;
   private final CertificateSet set;

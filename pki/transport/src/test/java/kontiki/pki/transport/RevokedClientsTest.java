@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** {@code kontiki pki revoke}, as a server that is running feels it. */
+/** The effect of {@code kontiki pki revoke} on a running server. */
 @Timeout(60)
 class RevokedClientsTest {
   private static final CertificateSet SET = CertificateSet.API_SERVER;
@@ -112,7 +112,7 @@ class RevokedClientsTest {
       assertThat(own.reload()).isFalse();
       assertThatThrownBy(() -> own.trustManager().checkClientTrusted(chain(), "EC"))
           .hasMessageContaining("the certificate of CN=eve was revoked on ");
-      // Who starts now does not know whom to keep out, and does not start.
+      // A server that starts now cannot know which certificates are revoked, so it fails to start.
       assertThatThrownBy(pki::server)
           .isInstanceOf(PkiException.class)
           .hasMessageContaining(list.toString());
@@ -130,7 +130,7 @@ class RevokedClientsTest {
     return eve.certificateChain().toArray(X509Certificate[]::new);
   }
 
-  /** A list belongs to its authority: with another one it is neither missed nor needed. */
+  /** A CRL belongs to its CA. Once the CA is replaced, the CRL is no longer required. */
   @Test
   void theListGoesWithItsAuthority() throws Exception {
     run("revoke", "apiserver/eve");

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates and authorities change while connections are open. */
+/** Certificates and CAs change while connections are open. */
 @Timeout(60)
 class RotationTest {
   private static final int DEADLINE_SECONDS = 20;
@@ -96,7 +96,8 @@ class RotationTest {
   }
 
   /**
-   * The authority and the leaf change; a stream that is open goes on, new connections are strict.
+   * The CA and the leaf certificate change. An open stream continues, and new connections must use
+   * the new CA.
    */
   @Test
   void changesTheAuthorityUnderAnOpenStream() throws Exception {
@@ -123,7 +124,7 @@ class RotationTest {
     }
   }
 
-  /** Nobody calls reload: handshakes look by themselves. */
+  /** The test never calls reload: handshakes check the files. */
   @Test
   void noticesChangedFilesByItself() throws Exception {
     try (TlsServer server = server(identity)) {
@@ -168,7 +169,7 @@ class RotationTest {
     }
   }
 
-  /** A request that has got a connection's client just before the change is sent, too. */
+  /** A request that obtained the HTTP client just before the change is still sent. */
   @Test
   void noRequestIsLostWhileTheIdentityChanges() throws Exception {
     PkiDirectory pki = old.directory();
@@ -205,7 +206,7 @@ class RotationTest {
     }
   }
 
-  /** Its key comes first, and somebody starts just then. */
+  /** A renewal writes the key first, and a process starts at that moment. */
   @Test
   void whoBeginsDuringARenewalWaitsForItsEnd() throws Exception {
     replace(young.directory().key(CertificateSet.API_SERVER, "apiserver"), key);
@@ -292,7 +293,10 @@ class RotationTest {
     assertThat(renewed.admin().expired()).isEmpty();
   }
 
-  /** A client certificate must not serve as a server's: each leaf may do what it does, no more. */
+  /**
+   * A client certificate must not work as a serving certificate: each leaf has only the usages that
+   * it needs.
+   */
   @Test
   void refusesAClientCertificateOfAServer() throws Exception {
     try (TlsServer server = server(old.admin())) {
@@ -300,7 +304,7 @@ class RotationTest {
     }
   }
 
-  /** Puts answers into a queue. */
+  /** Adds responses to a queue. */
   private record Queueing(BlockingQueue<String> answers) implements StreamObserver<byte[]> {
     @Override
     public void onNext(byte[] value) {

@@ -10,12 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Names that tests move from one address to another; the JDK finds it as a service. */
+/** A DNS resolver whose records tests can change. The JDK loads it as a service provider. */
 public final class TestNames extends InetAddressResolverProvider {
   private static final Map<String, CompletableFuture<InetAddress>> NAMES =
       new ConcurrentHashMap<>();
 
-  /** Whoever asks for the name waits until this is complete. */
+  /** Lookups of the name block until the future completes. */
   static void put(String name, CompletableFuture<InetAddress> address) {
     NAMES.put(name, address);
   }
@@ -26,7 +26,7 @@ public final class TestNames extends InetAddressResolverProvider {
 
   @Override
   public InetAddressResolver get(Configuration configuration) {
-    // Read once, when the first answer is kept.
+    // The JDK reads this once, when it caches the first result.
     Security.setProperty("networkaddress.cache.ttl", "0");
     return new Resolver(configuration.builtinResolver());
   }

@@ -7,7 +7,7 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 
-/** A cluster's certificates in a temporary folder, and the identities that tests need of them. */
+/** A cluster's certificates in a temporary directory, and the identities that tests need. */
 record TestPki(PkiDirectory directory) {
   static TestPki create(Path root) {
     return create(root, InstantSource.system());
@@ -31,12 +31,12 @@ record TestPki(PkiDirectory directory) {
     return identity(CertificateSet.API_SERVER, "admin");
   }
 
-  /** Trusts the server, but comes without a certificate. */
+  /** Trusts the server, but has no client certificate. */
   TlsIdentity anonymous() {
     return TlsIdentity.trusting(directory.authority(CertificateSet.API_SERVER));
   }
 
-  /** Trusts the server, but its own certificate is of another authority. */
+  /** Trusts the server, but has a client certificate from another CA. */
   TlsIdentity stranger() {
     return TlsIdentity.load(
         directory.certificate(CertificateSet.STORE_CLIENT, "kv"),

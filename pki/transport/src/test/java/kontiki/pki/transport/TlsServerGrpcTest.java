@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** gRPC over the one server, with grpc-netty's client as the peer. */
+/** Tests gRPC on the server with the grpc-netty client. */
 @Timeout(60)
 class TlsServerGrpcTest {
   private static final int DEADLINE_SECONDS = 20;
@@ -59,7 +59,7 @@ class TlsServerGrpcTest {
   private final AtomicReference<GrpcPeer> peer = new AtomicReference<>();
   private final AtomicReference<Metadata> headers = new AtomicReference<>();
 
-  /** Notes what the call brought, and answers with a header of its own. */
+  /** Records the call's peer and headers, and adds a response header. */
   private final ServerInterceptor noting =
       new ServerInterceptor() {
         @Override
@@ -123,7 +123,7 @@ class TlsServerGrpcTest {
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,
             e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED));
-    // The connection goes on.
+    // The connection stays usable.
     assertThat(unary(channel, new byte[1], CallOptions.DEFAULT)).hasSize(1);
   }
 
@@ -252,7 +252,7 @@ class TlsServerGrpcTest {
     assertThat(answers.next()).isEqualTo("completed");
   }
 
-  /** One hundred megabytes; a reader that pauses holds the sender back. */
+  /** Streams 100 MB; a reader that pauses applies backpressure to the sender. */
   @Test
   void streamsAHundredMegabytesUnderFlowControl() {
     int kilobytes = 100 * 1024;
@@ -346,7 +346,7 @@ class TlsServerGrpcTest {
         .get(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Waits until the number has stood still for a while. */
+  /** Waits until the counter has stopped changing. */
   private static void awaitSteady(AtomicInteger number) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
     long steadySince = System.nanoTime();
@@ -362,7 +362,7 @@ class TlsServerGrpcTest {
     }
   }
 
-  /** What came back, as text. */
+  /** Collects the responses as text. */
   private static final class Answers implements StreamObserver<byte[]> {
     private final BlockingQueue<String> queue = new LinkedBlockingQueue<>();
 

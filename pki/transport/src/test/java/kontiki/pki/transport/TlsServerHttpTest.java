@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HTTP over the one server, with the JDK's client as the peer. */
+/** Tests HTTP on the server with the JDK's client. */
 @Timeout(60)
 class TlsServerHttpTest {
   private static final int DEADLINE_SECONDS = 20;
@@ -108,7 +108,10 @@ class TlsServerHttpTest {
     }
   }
 
-  /** More than any buffer holds; on HTTP/1.1 the JDK's client reads only when it has sent all. */
+  /**
+   * More than any buffer holds. With HTTP/1.1, the JDK's client reads only after it has sent the
+   * whole body.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void streamsMuchBothWays(boolean http2) throws Exception {
@@ -188,7 +191,8 @@ class TlsServerHttpTest {
     HttpsClient client = client(http2);
     HttpResponse<InputStream> response = client.send(request("/slow").build());
     assertThat(response.body().read()).isZero();
-    // The client goes without having read: the writer must be told, and must not have run ahead.
+    // The client disconnects without reading. The writer must get an error, and must not have run
+    // ahead.
     response.body().close();
     client.close();
     assertThat(ended.get(DEADLINE_SECONDS, TimeUnit.SECONDS)).isInstanceOf(IOException.class);
@@ -207,7 +211,7 @@ class TlsServerHttpTest {
     }
   }
 
-  /** As kubectl exec asks for SPDY: more bytes than any buffer holds go round. */
+  /** Upgrades as kubectl exec does for SPDY, and echoes more bytes than any buffer holds. */
   @Test
   void becomesAPipeWhenUpgraded() throws Exception {
     CompletableFuture<Boolean> over = new CompletableFuture<>();

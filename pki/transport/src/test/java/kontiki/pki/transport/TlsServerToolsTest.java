@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The one server as curl, openssl and a bare socket see it. */
+/** Tests the server with curl, openssl and raw sockets. */
 @Timeout(60)
 class TlsServerToolsTest {
   @TempDir static Path folder;
@@ -120,7 +120,7 @@ class TlsServerToolsTest {
             "-w",
             "%{time_total}");
     assertThat(sent.output()).startsWith((3 << 20) + " HTTP/");
-    // curl waits a second for the 100 that it was promised.
+    // curl waits one second for 100 Continue.
     double seconds = Double.parseDouble(sent.output().lines().toList().getLast());
     assertThat(seconds).isLessThan(0.9);
   }
@@ -133,9 +133,7 @@ class TlsServerToolsTest {
     assertThat(sent.output()).contains("no\n403");
   }
 
-  /**
-   * Clients of the field know a wrong authority by this alert; {@code internal_error} says nothing.
-   */
+  /** Common clients recognize a wrong CA by this alert; {@code internal_error} gives no hint. */
   @Test
   void aClientOfAnotherAuthorityHearsThatItIsUnknown() throws Exception {
     int port = server.addresses().getFirst().getPort();
@@ -195,7 +193,7 @@ class TlsServerToolsTest {
     try (Socket socket =
         stranger.sslContext().getSocketFactory().createSocket("127.0.0.1", port())) {
       socket.setSoTimeout(20_000);
-      // Enough to come after the refusal: what the server has not read then would reset it.
+      // Enough data to arrive after the rejection, when unread input would cause a reset.
       for (int i = 0; i < 200; i++) {
         socket.getOutputStream().write(new byte[512]);
       }

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
-/** Runs a command of the machine, and gives what it printed. */
+/** Runs a command on the host and returns its output. */
 record Tool(int exitCode, String output) {
   private static final int DEADLINE_SECONDS = 30;
 
-  /** Skips the test if the machine does not have the command. */
+  /** Skips the test if the command is not installed. */
   static Tool run(String input, String... command) throws IOException, InterruptedException {
     boolean there =
         List.of("/usr/bin", "/bin", "/usr/local/bin").stream()
@@ -24,7 +24,7 @@ record Tool(int exitCode, String output) {
     try (OutputStream stdin = process.getOutputStream()) {
       stdin.write(input.getBytes(UTF_8));
     } catch (IOException e) {
-      // The command has ended without reading: its output says why.
+      // The command exited without reading its input; its output says why.
     }
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (!process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS)) {

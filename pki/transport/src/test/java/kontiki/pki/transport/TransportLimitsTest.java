@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a listener refuses, and that the others do not notice. */
+/** A listener enforces its limits without affecting other clients. */
 @Timeout(60)
 class TransportLimitsTest {
   private static final Duration SHORT = Duration.ofMillis(300);
@@ -124,12 +124,12 @@ class TransportLimitsTest {
         idle.getOutputStream().write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
         idle.getOutputStream().flush();
       }
-      // Whatever greeting there is, an end comes after it.
+      // Skip any initial frames; the end of the stream must follow.
       assertThat(idle.getInputStream().readAllBytes().length).isLessThan(200);
     }
   }
 
-  /** A peer that is there but never answers a ping: its machine has lost power. */
+  /** The peer never responds to pings, as if its host had lost power. */
   @Test
   void closesASilentHttp2Connection() throws Exception {
     TransportLimits limits = TransportLimits.DEFAULT.withPing(SHORT, SHORT);
@@ -148,14 +148,14 @@ class TransportLimitsTest {
     try (TlsServer server = server(limits, x -> x.respond(200, "ok"));
         HttpsClient client = HttpsClient.createHttp1(pki.admin())) {
       assertThat(exchange(server, "GET / HTTP/1.1\r\nHost: ")).isEmpty();
-      // A connection that has served is not cut off by the alarm of its first request.
+      // The header timeout of a completed request must not close the connection.
       for (int i = 0; i < 3; i++) {
         assertThat(get(server, client).statusCode()).isEqualTo(200);
       }
     }
   }
 
-  /** Whether the handler needs the request's body or not. */
+  /** Applies whether or not the handler reads the request body. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void closesAClientThatDoesNotEndItsRequest(boolean needed) throws Exception {
@@ -205,7 +205,7 @@ class TransportLimitsTest {
     }
   }
 
-  /** Closing waits for the request under way, and only for as long as it said. */
+  /** Closing waits for the request in progress, but no longer than the drain timeout. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void drainsBeforeItCloses(boolean http2) throws Exception {
@@ -258,7 +258,7 @@ class TransportLimitsTest {
     }
   }
 
-  /** The others on the same connection do not notice, neither while it waits nor afterwards. */
+  /** Other streams on the connection are unaffected, both during the wait and afterwards. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void breaksOffAnAnswerThatIsNotRead(boolean http2) throws Exception {

@@ -12,8 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames of one of Netty's codecs on blocking streams. One thread reads; any may write. Nothing is
- * gathered: while the other side takes no bytes, writing blocks, and what is not read waits there.
+ * Runs a Netty frame codec on blocking streams. One thread reads; any thread may write. Nothing is
+ * queued: writes block while the peer is not reading, and unread data stays with the peer.
  */
 final class FrameStream {
   private static final int PIECE_BYTES = 16 * 1024;
@@ -31,7 +31,7 @@ final class FrameStream {
     this.encoder = new EmbeddedChannel(encoder);
   }
 
-  /** The next frame, which the caller releases; null when the other side has closed. */
+  /** Returns the next frame, which the caller must release, or null when the peer has closed. */
   @Nullable Object read() throws IOException {
     byte[] piece = new byte[PIECE_BYTES];
     Object frame = decoder.readInbound();

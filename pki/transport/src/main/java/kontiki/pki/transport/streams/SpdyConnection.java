@@ -20,9 +20,9 @@ import kontiki.pki.transport.UpgradedConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's end of SPDY/3.1 on an upgraded connection, as kubelets and container engines speak
- * it: these know no windows, so that a slow reader holds up the whole connection. One thread opens
- * streams and then reads; any may write.
+ * The client side of SPDY/3.1 on an upgraded connection, as kubelets and container runtimes
+ * implement it. They have no flow control, so a slow reader stalls the whole connection. One thread
+ * opens streams and then reads; any thread may write.
  */
 public final class SpdyConnection implements Closeable {
   private static final byte NORMAL_PRIORITY = 0;
@@ -42,21 +42,21 @@ public final class SpdyConnection implements Closeable {
   }
 
   /**
-   * Something that came on a stream.
+   * Data received on a stream.
    *
-   * @param last whether nothing more will
+   * @param last whether this is the stream's last data
    */
   public record Data(int stream, byte[] content, boolean last) {}
 
   /**
-   * Opens a stream with one header, and waits until the server has agreed: before, it would throw
-   * data away.
+   * Opens a stream with one header and waits for the server's reply, because the server discards
+   * data sent earlier.
    */
   public int open(String header, String value) throws IOException {
     return open(Map.of(header, value));
   }
 
-  /** Opens a stream with several headers, whose names are in lower case. */
+  /** Opens a stream with several headers, whose names must be in lower case. */
   public int open(Map<String, String> headers) throws IOException {
     lastStream += 2;
     DefaultSpdySynStreamFrame opening =
@@ -69,7 +69,7 @@ public final class SpdyConnection implements Closeable {
           return lastStream;
         }
         if (frame instanceof SpdyRstStreamFrame || frame instanceof SpdyDataFrame) {
-          throw new IOException("the server refuses the stream " + headers);
+          throw new IOException("the server rejected the stream " + headers);
         }
         answer(frame);
       } finally {
@@ -79,7 +79,7 @@ public final class SpdyConnection implements Closeable {
     throw new EOFException("the server has closed the connection");
   }
 
-  /** What comes next; null when the server has closed the connection. */
+  /** Returns the next data, or null when the server has closed the connection. */
   public @Nullable Data read() throws IOException {
     for (Object frame = frames.read(); frame != null; frame = frames.read()) {
       try {
@@ -104,7 +104,9 @@ public final class SpdyConnection implements Closeable {
   }
 
   /**
-   * @param last whether nothing more is sent on this stream
+   * Sends data on a stream.
+   *
+   * @param last whether this is the stream's last data
    */
   public void send(int stream, byte[] content, boolean last) throws IOException {
     DefaultSpdyDataFrame data = new DefaultSpdyDataFrame(stream, Unpooled.wrappedBuffer(content));
@@ -112,7 +114,7 @@ public final class SpdyConnection implements Closeable {
     frames.write(data);
   }
 
-  /** Ends every stream, also for who reads or writes now. */
+  /** Closes all streams, which also unblocks threads that are reading or writing. */
   @Override
   public void close() throws IOException {
     connection.close();

@@ -30,14 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's end of a WebSocket (RFC 6455) on an upgraded connection. One thread reads, which
- * also answers pings; any may write.
+ * The server side of a WebSocket (RFC 6455) on an upgraded connection. One thread reads, which also
+ * replies to pings; any thread may write.
  */
 public final class WebSocketConnection implements Closeable {
-  /** Length of one frame of a client; longer messages come in several. */
+  /** The maximum size of a client frame. Longer messages arrive in several frames. */
   private static final int FRAME_MAX_BYTES = 4 << 20;
 
-  /** Of RFC 6455, 1.3. */
+  /** Defined in RFC 6455, 1.3. */
   private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
   private static final Logger LOG = LoggerFactory.getLogger(WebSocketConnection.class);
@@ -58,12 +58,12 @@ public final class WebSocketConnection implements Closeable {
             new WebSocket13FrameEncoder(false));
   }
 
-  /** Whether a client asks for a WebSocket. */
+  /** Returns whether the request asks for a WebSocket upgrade. */
   public static boolean isWanted(Headers request) {
     return request.first("upgrade").filter("websocket"::equalsIgnoreCase).isPresent();
   }
 
-  /** The protocols that a client offers to speak over a WebSocket; none where it wants none. */
+  /** Returns the subprotocols that the client offers; empty if it does not request a WebSocket. */
   public static List<String> offered(Headers request) {
     return isWanted(request)
         ? request.all("sec-websocket-protocol").stream()
@@ -74,9 +74,9 @@ public final class WebSocketConnection implements Closeable {
   }
 
   /**
-   * What a 101 must say to a client that asked for a WebSocket.
+   * Returns the headers of the 101 response to a WebSocket request.
    *
-   * @param protocol one that it offered; empty for none
+   * @param protocol one of the offered subprotocols; empty for none
    */
   public static Headers accept(Headers request, String protocol) {
     String key = request.first("sec-websocket-key").orElse("") + ACCEPT_SUFFIX;
@@ -93,18 +93,18 @@ public final class WebSocketConnection implements Closeable {
               Base64.getEncoder().encodeToString(proof));
       return protocol.isEmpty() ? headers : headers.with("sec-websocket-protocol", protocol);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-1", e);
+      throw new IllegalStateException("SHA-1 is not available in this JDK", e);
     }
   }
 
   /**
-   * A message, or a part of a long one.
+   * A message, or a fragment of a long one.
    *
-   * @param begins whether it is the message's first part
+   * @param begins whether this is the message's first fragment
    */
   public record Part(boolean begins, byte[] content) {}
 
-  /** What comes next; null when the client has closed. */
+  /** Returns the next message or fragment, or null when the client has closed. */
   public @Nullable Part read() throws IOException {
     for (Object frame = frames.read(); frame != null; frame = frames.read()) {
       try {
@@ -130,14 +130,14 @@ public final class WebSocketConnection implements Closeable {
     return null;
   }
 
-  /** Reads on until the client has closed or gone, for the sake of its pings alone. */
+  /** Reads until the client closes or disconnects, only to reply to its pings. */
   public void awaitClose() {
     try {
       while (read() != null) {
-        // Nothing that it says matters.
+        // Discard the client's messages.
       }
     } catch (IOException e) {
-      LOG.debug("the client of a WebSocket has gone cause={}", e.getMessage());
+      LOG.debug("WebSocket client disconnected cause={}", e.getMessage());
     }
   }
 
@@ -147,12 +147,12 @@ public final class WebSocketConnection implements Closeable {
     frames.write(new BinaryWebSocketFrame(message));
   }
 
-  /** Sends the pieces, which are UTF-8 together, as one message of text. */
+  /** Sends the pieces, which together must be valid UTF-8, as one text message. */
   public void sendText(byte[]... pieces) throws IOException {
     frames.write(new TextWebSocketFrame(Unpooled.wrappedBuffer(pieces)));
   }
 
-  /** Tells the client that all has been said. */
+  /** Sends a normal close frame to the client. */
   @Override
   public void close() throws IOException {
     frames.write(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));

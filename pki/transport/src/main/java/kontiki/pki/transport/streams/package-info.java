@@ -1,2 +1,4 @@
-/** Protocols that upgraded connections speak, by Netty's codecs, for blocking threads. */
+/**
+ * Blocking SPDY and WebSocket implementations for upgraded connections, built on Netty's codecs.
+ */
 package kontiki.pki.transport.streams;

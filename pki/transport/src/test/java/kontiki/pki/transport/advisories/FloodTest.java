@@ -85,7 +85,7 @@ class FloodTest {
     send(frame(RST_STREAM, 0, 2 * number + 1, new byte[] {0, 0, 0, 8}));
   }
 
-  /** The payload of the next frame of a type. */
+  /** Returns the payload of the next frame of a type. */
   private ByteBuffer next(int type) throws IOException {
     while (true) {
       int head = in.readInt();
