@@ -6,8 +6,8 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 
 /**
- * Every error that an etcd server answers with: clients match on code and text, so both are etcd's,
- * letter by letter.
+ * The errors that an etcd server returns. Clients match on the code and the message, so both are
+ * identical to etcd's.
  */
 public enum EtcdError {
   EMPTY_KEY(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
@@ -91,16 +91,16 @@ public enum EtcdError {
   NO_INFLIGHT_DOWNGRADE(Code.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"),
   CANCELED(Code.CANCELLED, "etcdserver: request canceled"),
   DEADLINE_EXCEEDED(Code.DEADLINE_EXCEEDED, "etcdserver: context deadline exceeded"),
-  /** Not etcd's: it has no bound. */
+  /** Kontiki only: etcd has no such limit. */
   TXN_ANSWER_TOO_LARGE(
       Code.RESOURCE_EXHAUSTED,
-      "the ranges and previous values of the transaction hold more than the server's"
-          + " --max-range-bytes; nothing was changed: read less at once"),
-  /** Not etcd's: it has no bound. */
+      "the ranges and previous values of the transaction exceed the server's --max-range-bytes;"
+          + " nothing was changed: read fewer keys per transaction"),
+  /** Kontiki only: etcd has no such limit. */
   DELETE_ANSWER_TOO_LARGE(
       Code.RESOURCE_EXHAUSTED,
-      "the previous values hold more than the server's --max-range-bytes; nothing was deleted:"
-          + " delete less at once, or without asking for them (prev_kv)");
+      "the previous values exceed the server's --max-range-bytes; nothing was deleted: delete fewer"
+          + " keys per request, or do not set prev_kv");
 
   private final Status status;
 
@@ -116,12 +116,15 @@ public enum EtcdError {
     return String.valueOf(status.getDescription());
   }
 
-  /** For a gRPC call; carries no stack trace, because it is an answer and not a fault. */
+  /**
+   * Returns this error as a gRPC exception. It has no stack trace, because it is an expected
+   * response and not a bug.
+   */
   public StatusRuntimeException asException() {
     return new Answer(status);
   }
 
-  /** True where {@code failure} is this error, by code and text. */
+  /** Returns whether {@code failure} has the code and message of this error. */
   public boolean matches(Status failure) {
     return failure.getCode() == status.getCode() && message().equals(failure.getDescription());
   }

@@ -3,12 +3,15 @@ package kontiki.kvstore.api;
 import com.google.protobuf.ByteString;
 
 /**
- * A range of keys as etcd writes it: {@code end} empty is the one key; {@code end} = one zero byte
- * is every key from {@code key} on; anything else is the half-open range {@code [key, end)}. Keys
- * compare as unsigned bytes. Immutable.
+ * A key range in etcd's notation. An empty {@code end} selects the single key, an {@code end} of
+ * one zero byte selects all keys from {@code key} on, and any other selects the half-open range
+ * {@code [key, end)}. Keys compare as unsigned bytes. Immutable.
  */
 public record KeyRange(ByteString key, ByteString end) {
-  /** The one-byte key 0x00: as an end it means "no upper bound", as a key the smallest key. */
+  /**
+   * The one-byte key 0x00. As a range end it means "no upper bound"; as a key it is the smallest
+   * key.
+   */
   public static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
   public static KeyRange single(ByteString key) {
@@ -19,7 +22,9 @@ public record KeyRange(ByteString key, ByteString end) {
     return single(ByteString.copyFromUtf8(key));
   }
 
-  /** Every key that begins with {@code prefix}; an empty prefix means every key. */
+  /**
+   * Returns the range of all keys that start with {@code prefix}. An empty prefix selects all keys.
+   */
   public static KeyRange prefix(ByteString prefix) {
     return prefix.isEmpty() ? all() : new KeyRange(prefix, prefixEnd(prefix));
   }
@@ -28,7 +33,7 @@ public record KeyRange(ByteString key, ByteString end) {
     return prefix(ByteString.copyFromUtf8(prefix));
   }
 
-  /** Every key that is not smaller than {@code key}. */
+  /** Returns the range of all keys greater than or equal to {@code key}. */
   public static KeyRange from(ByteString key) {
     return new KeyRange(key.isEmpty() ? ZERO : key, ZERO);
   }
@@ -37,7 +42,10 @@ public record KeyRange(ByteString key, ByteString end) {
     return new KeyRange(ZERO, ZERO);
   }
 
-  /** The smallest key that is larger than every key with this prefix; ZERO where there is none. */
+  /**
+   * Returns the smallest key greater than every key with this prefix, or {@link #ZERO} if there is
+   * none.
+   */
   public static ByteString prefixEnd(ByteString prefix) {
     for (int i = prefix.size() - 1; i >= 0; i--) {
       if (prefix.byteAt(i) != (byte) 0xff) {
@@ -57,7 +65,7 @@ public record KeyRange(ByteString key, ByteString end) {
     return end.equals(ZERO);
   }
 
-  /** True where no key can be in the range. */
+  /** Returns whether the range cannot contain any key. */
   public boolean isEmpty() {
     return !isSingle() && !isUnbounded() && compare(key, end) >= 0;
   }
@@ -69,7 +77,7 @@ public record KeyRange(ByteString key, ByteString end) {
     return compare(key, candidate) <= 0 && (isUnbounded() || compare(candidate, end) < 0);
   }
 
-  /** The order of keys: unsigned bytes, shorter first. */
+  /** Compares two keys as unsigned bytes. A prefix sorts before the longer key. */
   public static int compare(ByteString a, ByteString b) {
     return ByteString.unsignedLexicographicalComparator().compare(a, b);
   }

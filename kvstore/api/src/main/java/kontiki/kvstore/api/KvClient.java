@@ -32,12 +32,12 @@ import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 
 /**
- * A small blocking client of any etcd v3 server, safe for use by many threads.
+ * A small blocking client for any etcd v3 server. Thread-safe.
  *
- * <p>Retries follow clientv3: a read is repeated on UNAVAILABLE; a write is repeated only where no
- * connection was made, because any other failure may have happened after the write took effect.
- * Every other failure is the caller's, as a {@link StatusRuntimeException} whose status carries
- * etcd's code and message. Each call has the given deadline, retries included.
+ * <p>Retries follow clientv3: a read is retried on UNAVAILABLE, but a write is retried only if the
+ * connection could not be established, because after any other failure it may already have been
+ * applied. Other failures are thrown as a {@link StatusRuntimeException} with etcd's code and
+ * message. The deadline covers each call including its retries.
  */
 public final class KvClient implements AutoCloseable {
   private static final long CLOSE_SECONDS = 2;
@@ -50,7 +50,7 @@ public final class KvClient implements AutoCloseable {
     this(channel, Duration.ofSeconds(10), RetryPolicy.DEFAULT);
   }
 
-  /** The client owns the channel: closing the client closes it. */
+  /** Creates a client that owns the channel: closing the client closes the channel. */
   public KvClient(ManagedChannel channel, Duration deadline, RetryPolicy retries) {
     this.channel = channel;
     this.deadline = deadline;
@@ -61,7 +61,7 @@ public final class KvClient implements AutoCloseable {
     return read(remaining -> kv(remaining).range(request));
   }
 
-  /** The latest value of every key in the range, linearizable. */
+  /** Reads the latest value of every key in the range. The read is linearizable. */
   public RangeResponse range(KeyRange range) {
     return range(RangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end()).build());
   }
@@ -87,7 +87,9 @@ public final class KvClient implements AutoCloseable {
   }
 
   /**
-   * @param id 0: the server chooses
+   * Grants a lease.
+   *
+   * @param id the lease ID, or 0 to let the server choose one
    */
   public LeaseGrantResponse leaseGrant(long ttlSeconds, long id) {
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).setID(id).build();
@@ -99,7 +101,7 @@ public final class KvClient implements AutoCloseable {
     return write(remaining -> lease(remaining).leaseRevoke(request));
   }
 
-  /** The status of the member that answers: with several endpoints, of any of them. */
+  /** Returns the status of the member that serves the call, which may be any of the endpoints. */
   public StatusResponse status() {
     return read(remaining ->
         MaintenanceGrpc.newBlockingStub(channel)
@@ -108,15 +110,15 @@ public final class KvClient implements AutoCloseable {
   }
 
   /**
-   * Starts a watch that survives lost connections: it resumes from the revision after the last one
-   * that was delivered. The listener is called by one virtual thread of the watch's own, in
-   * revision order, whole revisions only; while it runs, nothing more is read from the server.
+   * Starts a watch that survives connection loss by resuming after the last delivered revision. The
+   * listener is called on a dedicated virtual thread, in revision order and with complete revisions
+   * only. Nothing is read from the server while the listener runs.
    */
   public KvWatch watch(WatchCreateRequest request, WatchListener listener) {
     return KvWatch.start(channel, request, listener, retries);
   }
 
-  /** For calls that this class does not offer; nothing is retried. */
+  /** Returns the channel, for RPCs that this class does not offer. Such calls are not retried. */
   public Channel channel() {
     return channel;
   }
@@ -188,7 +190,7 @@ public final class KvClient implements AutoCloseable {
     return status.getCode() == Status.Code.UNAVAILABLE;
   }
 
-  /** True where the request cannot have reached a server: connecting failed. */
+  /** Returns whether the request cannot have reached a server because connecting failed. */
   static boolean neverSent(Status status) {
     if (!unavailable(status)) {
       return false;

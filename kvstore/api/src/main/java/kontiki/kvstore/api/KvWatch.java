@@ -18,11 +18,11 @@ import kontiki.kvstore.api.pb.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch that goes on over lost connections without a gap and without a duplicate, for as long
- * as it takes to find a server again.
+ * A watch that resumes after connection loss without missing or repeating events. It keeps
+ * reconnecting until a server is reachable.
  *
- * <p>A virtual thread of its own reads the stream and calls the listener. Fragments are joined
- * before they are delivered. {@link #close} may be called from any thread, the listener included.
+ * <p>A dedicated virtual thread reads the stream and calls the listener. Fragments are reassembled
+ * before delivery. {@link #close} may be called from any thread, including the listener's.
  */
 public final class KvWatch implements AutoCloseable {
   private static final Metadata.Key<String> HAS_LEADER =
@@ -51,7 +51,10 @@ public final class KvWatch implements AutoCloseable {
     this.nextRevision = request.getStartRevision();
   }
 
-  /** As {@link KvClient#watch}, on a channel of one's own, which must outlast the watch. */
+  /**
+   * Starts a watch like {@link KvClient#watch}, on the caller's channel, which must outlive the
+   * watch.
+   */
   public static KvWatch start(
       Channel channel, WatchCreateRequest request, WatchListener listener, RetryPolicy retries) {
     KvWatch watch = new KvWatch(channel, request, listener, retries);
@@ -59,7 +62,7 @@ public final class KvWatch implements AutoCloseable {
     return watch;
   }
 
-  /** Asks the server to say how far the watch has come; the answer arrives as a progress call. */
+  /** Requests a progress notification, which is delivered to {@link WatchListener#onProgress}. */
   public void requestProgress() {
     BlockingClientCall<WatchRequest, WatchResponse> current = call;
     if (current == null) {
@@ -71,14 +74,14 @@ public final class KvWatch implements AutoCloseable {
               .setProgressRequest(WatchProgressRequest.getDefaultInstance())
               .build());
     } catch (StatusException e) {
-      // The reading thread sees the same failure and reconnects.
+      // The reader thread sees the same failure and reconnects.
       return;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Ends the watch; the listener hears nothing more once a call that is running has returned. */
+  /** Cancels the watch. A listener call in progress completes, and no further calls follow. */
   @Override
   public void close() {
     closed = true;
@@ -116,7 +119,7 @@ public final class KvWatch implements AutoCloseable {
     }
   }
 
-  /** Returns OK when the watch is over, or the status that broke the stream. */
+  /** Returns OK if the watch has finished, or else the status that broke the stream. */
   private Status readOneStream() throws InterruptedException {
     BlockingClientCall<WatchRequest, WatchResponse> stream =
         WatchGrpc.newBlockingV2Stub(channel).watch();
@@ -139,11 +142,11 @@ public final class KvWatch implements AutoCloseable {
     } catch (StatusException e) {
       return e.getStatus();
     } finally {
-      stream.cancel("watch stream left", null);
+      stream.cancel("watch stream abandoned", null);
     }
   }
 
-  /** Returns true when the watch is over. */
+  /** Returns true if the watch has finished. */
   private boolean handle(WatchResponse response) {
     long revision = response.getHeader().getRevision();
     if (response.getCanceled()) {
@@ -155,7 +158,7 @@ public final class KvWatch implements AutoCloseable {
       return true;
     }
     if (response.getCreated()) {
-      // "From now on" becomes a fixed revision, so that a reconnection leaves no gap.
+      // Pin a watch of the current revision to a fixed one, so that reconnecting misses no events.
       nextRevision = nextRevision == 0 ? revision + 1 : nextRevision;
       listener.onCreated(revision);
       return false;

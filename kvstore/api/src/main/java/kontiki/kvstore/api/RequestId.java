@@ -3,20 +3,20 @@ package kontiki.kvstore.api;
 import io.grpc.Metadata;
 
 /**
- * The id by which one request is followed through the house: who calls the store may send it as
- * gRPC metadata, and the store's request log names it. It is text for people and never decides
- * anything.
+ * The ID that traces a request across components. Clients of the store may send it as gRPC
+ * metadata, and the store prints it in its request log. It is informational and never affects
+ * behavior.
  */
 public final class RequestId {
   public static final Metadata.Key<String> KEY =
       Metadata.Key.of("kontiki-request-id", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Characters; as long as the longest audit id that Kubernetes writes down. */
+  /** The maximum length in characters, the same as for a Kubernetes audit ID. */
   public static final int MAX_LENGTH = 64;
 
   private RequestId() {}
 
-  /** Whether an id that somebody else chose may stand in a log: short, printable, no space. */
+  /** Returns whether a client-supplied ID is safe to log: short, printable and without spaces. */
   public static boolean isUsable(String id) {
     return !id.isEmpty()
         && id.length() <= MAX_LENGTH

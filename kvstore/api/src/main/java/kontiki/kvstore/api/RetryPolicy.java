@@ -3,11 +3,11 @@ package kontiki.kvstore.api;
 import java.time.Duration;
 
 /**
- * How often and how fast a {@link KvClient} repeats what may be repeated.
+ * The retry limit and exponential backoff of a {@link KvClient}.
  *
- * @param attempts calls made at most, the first one included
- * @param firstDelay before the second call; doubles from call to call
- * @param longestDelay no delay is longer
+ * @param attempts the maximum number of calls, including the first
+ * @param firstDelay the delay before the first retry; doubles with each further retry
+ * @param longestDelay the maximum delay
  */
 public record RetryPolicy(int attempts, Duration firstDelay, Duration longestDelay) {
   public static final RetryPolicy DEFAULT =
@@ -21,7 +21,7 @@ public record RetryPolicy(int attempts, Duration firstDelay, Duration longestDel
     }
   }
 
-  /** The wait after the failed call number {@code attempt} (from 1), without jitter. */
+  /** Returns the delay, without jitter, after the given attempt (counted from 1) has failed. */
   public Duration delayAfter(int attempt) {
     Duration delay = firstDelay.multipliedBy(1L << Math.min(attempt - 1, 16));
     return delay.compareTo(longestDelay) > 0 ? longestDelay : delay;

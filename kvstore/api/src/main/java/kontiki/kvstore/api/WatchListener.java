@@ -5,33 +5,35 @@ import java.util.List;
 import kontiki.kvstore.api.pb.Event;
 
 /**
- * What a {@link KvWatch} tells. All methods are called by the watch's own thread, one at a time;
- * after {@link #onCompacted} or {@link #onEnd} nothing follows.
+ * Receives the notifications of a {@link KvWatch}. All methods are called on the watch's thread,
+ * one at a time. No call follows {@link #onCompacted} or {@link #onEnd}.
  */
 public interface WatchListener {
   /**
-   * The watch stands at the server. Called again after each reconnection.
+   * Called when the server has created the watch, and again after each reconnection.
    *
-   * @param revision of the store when the watch was created
+   * @param revision the store revision when the watch was created
    */
   default void onCreated(long revision) {}
 
   /**
-   * @param events of one or more whole revisions, in order, never empty
-   * @param revision of the store when they were sent; never smaller than that of any event
+   * Called with new events.
+   *
+   * @param events the events of one or more complete revisions, in order; never empty
+   * @param revision the store revision when they were sent; at least that of every event
    */
   void onEvents(List<Event> events, long revision);
 
-  /** Every event up to and including {@code revision} was delivered. */
+  /** Called when all events up to and including {@code revision} have been delivered. */
   default void onProgress(long revision) {}
 
   /**
-   * The watch cannot go on: events it has not seen were compacted away.
+   * Called when the watch cannot continue because events it has not seen were compacted.
    *
    * @param compactRevision the oldest revision that can still be watched
    */
   void onCompacted(long compactRevision);
 
-  /** The server ended the watch for another reason, such as permission denied. */
+  /** Called when the server cancels the watch for another reason, such as permission denied. */
   void onEnd(Status reason);
 }

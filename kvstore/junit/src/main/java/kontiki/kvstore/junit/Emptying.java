@@ -14,7 +14,7 @@ import kontiki.kvstore.api.pb.LeaseGrpc;
 import kontiki.kvstore.api.pb.LeaseLeasesRequest;
 import kontiki.kvstore.api.pb.LeaseStatus;
 
-/** Takes out of a store what clients can put into it, in their own words. */
+/** Deletes all users, roles, leases and keys from a store through the client API. */
 final class Emptying {
   private Emptying() {}
 

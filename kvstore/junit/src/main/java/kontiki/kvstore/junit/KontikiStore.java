@@ -14,16 +14,16 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.rocksdb.RocksDB;
 
 /**
- * A store of one member in the JVM of the test, which is etcd to every etcd client:
+ * A JUnit extension that runs a single-member, etcd-compatible store in the test's JVM:
  *
  * <pre>{@code @RegisterExtension static final KontikiStore store = KontikiStore.create();}</pre>
  *
- * <p>In a static field it serves all tests of the class, in an instance field each test gets one of
- * its own. It listens on a free port of loopback, keeps its files in a temporary folder, and both
- * are gone afterwards, also when a test failed. Clients show a certificate ({@link #certificate},
- * {@link #key}, {@link #authority}); they are then root.
+ * <p>In a static field, all tests of the class share one store; in an instance field, each test
+ * gets its own. The store listens on a free loopback port and keeps its files in a temporary
+ * directory. Both are released afterwards, even if a test fails. Clients authenticate as root with
+ * a client certificate ({@link #certificate}, {@link #key}, {@link #authority}).
  *
- * <p>Safe for many threads.
+ * <p>Thread-safe.
  */
 public final class KontikiStore
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -37,79 +37,80 @@ public final class KontikiStore
     this.emptied = emptied;
   }
 
-  /** A store that keeps what it holds from one test to the next. */
+  /** Creates a store that keeps its data from one test to the next. */
   public static KontikiStore create() {
     return new KontikiStore(false);
   }
 
   /**
-   * The same, but {@linkplain #clear emptied} before each test: for a class whose tests run one
-   * after another.
+   * Returns a store that is {@linkplain #clear cleared} before each test. The tests of the class
+   * must run sequentially.
    */
   public KontikiStore emptiedBeforeEach() {
     return new KontikiStore(true);
   }
 
-  /** Where clients find it, {@code https://127.0.0.1:PORT}; the same after a restart. */
+  /** Returns the client URL, {@code https://127.0.0.1:PORT}. It stays the same after a restart. */
   public synchronized URI endpoint() {
     folder();
     return URI.create("https://127.0.0.1:" + port);
   }
 
-  /** The authority that the client must trust, as a file of PEM. */
+  /** Returns the PEM file of the CA certificate that clients must trust. */
   public Path authority() {
     return folder().authority();
   }
 
-  /** The certificate that the client shows, as a file of PEM. */
+  /** Returns the PEM file of the client certificate. */
   public Path certificate() {
     return folder().certificate();
   }
 
-  /** The key of {@link #certificate}, as a file of PEM (PKCS #8). */
+  /** Returns the PEM file of the private key (PKCS #8) for {@link #certificate}. */
   public Path key() {
     return folder().key();
   }
 
-  /** {@link #authority} as text. */
+  /** Returns the contents of {@link #authority}. */
   public String authorityPem() {
     return read(authority());
   }
 
-  /** {@link #certificate} as text. */
+  /** Returns the contents of {@link #certificate}. */
   public String certificatePem() {
     return read(certificate());
   }
 
-  /** {@link #key} as text. */
+  /** Returns the contents of {@link #key}. */
   public String keyPem() {
     return read(key());
   }
 
   /**
-   * Deletes all keys, leases, users and roles. Connections and watches stay, and revisions go on.
+   * Deletes all keys, leases, users and roles. Connections and watches stay open, and the revision
+   * is not reset.
    */
   public synchronized void clear() {
     running().clear();
   }
 
-  /** Ends the store as one that is shut down; what it holds stays until it is started again. */
+  /** Shuts the store down gracefully. Its data is kept for the next start. */
   public synchronized void stop() {
     RunningStore store = running();
     running = null;
     store.close();
   }
 
-  /** Starts the store after {@link #stop}, at the same endpoint and with the same content. */
+  /** Starts the store after {@link #stop}, with the same endpoint and data. */
   public synchronized void start() {
     if (running != null) {
-      throw new IllegalStateException("the store runs already");
+      throw new IllegalStateException("the store is already running");
     }
     running = RunningStore.start(folder(), port);
     port = running.port();
   }
 
-  /** {@link #stop} and {@link #start}: clients lose their connections and have to come back. */
+  /** Calls {@link #stop} and {@link #start}. Clients lose their connections and must reconnect. */
   public synchronized void restart() {
     stop();
     start();
@@ -135,12 +136,13 @@ public final class KontikiStore
     leave();
   }
 
-  /** Nested classes and the tests themselves come while the store runs already. */
+  /** Nested classes and test methods enter their scope while the store is already running. */
   private synchronized void enter() {
     users++;
     if (users == 1) {
       port = 0;
-      // Unpacked from its jar the first time, which takes as long as the certificates.
+      // The first load extracts the native library, which takes as long as issuing the
+      // certificates.
       var _ = Thread.ofPlatform().daemon().name("kontiki-engine").start(RocksDB::loadLibrary);
       folder = StoreFolder.create();
       folder.issueCertificates();
@@ -169,8 +171,8 @@ public final class KontikiStore
   private synchronized StoreFolder folder() {
     if (folder == null) {
       throw new IllegalStateException(
-          "the store does not run outside of tests: ask for it in a test or in a @BeforeAll or"
-              + " @BeforeEach method, and put @RegisterExtension on its field");
+          "the store does not run outside of tests: use it in a test or in a @BeforeAll or"
+              + " @BeforeEach method, and annotate its field with @RegisterExtension");
     }
     return folder;
   }

@@ -19,12 +19,12 @@ import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
-/** A member that runs, and remembers why it could not go on; it never ends the JVM. */
+/** A running in-process member. It records a fatal error instead of exiting the JVM. */
 final class RunningStore implements AutoCloseable {
-  /** Far more than it takes, because a busy machine is slow. */
+  /** Generous, because startup is slow on a busy host. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** Nobody stands against the only member. */
+  /** Can be short, because the only member has no competing candidates. */
   private static final Duration FIRST_ELECTION = Duration.ofMillis(20);
 
   private static final String LOOPBACK = "https://127.0.0.1:";
@@ -41,9 +41,9 @@ final class RunningStore implements AutoCloseable {
   }
 
   /**
-   * Returns when the store answers.
+   * Starts the member and waits until it is ready.
    *
-   * @param port 0 takes a free one
+   * @param port the client port, or 0 for a free one
    */
   static RunningStore start(StoreFolder folder, int port) {
     AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
@@ -59,7 +59,7 @@ final class RunningStore implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       store.close();
-      throw new IllegalStateException("interrupted while the store started", e);
+      throw new IllegalStateException("interrupted while the store was starting", e);
     }
   }
 
@@ -75,19 +75,19 @@ final class RunningStore implements AutoCloseable {
     }
   }
 
-  /** Throws where the member could not go on before. */
+  /** Stops the member, and throws if it had a fatal error. */
   @Override
   public void close() {
     server.close();
     Throwable failure = fault.get();
     if (failure != null) {
-      throw new IllegalStateException("the store could not go on: " + failure, failure);
+      throw new IllegalStateException("the store failed with a fatal error: " + failure, failure);
     }
   }
 
   private static EtcdConfig config(StoreFolder folder, int port) {
     String client = LOOPBACK + port;
-    // No other member will ever ask for it, so any port will do, and it need not stay the same.
+    // No peer ever connects, so any port will do, and it may change between restarts.
     String peer = LOOPBACK + 0;
     RaftSettings raft = RaftSettings.DEFAULT;
     return new EtcdConfig(

@@ -14,21 +14,21 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 
-/** The temporary folder of one store: its data, and certificates that nobody else trusts. */
+/** The temporary directory of one store, with its data and its throwaway certificates. */
 record StoreFolder(Path root) implements AutoCloseable {
   static final String MEMBER = "kontiki";
 
   private static final String CLIENT = "kv";
 
-  /** The set that clients meet serves for members too: there is only one. */
+  /** The client certificate set is also used for peer TLS, because there is only one member. */
   private static final CertificateSet SET = CertificateSet.STORE_CLIENT;
 
-  /** An empty one. */
+  /** Creates an empty directory. */
   static StoreFolder create() {
     try {
       return new StoreFolder(Files.createTempDirectory("kontiki-junit"));
     } catch (IOException e) {
-      throw new UncheckedIOException("there is no folder for the store: " + e, e);
+      throw new UncheckedIOException("cannot create a temporary directory for the store: " + e, e);
     }
   }
 
@@ -62,7 +62,7 @@ record StoreFolder(Path root) implements AutoCloseable {
     return pki().key(SET, CLIENT);
   }
 
-  /** What the member itself shows. */
+  /** Returns the member's own certificate, key and CA. */
   EtcdConfig.Certificates member() {
     return new EtcdConfig.Certificates(
         pki().certificate(SET, MEMBER), pki().key(SET, MEMBER), authority());
@@ -75,7 +75,7 @@ record StoreFolder(Path root) implements AutoCloseable {
         Files.delete(path);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("the store's folder could not be deleted: " + e, e);
+      throw new UncheckedIOException("cannot delete the store's directory: " + e, e);
     }
   }
 }

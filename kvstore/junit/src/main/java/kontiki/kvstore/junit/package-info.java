@@ -1,4 +1,4 @@
-/** A store in the JVM of a test, for JUnit Jupiter. */
+/** A JUnit Jupiter extension that runs the store in the test's JVM. */
 @NullMarked
 package kontiki.kvstore.junit;
 

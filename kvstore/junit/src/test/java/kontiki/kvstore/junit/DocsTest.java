@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The example that people copy is one that runs here. */
+/** Checks that the example in the docs matches a test that runs here. */
 class DocsTest {
   private static final Path ROOT = Path.of(System.getProperty("kontiki.root"));
 

@@ -20,9 +20,9 @@ import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
-/** What a store promises to test classes, seen from outside of them. */
+/** Tests the extension's lifecycle by running sample test classes. */
 class KontikiStoreTest {
-  /** Where the stores of the classes below were, and where their files. */
+  /** The endpoints and files of the stores that the sample classes used. */
   private static final Queue<URI> ENDPOINTS = new ConcurrentLinkedQueue<>();
 
   private static final Queue<Path> FILES = new ConcurrentLinkedQueue<>();
@@ -104,7 +104,7 @@ class KontikiStoreTest {
     assertThat(FILES.stream().distinct()).hasSize(2);
   }
 
-  /** Both classes must be here at the same time, each with its store. */
+  /** Both classes must reach this point at the same time, each with its own store. */
   private static final CyclicBarrier SIDE_BY_SIDE = new CyclicBarrier(2);
 
   static class Left {

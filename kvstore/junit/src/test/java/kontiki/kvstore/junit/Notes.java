@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Text by name, through jetcd. */
+/** Reads and writes string values through jetcd. */
 final class Notes implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 60;
 
@@ -31,7 +31,7 @@ final class Notes implements AutoCloseable {
         client.getKVClient().put(bytes(name), bytes(text)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** One text, or none. */
+  /** Returns the key's value, if it exists. */
   List<String> read(String name) throws Exception {
     return client
         .getKVClient()
@@ -43,7 +43,7 @@ final class Notes implements AutoCloseable {
         .toList();
   }
 
-  /** From now on the store knows nobody but root. */
+  /** Enables auth with root as the only user. */
   void lockOut() throws Exception {
     Auth auth = client.getAuthClient();
     ByteSequence root = bytes("root");

@@ -9,8 +9,8 @@ import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 
 /**
- * What one caller may do, by the users and roles of one state. Each method returns where it is
- * permitted, and throws {@link RefusedException} where it is not.
+ * Authorizes one caller's requests against the users and roles of one store state. Each method
+ * returns normally if the request is permitted and throws {@link RefusedException} otherwise.
  */
 public final class Access {
   private final AuthState auth;
@@ -27,14 +27,17 @@ public final class Access {
     read(request.getKey(), request.getRangeEnd());
   }
 
-  /** Also for watches. {@code end} as in a {@link kontiki.kvstore.api.KeyRange}. */
+  /**
+   * Requires read permission on a range; also used for watches. {@code end} is as in {@link
+   * kontiki.kvstore.api.KeyRange}.
+   */
   public void read(ByteString key, ByteString end) {
     auth.requireRead(who, key, end);
   }
 
   public void check(PutRequest request) {
     auth.requireWrite(who, request.getKey(), ByteString.EMPTY);
-    // Whoever attaches a key to a lease can let others' keys on it vanish or live.
+    // A lease controls the lifetime of all its keys, so using it requires write access to them.
     leaseWrites(request.getLease());
     if (request.getPrevKv()) {
       read(request.getKey(), ByteString.EMPTY);
@@ -48,7 +51,7 @@ public final class Access {
     }
   }
 
-  /** Both branches, whichever of them would run. */
+  /** Checks both branches, regardless of which one would run. */
   public void check(TxnRequest request) {
     if (!auth.enabled()) {
       return;
@@ -70,7 +73,10 @@ public final class Access {
     }
   }
 
-  /** The caller may write every key of the lease; so may everybody where there is no lease. */
+  /**
+   * Requires write permission on every key attached to the lease. Always passes for lease 0 (no
+   * lease).
+   */
   public void leaseWrites(long lease) {
     if (lease != 0 && !auth.isAdmin(who)) {
       for (ByteString key : LeaseTable.keys(view, lease)) {
@@ -79,7 +85,7 @@ public final class Access {
     }
   }
 
-  /** The caller may read every key of the lease. */
+  /** Requires read permission on every key attached to the lease. */
   public void leaseReads(long lease) {
     if (!auth.isAdmin(who)) {
       for (ByteString key : LeaseTable.keys(view, lease)) {
@@ -88,24 +94,24 @@ public final class Access {
     }
   }
 
-  /** The caller has said who they are; it need not be a user. */
+  /** Requires an authenticated caller, which need not be an existing user. */
   public void somebody() {
     auth.requireSomebody(who);
   }
 
-  /** The caller has the role root. */
+  /** Requires the root role. */
   public void admin() {
     auth.requireAdmin(who);
   }
 
-  /** The caller asks about themself, or has the role root. */
+  /** Requires that the caller is the given user or has the root role. */
   public void self(String user) {
     if (!who.user().equals(user)) {
       admin();
     }
   }
 
-  /** The caller has the role, or the role root. */
+  /** Requires that the caller has the given role or the root role. */
   public void hasRole(String role) {
     var user = auth.user(who.user());
     if (user == null || !user.getRolesList().contains(role)) {

@@ -1,15 +1,17 @@
 package kontiki.kvstore.mvcc;
 
-/** A range would need more memory than one answer may take. Carries no stack trace. */
+/**
+ * Thrown when a range response would exceed the memory limit for one response. Has no stack trace.
+ */
 public final class AnswerTooLargeException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   AnswerTooLargeException(long limitBytes) {
     super(
-        "the answer is larger than "
+        "the response is larger than "
             + limitBytes
-            + " bytes, the most that this server holds in memory for one range: read it in pages"
-            + " (limit), or with RangeStream",
+            + " bytes, the server's memory limit for one range: paginate with limit, or use"
+            + " RangeStream",
         null,
         false,
         false);

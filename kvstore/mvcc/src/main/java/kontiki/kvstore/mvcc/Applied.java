@@ -3,15 +3,16 @@ package kontiki.kvstore.mvcc;
 import java.util.List;
 
 /**
- * What one entry did.
+ * The result of applying one entry.
  *
- * @param state after it
- * @param outcomes one for each command, in order
- * @param changes in revision order; several commands' revisions may follow one another
- * @param complete whether the changes have all that watchers may want; else it is in the history
- * @param leases granted and revoked, in order
- * @param tokens given to users and taken from them, in order
- * @param operations how many there were
+ * @param state the state after the entry
+ * @param outcomes one per command, in order
+ * @param changes the key changes in revision order; they may span several revisions
+ * @param complete whether the changes include all previous values; if not, watchers must read them
+ *     from the history
+ * @param leases the lease grants and revocations, in order
+ * @param tokens the auth tokens issued and revoked, in order
+ * @param operations the operation counts
  */
 public record Applied(
     StoreState state,
@@ -22,14 +23,14 @@ public record Applied(
     List<TokenChange> tokens,
     Operations operations) {
 
-  /** The leader keeps its clocks by these. */
+  /** A lease grant or revocation, from which the leader maintains its expiry timers. */
   public sealed interface LeaseChange {
     record Granted(long id, long ttlSeconds) implements LeaseChange {}
 
     record Revoked(long id) implements LeaseChange {}
   }
 
-  /** Members keep the tokens of users by these; they are no part of the state. */
+  /** An update to a member's auth tokens. Tokens are not part of the replicated state. */
   public sealed interface TokenChange {
     record Given(String user, String token) implements TokenChange {}
 

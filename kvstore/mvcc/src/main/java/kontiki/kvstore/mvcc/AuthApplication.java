@@ -17,7 +17,7 @@ import kontiki.kvstore.api.pb.AuthUserRevokeRoleResponse;
 import kontiki.kvstore.api.pb.AuthenticateResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
 
-/** Users and roles while one entry is applied. Used once, by one thread. */
+/** Applies the auth commands of one entry. Single-use and not thread-safe. */
 final class AuthApplication {
   private final WriteSet writes;
   private final long index;
@@ -25,7 +25,7 @@ final class AuthApplication {
   private AuthState state;
 
   /**
-   * @param index of the entry
+   * @param index the raft index of the entry
    */
   AuthApplication(AuthState state, WriteSet writes, long index) {
     this.state = state;

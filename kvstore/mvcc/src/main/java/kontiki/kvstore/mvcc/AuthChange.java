@@ -17,14 +17,17 @@ import kontiki.kvstore.api.pb.Role;
 import kontiki.kvstore.api.pb.User;
 import org.jspecify.annotations.Nullable;
 
-/** What each {@link AuthCommand} makes of an {@link AuthState}, by etcd's rules. Pure. */
+/**
+ * Computes the {@link AuthState} that results from an {@link AuthCommand}, following etcd's rules.
+ * Has no side effects.
+ */
 final class AuthChange {
   private AuthChange() {}
 
   /**
-   * The state afterwards; the same object where the command changes nothing.
+   * Returns the resulting state, or the same instance if the command changes nothing.
    *
-   * @throws RefusedException it may not be
+   * @throws RefusedException if the command is invalid
    */
   static AuthState apply(AuthState state, AuthCommand command) {
     return switch (command) {
@@ -218,7 +221,7 @@ final class AuthChange {
     return role;
   }
 
-  /** Nobody may take the last key away while the doors are locked. */
+  /** Rejects an invalid change, such as one that would remove root access while auth is enabled. */
   private static void refuse(boolean locksOut) {
     if (locksOut) {
       throw new RefusedException(EtcdError.INVALID_AUTH_MGMT);

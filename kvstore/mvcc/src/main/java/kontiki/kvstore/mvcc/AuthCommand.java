@@ -11,7 +11,8 @@ import kontiki.kvstore.api.pb.AuthUserGrantRoleRequest;
 import kontiki.kvstore.api.pb.AuthUserRevokeRoleRequest;
 
 /**
- * Changes users and roles. Passwords arrive hashed (bcrypt, then base64): the log has no password.
+ * A command that changes users or roles. Passwords are already hashed (bcrypt, then base64), so the
+ * raft log never contains plaintext passwords.
  */
 public sealed interface AuthCommand {
   record Enable() implements AuthCommand {}
@@ -19,9 +20,10 @@ public sealed interface AuthCommand {
   record Disable() implements AuthCommand {}
 
   /**
-   * Gives a user, whose password the proposer has checked, a token.
+   * Issues a token to a user whose password the proposer has verified.
    *
-   * @param tokenPrefix random, from the proposer; the entry's index follows a dot
+   * @param tokenPrefix a random string chosen by the proposer; the token is this prefix, a dot and
+   *     the entry's index
    */
   record Authenticate(String user, String tokenPrefix) implements AuthCommand {}
 

@@ -15,7 +15,10 @@ import kontiki.kvstore.api.pb.AuthUserDeleteRequest;
 import kontiki.kvstore.api.pb.AuthUserGrantRoleRequest;
 import kontiki.kvstore.api.pb.AuthUserRevokeRoleRequest;
 
-/** An {@link AuthCommand} in an {@link Entry}: its kind (1 byte), then its request or strings. */
+/**
+ * Encodes an {@link AuthCommand} inside an {@link Entry}: its kind (1 byte), then its request or
+ * string fields.
+ */
 final class AuthCommandBytes {
   private static final int ENABLE = 1;
   private static final int DISABLE = 2;
@@ -93,7 +96,8 @@ final class AuthCommandBytes {
       case ROLE_REVOKE_PERMISSION ->
           new AuthCommand.RoleRevokePermission(
               message(in, AuthRoleRevokePermissionRequest.parser()));
-      default -> throw new IllegalStateException("log entry with an auth command of kind " + kind);
+      default ->
+          throw new IllegalStateException("log entry has an auth command of unknown kind " + kind);
     };
   }
 

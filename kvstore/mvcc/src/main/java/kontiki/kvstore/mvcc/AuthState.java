@@ -14,11 +14,11 @@ import kontiki.kvstore.api.pb.User;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users, roles, and whether they count. Immutable: a change makes a new one that shares what stayed
- * the same, and works out anew only what the users may do whom it concerns.
+ * The users and roles, and whether auth is enabled. Immutable: a change creates a new instance that
+ * shares the unchanged parts and recomputes permissions only for the affected users.
  */
 public final class AuthState {
-  /** The user and the role that everything is permitted to. */
+  /** The name of the user and of the role that have all permissions. */
   public static final String ROOT = "root";
 
   public static final AuthState INITIAL = new AuthState(false, 1, new TreeMap<>(), new TreeMap<>());
@@ -28,7 +28,7 @@ public final class AuthState {
   private final TreeMap<String, Account> users;
   private final TreeMap<String, Role> roles;
 
-  /** A user, and what all of their roles together permit. */
+  /** A user with the combined permissions of all their roles. */
   private record Account(User user, boolean root, KeySet reads, KeySet writes) {
     static Account of(User user, TreeMap<String, Role> roles) {
       List<KeyRange> reads = new ArrayList<>();
@@ -61,7 +61,7 @@ public final class AuthState {
     this.roles = roles;
   }
 
-  /** What was stored. */
+  /** Builds the state from stored users and roles. */
   static AuthState of(
       boolean enabled, long revision, Collection<User> users, Collection<Role> roles) {
     TreeMap<String, Role> byName = new TreeMap<>();
@@ -71,12 +71,15 @@ public final class AuthState {
     return new AuthState(enabled, revision, accounts, byName);
   }
 
-  /** While it is false, everybody may do everything. */
+  /** Returns whether auth is enabled. If it is not, all requests are permitted. */
   public boolean enabled() {
     return enabled;
   }
 
-  /** Grows with each change; what was permitted at an older one is permitted no longer. */
+  /**
+   * Returns the auth revision, which increases with each change. Identities from an older revision
+   * are rejected.
+   */
   public long revision() {
     return revision;
   }
@@ -90,7 +93,7 @@ public final class AuthState {
     return roles.get(name);
   }
 
-  /** In the order of their names' bytes. */
+  /** Returns the users, sorted by the bytes of their names. */
   public List<User> users() {
     return users.values().stream()
         .map(Account::user)
@@ -98,21 +101,24 @@ public final class AuthState {
         .toList();
   }
 
-  /** In the order of their names' bytes. */
+  /** Returns the roles, sorted by the bytes of their names. */
   public List<Role> roles() {
     return roles.values().stream()
         .sorted(Comparator.comparing(Role::getName, KeyRange::compare))
         .toList();
   }
 
-  /** {@code end} as in a {@link KeyRange}. Throws RefusedException where it is not permitted. */
+  /**
+   * Throws RefusedException unless the caller may read the range. {@code end} is as in {@link
+   * KeyRange}.
+   */
   void requireRead(Identity who, ByteString key, ByteString end) {
     if (enabled) {
       require(who, new KeyRange(key, end), false);
     }
   }
 
-  /** The same for writing. */
+  /** Throws RefusedException unless the caller may write the range. */
   void requireWrite(Identity who, ByteString key, ByteString end) {
     if (enabled) {
       require(who, new KeyRange(key, end), true);

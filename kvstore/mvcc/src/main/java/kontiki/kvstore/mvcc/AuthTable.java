@@ -12,8 +12,8 @@ import kontiki.kvstore.api.pb.Role;
 import kontiki.kvstore.api.pb.User;
 
 /**
- * The {@link AuthState} in {@link Table#META}: {@code 'E'} to whether it is enabled (1 byte) and
- * its revision (8), {@code 'U' name} to a User, {@code 'R' name} to a Role.
+ * Persists the {@link AuthState} in {@link Table#META}. {@code 'E'} maps to the enabled flag (1
+ * byte) and the auth revision (8), {@code 'U' name} to a User, and {@code 'R' name} to a Role.
  */
 final class AuthTable {
   private static final byte[] SWITCH = {'E'};
@@ -35,7 +35,10 @@ final class AuthTable {
         all(view, ROLE, Role.parser()));
   }
 
-  /** Writes what is not the same in both; things that stayed are the same objects. */
+  /**
+   * Writes the difference between two states. Unchanged users and roles are the same instances in
+   * both.
+   */
   static void write(WriteSet writes, AuthState before, AuthState after) {
     if (before == after) {
       return;
@@ -80,7 +83,7 @@ final class AuthTable {
         found.add(parser.parseFrom(cursor.value()));
       }
     } catch (InvalidProtocolBufferException e) {
-      throw new UncheckedIOException("the store's table of users is damaged", e);
+      throw new UncheckedIOException("the store's auth table is damaged", e);
     }
     return found;
   }

@@ -7,8 +7,8 @@ import kontiki.kvstore.api.pb.Event;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of one key, as watchers see it. The event is encoded once for all of them. Safe for
- * many threads.
+ * A change to one key, as watchers see it. The event is encoded once and shared by all watchers.
+ * Thread-safe.
  */
 public final class Change {
   private final StoredVersion version;
@@ -17,7 +17,7 @@ public final class Change {
   private volatile @Nullable ByteString withPrevious;
 
   /**
-   * @param before gives the version that was replaced; null where there is none, or it is gone
+   * @param before supplies the previous version, or null if there is none or it has been compacted
    */
   Change(StoredVersion version, Supplier<@Nullable StoredVersion> before) {
     this.version = version;
@@ -37,9 +37,9 @@ public final class Change {
   }
 
   /**
-   * The mvccpb.Event in protobuf's bytes.
+   * Returns the serialized mvccpb.Event.
    *
-   * @param previousKv whether the version that was replaced stands in it
+   * @param previousKv whether to include the previous key-value
    */
   public ByteString event(boolean previousKv) {
     ByteString event = previousKv ? withPrevious : plain;

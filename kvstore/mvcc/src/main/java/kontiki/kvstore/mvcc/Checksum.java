@@ -1,17 +1,20 @@
 package kontiki.kvstore.mvcc;
 
 /**
- * What members compare to find out whose data is damaged. Members with the same data have the same
- * one for the same revision, as long as both are compacted at the same revision.
+ * The hashes that members compare to detect corruption. Members with the same data have the same
+ * checksum for a revision, provided that they have the same compact revision.
  *
- * @param revision up to which the data counts
+ * @param revision the last revision covered
  * @param compactRevision the oldest revision that can be read
  * @param history etcd's HashKV
- * @param keys CRC32C over what a range of all keys at that revision answers: it is read from other
- *     places than the history
+ * @param keys the CRC32C of all key-values at that revision, which are read from different tables
+ *     than the history
  */
 public record Checksum(long revision, long compactRevision, int history, int keys) {
-  /** Whether different hashes can only come of different data. */
+  /**
+   * Returns whether both checksums cover the same revisions, so that different hashes imply
+   * different data.
+   */
   public boolean isComparable(Checksum other) {
     return revision == other.revision && compactRevision == other.compactRevision;
   }

@@ -12,9 +12,9 @@ import kontiki.kvstore.api.pb.AlarmMember;
 import kontiki.kvstore.api.pb.Member;
 
 /**
- * What members said of themselves, in {@link Table#META}: {@code 'M' id} to a Member with name and
- * client addresses, {@code 'D' id} of those that were removed, {@code 'F'} once the first members
- * are known, {@code 'A' type id} to an AlarmMember that is raised.
+ * Stores cluster membership and alarms in {@link Table#META}. {@code 'M' id} maps to a Member with
+ * its name and client URLs, {@code 'D' id} marks a removed member, {@code 'F'} is set once the
+ * initial members are known, and {@code 'A' type id} maps to an active AlarmMember.
  */
 public final class ClusterTable {
   private static final byte MEMBER = 'M';
@@ -26,12 +26,12 @@ public final class ClusterTable {
 
   private ClusterTable() {}
 
-  /** By id. */
+  /** Returns the members, sorted by ID. */
   public static List<Member> members(EngineView view) {
     return all(view, MEMBER, Member.parser());
   }
 
-  /** By type, then member id. */
+  /** Returns the active alarms, sorted by type and then member ID. */
   public static List<AlarmMember> alarms(EngineView view) {
     return all(view, ALARM, AlarmMember.parser());
   }

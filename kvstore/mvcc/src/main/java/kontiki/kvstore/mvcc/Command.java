@@ -8,18 +8,20 @@ import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.TxnRequest;
 
 /**
- * What a log entry asks of the state machine. Requests were checked by {@link RequestChecks} before
- * they were proposed.
+ * A state machine command in a log entry. Requests are validated by {@link RequestChecks} before
+ * they are proposed.
  */
 public sealed interface Command {
   record Put(PutRequest request) implements Command {}
 
   /**
-   * @param maxAnswerBytes that the previous values may hold which are asked for, else nothing is
-   *     deleted; comes with the command as in {@link Txn}
+   * Deletes a key range.
+   *
+   * @param maxAnswerBytes the size limit for the requested previous values; if it is exceeded,
+   *     nothing is deleted. It is part of the command for the same reason as in {@link Txn}
    */
   record DeleteRange(DeleteRangeRequest request, long maxAnswerBytes) implements Command {
-    /** However much is asked for. */
+    /** Creates a command without a size limit. */
     public DeleteRange(DeleteRangeRequest request) {
       this(request, Long.MAX_VALUE);
     }
@@ -30,12 +32,14 @@ public sealed interface Command {
   }
 
   /**
-   * @param maxRangeBytes that the ranges and previous values in it may hold together, else nothing
-   *     of it happens. It comes with the command, so that every member decides alike, however much
-   *     memory it has.
+   * Runs a transaction.
+   *
+   * @param maxRangeBytes the combined size limit for its ranges and previous values; if it is
+   *     exceeded, nothing is applied. It is part of the command so that all members decide alike,
+   *     regardless of their memory.
    */
   record Txn(TxnRequest request, long maxRangeBytes) implements Command {
-    /** However much its ranges hold. */
+    /** Creates a command without a size limit. */
     public Txn(TxnRequest request) {
       this(request, Long.MAX_VALUE);
     }
@@ -48,37 +52,39 @@ public sealed interface Command {
   record Compact(long revision) implements Command {}
 
   /**
-   * @param id chosen by the proposer, not 0
-   * @param ttlSeconds as granted, raised to the minimum by the proposer
+   * Grants a lease.
+   *
+   * @param id chosen by the proposer; never 0
+   * @param ttlSeconds the granted TTL, already raised to the minimum by the proposer
    */
   record LeaseGrant(long id, long ttlSeconds) implements Command {}
 
-  /** A client's wish. */
+  /** Revokes a lease at a client's request. */
   record LeaseRevoke(long id) implements Command {}
 
-  /** The leader found that a lease has run out: done whoever may write its keys. */
+  /** Revokes a lease that the leader found expired. No permissions are checked. */
   record LeaseExpire(long id) implements Command {}
 
   /** Raises or clears an alarm. */
   record SetAlarm(AlarmMember alarm, boolean active) implements Command {}
 
-  /** A member says its name and where its clients find it. */
+  /** Publishes a member's name and client URLs. */
   record PublishMember(Member member) implements Command {}
 
   /**
-   * Changes who the members are.
+   * Changes the cluster membership.
    *
-   * @param members of a removal or a promotion only the ids count
+   * @param members the affected members; a removal or promotion uses only their IDs
    */
   record ChangeMembers(Kind kind, List<Member> members) implements Command {
     public enum Kind {
-      /** These are the first members; without effect where there are some. */
+      /** Sets the initial members. Has no effect if the cluster is already bootstrapped. */
       FOUND,
       ADD,
       REMOVE,
-      /** A learner becomes a member that votes. */
+      /** Promotes a learner to a voting member. */
       PROMOTE,
-      /** A member is found at other peer URLs. */
+      /** Changes a member's peer URLs. */
       UPDATE
     }
   }
@@ -87,10 +93,10 @@ public sealed interface Command {
   record Auth(AuthCommand command) implements Command {}
 
   /**
-   * A request and who made it: proposed so while users and roles count. Without, a request is
-   * nobody's.
+   * Wraps a command with the caller's identity, while auth is enabled. An unwrapped command is
+   * anonymous.
    *
-   * @param command not another of these
+   * @param command the wrapped command; never another {@code As}
    */
   record As(Identity identity, Command command) implements Command {}
 }

@@ -4,35 +4,39 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HashKV of the compacted revision is what it was before that compaction, as in etcd, though most
- * of what it was made of is removed. The entry that compacts keeps where the compaction before it
- * was; whoever removes something keeps the hash first. So members agree however far each has come.
+ * Preserves the HashKV of the compact revision. As in etcd, the hash stays what it was before the
+ * compaction, although most of its input is removed. The compaction entry records the previous
+ * compact revision, and the compactor saves the hash before it removes anything. Members therefore
+ * agree regardless of their compaction progress.
  */
 final class CompactedHash {
-  /** The compacted revision, and the one that was compacted before. */
+  /** Maps to the compact revision and the previous compact revision. */
   private static final byte[] BEFORE = {'B'};
 
-  /** The compacted revision, and its hash. */
+  /** Maps to the compact revision and its hash. */
   private static final byte[] HASH = {'H'};
 
   private CompactedHash() {}
 
-  /** Part of the entry that compacts. */
+  /** Records the previous compact revision, as part of applying the compaction entry. */
   static void compacted(WriteSet writes, long revision, long before) {
     writes.put(Table.META, BEFORE, pair(revision, before));
   }
 
-  /** Whether the hash of that compacted revision is kept. */
+  /** Returns whether the hash of this compact revision has been saved. */
   static boolean isKept(EngineView view, long revision) {
     return second(view, HASH, revision) != null;
   }
 
-  /** Before anything is removed that it is made of. Reads all of the history up to there. */
+  /**
+   * Saves the hash. Must run before any of its input is removed. Reads all history up to the
+   * compact revision.
+   */
   static void keep(WriteSet writes, EngineView view, StoreState state) {
     writes.put(Table.META, HASH, pair(state.compactRevision(), of(view, state)));
   }
 
-  /** Of the compacted revision. */
+  /** Returns the hash of the compact revision. */
   static int of(EngineView view, StoreState state) {
     long revision = state.compactRevision();
     Long kept = second(view, HASH, revision);
@@ -40,7 +44,7 @@ final class CompactedHash {
       return kept.intValue();
     }
     Long before = second(view, BEFORE, revision);
-    // An earlier version did not keep it.
+    // Data written by an older release does not have the previous compact revision.
     return KvHash.of(view, before == null ? state : state.withCompactRevision(before), revision);
   }
 

@@ -4,11 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Removes what a compaction made unreadable, a bounded piece at a time, beside the commands that
- * are applied meanwhile. How far it came is a member's own affair and lies in {@link Table#META}
- * under {@code 'C'} (the next revision to look at, the last target that was reached); a crash
- * repeats a piece, which changes nothing. The first step reads all of the history, for {@link
- * CompactedHash}. Used by one thread.
+ * Removes compacted versions in bounded batches, concurrently with applying commands. Progress is
+ * local to each member and is stored in {@link Table#META} under {@code 'C'} (the next revision to
+ * examine and the last completed target). Batches are idempotent, so repeating one after a crash is
+ * harmless. The first step reads the whole history, for {@link CompactedHash}. Not thread-safe.
  */
 public final class Compactor {
   private static final byte[] PROGRESS = {'C'};
@@ -21,9 +20,9 @@ public final class Compactor {
   }
 
   /**
-   * Looks at up to {@code maxRecords} records of history.
+   * Processes up to {@code maxRecords} history records.
    *
-   * @return true when nothing is left to remove
+   * @return true if nothing is left to remove
    */
   public boolean step(int maxRecords) {
     try (EngineView view = engine.view()) {
@@ -46,12 +45,12 @@ public final class Compactor {
     }
   }
 
-  /** Versions and tombstones that this one has removed. */
+  /** Returns the number of versions and tombstones that this compactor has removed. */
   public long removed() {
     return removed;
   }
 
-  /** Whether a compaction at {@code target} leaves no trace of this version. */
+  /** Returns whether a compaction at {@code target} removes this version. */
   static boolean removes(EngineView view, StoredVersion version, long target) {
     if (version.revision().main() > target) {
       return false;
@@ -73,7 +72,8 @@ public final class Compactor {
         remove(writes, StoredVersion.parse(cursor.value()), target);
       }
       finished = !cursor.valid();
-      // A tombstone of the target itself can still be watched: the next compaction begins at it.
+      // A tombstone at the target revision can still be watched, so the next compaction starts
+      // there.
       byte[] next = finished ? new Revision(target, 0).encode() : cursor.key();
       writes.put(
           Table.META,

@@ -1,13 +1,14 @@
 package kontiki.kvstore.mvcc;
 
 /**
- * Walks a part of one table in key order. Used by one thread. Starts at its first entry, if any;
- * {@link #key}, {@link #value} and {@link #next} may be called only while {@link #valid}.
+ * Iterates over a range of one table in key order, starting at the first entry. {@link #key},
+ * {@link #value} and {@link #next} may be called only while {@link #valid} returns true. Not
+ * thread-safe.
  */
 public interface Cursor extends AutoCloseable {
   boolean valid();
 
-  /** Goes to the first entry at or after {@code key}, inside the cursor's bounds. */
+  /** Moves to the first entry at or after {@code key}, within the cursor's bounds. */
   void seek(byte[] key);
 
   void next();
@@ -16,7 +17,9 @@ public interface Cursor extends AutoCloseable {
 
   byte[] value();
 
-  /** Copies the value, or as much of it as there is room for, and returns its whole length. */
+  /**
+   * Copies as much of the value as fits into {@code target} and returns the value's full length.
+   */
   default int value(byte[] target) {
     byte[] value = value();
     System.arraycopy(value, 0, target, 0, Math.min(value.length, target.length));

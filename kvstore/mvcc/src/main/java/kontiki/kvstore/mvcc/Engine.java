@@ -3,32 +3,35 @@ package kontiki.kvstore.mvcc;
 import java.nio.file.Path;
 
 /**
- * Ordered tables with atomic writes and snapshots. The raft log is the write-ahead log: an engine
- * may lose its newest writes in a crash, but only whole {@link WriteSet}s and only the last ones.
+ * A storage engine: ordered tables with atomic writes and snapshots. The raft log serves as the
+ * write-ahead log, so an engine may lose writes in a crash, but only the most recent ones and only
+ * whole {@link WriteSet}s.
  */
 public interface Engine extends AutoCloseable {
-  /** The state after the last write, unchanged by later ones. The caller closes it. */
+  /**
+   * Returns a snapshot of the current state, unaffected by later writes. The caller must close it.
+   */
   EngineView view();
 
-  /** Applies all of the writes or none; when it returns, new views show them. */
+  /** Applies the writes atomically. Views opened after this returns include them. */
   void write(WriteSet writes);
 
-  /** Makes everything written so far survive a crash. */
+  /** Makes all earlier writes durable. */
   void flush();
 
   /** Writes a copy of the whole state into {@code directory}, which must not exist yet. */
   void checkpoint(Path directory);
 
   /**
-   * Gives back the disk space of what was overwritten or deleted and that no open view shows,
-   * beside reads and writes. May take long.
+   * Reclaims the disk space of overwritten and deleted data that no open view needs. Runs
+   * concurrently with reads and writes, and may take a long time.
    */
   void reclaim();
 
-  /** Bytes on disk. */
+  /** Returns the size on disk. */
   long sizeBytes();
 
-  /** Bytes on disk that hold live data, as far as the engine can tell. */
+  /** Returns the estimated size of the live data on disk. */
   long sizeInUseBytes();
 
   @Override

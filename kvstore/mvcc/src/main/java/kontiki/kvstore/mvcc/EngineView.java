@@ -2,13 +2,15 @@ package kontiki.kvstore.mvcc;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something that can be read: a consistent picture of all tables. Safe for many threads. */
+/** A consistent, read-only snapshot of all tables. Thread-safe. */
 public interface EngineView extends AutoCloseable {
   byte @Nullable [] get(Table table, byte[] key);
 
   /**
-   * @param from the first key, included
-   * @param to the key after the last one; null: no bound
+   * Opens a cursor over a key range.
+   *
+   * @param from the lower bound, inclusive
+   * @param to the upper bound, exclusive, or null for none
    */
   Cursor cursor(Table table, byte[] from, byte @Nullable [] to);
 

@@ -17,25 +17,25 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.mvcc.Command.ChangeMembers;
 
 /**
- * One raft log entry: the commands of many clients, in order, and the proposer's time. No command
- * at all is a barrier: it only shows that the log moves.
+ * A raft log entry: an ordered batch of commands from many clients, and the proposer's time. An
+ * entry without commands is a barrier, which only shows that the log is advancing.
  *
- * <p>Encoded: format (1 byte), origin (member, sequence, term: 8 each), time (8), then for each
+ * <p>Encoding: format (1 byte), origin (member, sequence and term, 8 each), time (8), then for each
  * command its kind (1) and either its numbers (8 each) or the length (varint) and bytes of its
- * protobuf request. A command with its caller: kind, name (varint and UTF-8), revision (8), then
- * the command.
+ * protobuf request. A command with a caller identity is encoded as kind, user name (varint length
+ * and UTF-8), auth revision (8) and the wrapped command.
  *
- * @param timeMillis of the proposer's clock, since 1970
+ * @param timeMillis the proposer's clock, in Unix milliseconds
  */
 public record Entry(Origin origin, long timeMillis, List<Command> commands) {
   /**
-   * Who proposed an entry. It counts only in a log position of the very term it was proposed for:
-   * so a proposer that sees a later term applied knows that its entry never will be, and may
-   * propose the same commands again without the risk of doing them twice.
+   * Identifies a proposal. An entry takes effect only if it is committed in the term that it was
+   * proposed for. Once a proposer sees a later term applied, it knows that its entry never will be,
+   * and can propose the commands again without applying them twice.
    *
-   * @param member id of the member whose clients asked
-   * @param sequence unique among the entries of that member
-   * @param term of the leader that it was given to
+   * @param member the ID of the proposing member
+   * @param sequence unique among that member's entries
+   * @param term the term of the leader that the entry was sent to
    */
   public record Origin(long member, long sequence, long term) {}
 
@@ -60,10 +60,10 @@ public record Entry(Origin origin, long timeMillis, List<Command> commands) {
   private static final int BOUNDED_TXN = 33;
   private static final int BOUNDED_DELETE_RANGE = 34;
 
-  /** Bytes of an entry without commands. */
+  /** The encoded size of an entry without commands. */
   public static final int EMPTY_SIZE = 1 + 4 * Long.BYTES;
 
-  /** Bytes that the command adds to an entry. */
+  /** Returns the number of bytes that the command adds to an entry. */
   public static int sizeOf(Command command) {
     return 1
         + switch (command) {
@@ -86,7 +86,7 @@ public record Entry(Origin origin, long timeMillis, List<Command> commands) {
         };
   }
 
-  /** Each request is copied once, into the array that is returned. */
+  /** Serializes the entry. Each request is copied only once, into the returned array. */
   public byte[] encode() {
     int size = EMPTY_SIZE;
     for (Command command : commands) {
@@ -150,7 +150,10 @@ public record Entry(Origin origin, long timeMillis, List<Command> commands) {
     }
   }
 
-  /** The requests share {@code bytes}. Throws IllegalStateException for a format of the future. */
+  /**
+   * Parses an entry, whose requests alias {@code bytes}. Throws IllegalStateException for an
+   * unknown format.
+   */
   public static Entry decode(ByteString bytes) {
     CodedInputStream in = bytes.newCodedInput();
     in.enableAliasing(true);
@@ -167,7 +170,7 @@ public record Entry(Origin origin, long timeMillis, List<Command> commands) {
     }
   }
 
-  /** Only the origin, without reading the commands. */
+  /** Parses only the origin of an entry and skips its commands. */
   public static Origin originOf(ByteString bytes) {
     try {
       return readOrigin(bytes.newCodedInput());
@@ -179,7 +182,8 @@ public record Entry(Origin origin, long timeMillis, List<Command> commands) {
   private static Origin readOrigin(CodedInputStream in) throws IOException {
     int format = in.readRawByte();
     if (format != FORMAT) {
-      throw new IllegalStateException("log entry of format " + format + ", not " + FORMAT);
+      throw new IllegalStateException(
+          "log entry has unsupported format " + format + ", expected " + FORMAT);
     }
     return new Origin(in.readFixed64(), in.readFixed64(), in.readFixed64());
   }
@@ -212,7 +216,7 @@ public record Entry(Origin origin, long timeMillis, List<Command> commands) {
       case LEASE_EXPIRE -> new Command.LeaseExpire(in.readFixed64());
       case AUTH -> new Command.Auth(AuthCommandBytes.read(in));
       case AS -> new Command.As(new Identity(in.readString(), in.readFixed64()), read(in));
-      default -> throw new IllegalStateException("log entry with a command of kind " + kind);
+      default -> throw new IllegalStateException("log entry has a command of unknown kind " + kind);
     };
   }
 

@@ -20,8 +20,8 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 
 /**
- * Runs the commands of one entry, one after the other, into one {@link WriteSet}. Each command
- * happens whole or not at all. Used once, by one thread.
+ * Applies the commands of one entry, in order, to a single {@link WriteSet}. Each command is
+ * atomic. Single-use and not thread-safe.
  */
 final class EntryApplication {
   private final WriteSet writes = new WriteSet();
@@ -39,7 +39,7 @@ final class EntryApplication {
   private List<AlarmMember> alarms;
 
   /**
-   * @param answer false: nobody waits here, responses need not be made
+   * @param answer false if no client of this member is waiting, so responses need not be built
    */
   EntryApplication(StoreView before, HeaderIds ids, long index, long term, boolean answer) {
     this.view = new Overlay(before.engine(), writes);
@@ -56,7 +56,7 @@ final class EntryApplication {
     return writes;
   }
 
-  /** What is raised after the entry. */
+  /** Returns the alarms that are active after the entry. */
   List<AlarmMember> alarms() {
     return alarms;
   }
@@ -157,7 +157,7 @@ final class EntryApplication {
     return done(() -> response.setHeader(header()).build());
   }
 
-  /** What it writes stays aside until its ranges are known to be small enough. */
+  /** Stages the transaction's writes until its ranges are known to fit the size limit. */
   private Outcome bounded(Command.Txn txn) {
     WriteSet aside = new WriteSet();
     Transaction transaction = new Transaction(new Overlay(view, aside), aside, state, replaced);

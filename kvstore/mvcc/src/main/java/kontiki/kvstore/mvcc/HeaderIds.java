@@ -2,7 +2,7 @@ package kontiki.kvstore.mvcc;
 
 import kontiki.kvstore.api.pb.ResponseHeader;
 
-/** The two ids that every response header of this member carries. */
+/** The cluster ID and member ID in every response header of this member. */
 public record HeaderIds(long clusterId, long memberId) {
   public ResponseHeader header(long revision, long term) {
     return ResponseHeader.newBuilder()

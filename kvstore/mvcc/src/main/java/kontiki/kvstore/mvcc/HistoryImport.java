@@ -9,9 +9,9 @@ import kontiki.kvstore.api.pb.Role;
 import kontiki.kvstore.api.pb.User;
 
 /**
- * Fills an empty engine with a history that another store wrote. Versions come in the order of
- * their revisions, then {@link #finish} makes it a store. Memory is one bounded batch. Used by one
- * thread; an import that was not finished leaves an engine that must be thrown away.
+ * Loads another store's history into an empty engine. Add the versions in revision order, then call
+ * {@link #finish}. Holds one bounded batch in memory. If an import is not finished, the engine must
+ * be discarded. Not thread-safe.
  */
 public final class HistoryImport {
   private static final int NAME_BYTES = 17;
@@ -28,29 +28,31 @@ public final class HistoryImport {
   private long revision = 1;
 
   /**
-   * @param engine empty; stays the caller's
+   * Starts an import.
+   *
+   * @param engine an empty engine, which the caller still owns
    */
   public HistoryImport(Engine engine) {
     this.engine = engine;
     this.base = engine.view();
     this.view = new Overlay(base, writes);
     if (base.get(Table.META, StoreState.KEY) != null) {
-      throw new IllegalArgumentException("the engine is not empty");
+      throw new IllegalArgumentException("the storage engine is not empty");
     }
   }
 
-  /** The newest revision seen so far. */
+  /** Returns the newest revision imported so far. */
   public long revision() {
     return revision;
   }
 
-  /** Throws IllegalArgumentException where the record is no version. */
+  /** Imports one version. Throws IllegalArgumentException if the record is malformed. */
   public void version(HistoryRecord record) {
     Revision at = revisionOf(record.name());
     revision = Math.max(revision, at.main());
     KeyValue kv = keyValue(record.value());
     if (kv.getKey().isEmpty()) {
-      // etcdutl marks a revision that it skipped to like this.
+      // etcdutl writes an empty key to mark a bumped revision.
       return;
     }
     StoredVersion old = VersionScan.latest(view, kv.getKey());
@@ -82,7 +84,7 @@ public final class HistoryImport {
   }
 
   /**
-   * Users and roles.
+   * Imports users and roles.
    *
    * @param authRevision at least 1
    */
@@ -96,9 +98,9 @@ public final class HistoryImport {
   }
 
   /**
-   * Grants each lease that keys are attached to and that was not imported.
+   * Grants every lease that has keys attached but was not imported.
    *
-   * @param ttlSeconds what a lease's id says of how long it lives
+   * @param ttlSeconds maps a lease ID to its TTL
    */
   public void missingLeases(LongUnaryOperator ttlSeconds) {
     flush();
@@ -110,11 +112,11 @@ public final class HistoryImport {
   }
 
   /**
-   * Makes what was imported a store.
+   * Completes the import by writing the store state.
    *
-   * @param newRevision at least the newest of the history
-   * @param compactRevision below which nothing can be read any more, -1: none
-   * @param appliedIndex raft index that stands for the whole import, with its term
+   * @param newRevision at least the newest imported revision
+   * @param compactRevision the oldest readable revision, or -1 if never compacted
+   * @param appliedIndex the raft index that represents the whole import, in the given term
    */
   public void finish(long newRevision, long compactRevision, long appliedIndex, long appliedTerm) {
     if (newRevision < revision || compactRevision > newRevision) {
@@ -141,7 +143,8 @@ public final class HistoryImport {
 
   private static Revision revisionOf(byte[] name) {
     if (name.length < NAME_BYTES || name[Long.BYTES] != '_') {
-      throw new IllegalArgumentException("a version's name has " + name.length + " bytes");
+      throw new IllegalArgumentException(
+          "invalid revision key of " + name.length + " bytes in a history record");
     }
     ByteBuffer buffer = ByteBuffer.wrap(name);
     return new Revision(buffer.getLong(0), Math.toIntExact(buffer.getLong(Long.BYTES + 1)));
@@ -151,7 +154,7 @@ public final class HistoryImport {
     try {
       return KeyValue.parseFrom(value);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("a version's value is no KeyValue", e);
+      throw new IllegalArgumentException("the value of a history record is not a KeyValue", e);
     }
   }
 }

@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import kontiki.kvstore.api.pb.KeyValue;
 
 /**
- * A version as etcd's database holds it.
+ * A version of a key in the format of etcd's database.
  *
- * @param name 17 bytes: 8 of the revision, '_', 8 of the change's number in it; a 't' follows for a
- *     tombstone
- * @param value the bytes of a KeyValue; of a tombstone's only the key is set
+ * @param name the revision key of 17 bytes: the main revision (8), '_' and the sub revision (8),
+ *     followed by 't' for a tombstone
+ * @param value a serialized KeyValue; for a tombstone only the key is set
  */
 public record HistoryRecord(byte[] name, byte[] value) {
   private static final int NAME_BYTES = 17;
@@ -18,10 +18,10 @@ public record HistoryRecord(byte[] name, byte[] value) {
   }
 
   /**
-   * The version that a change made.
+   * Returns the record of a change.
    *
-   * @param kv with its mod revision
-   * @param sub the change's number in that revision, from 0
+   * @param kv the key-value, with its mod revision set
+   * @param sub the sub revision, starting at 0
    */
   public static HistoryRecord of(KeyValue kv, long sub, boolean tombstone) {
     ByteBuffer name = ByteBuffer.allocate(NAME_BYTES + (tombstone ? 1 : 0));

@@ -1,10 +1,10 @@
 package kontiki.kvstore.mvcc;
 
 /**
- * As whom a request was made, and by which users and roles that was found out.
+ * The authenticated caller of a request.
  *
- * @param user may be a name that no user has
- * @param revision of the {@link AuthState}; 0: nobody said who they are
+ * @param user the user name, which need not exist
+ * @param revision the {@link AuthState} revision at authentication, or 0 for an anonymous caller
  */
 public record Identity(String user, long revision) {
   public static final Identity NOBODY = new Identity("", 0);

@@ -7,14 +7,14 @@ import java.util.Comparator;
 import java.util.List;
 import kontiki.kvstore.api.KeyRange;
 
-/** The union of ranges of keys. Immutable. */
+/** A union of key ranges. Immutable. */
 final class KeySet {
   static final KeySet NONE = new KeySet(List.of());
 
-  /** The end of what has no end; no key is empty, so it stands for nothing else. */
+  /** The end of an unbounded range. This is unambiguous because keys are never empty. */
   private static final ByteString OPEN = ByteString.EMPTY;
 
-  /** From {@code begin} up to, without, {@code end}. */
+  /** The keys from {@code begin} (inclusive) to {@code end} (exclusive). */
   private record Span(ByteString begin, ByteString end) {
     static Span of(KeyRange range) {
       if (range.isSingle()) {
@@ -24,7 +24,7 @@ final class KeySet {
     }
   }
 
-  /** By begin; no two of them touch. */
+  /** Sorted by start key; spans never overlap or touch. */
   private final List<Span> spans;
 
   private KeySet(List<Span> spans) {
@@ -53,7 +53,8 @@ final class KeySet {
   }
 
   /**
-   * True where every key of the range is in the set; a range that ends before it begins has one.
+   * Returns whether the set contains every key in the range. An inverted range is checked by its
+   * start key.
    */
   boolean covers(KeyRange range) {
     Span wanted = Span.of(range);
@@ -70,7 +71,10 @@ final class KeySet {
         && compareEnds(wanted.end, span.end) <= 0;
   }
 
-  /** Ends by how far they reach; a begin is compared as the end of what comes before it. */
+  /**
+   * Compares range ends, with unbounded last. A start key compares as the end of the preceding
+   * range.
+   */
   private static int compareEnds(ByteString a, ByteString b) {
     if (a.isEmpty() || b.isEmpty()) {
       return Boolean.compare(a.isEmpty(), b.isEmpty());

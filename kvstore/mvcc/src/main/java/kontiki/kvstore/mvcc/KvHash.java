@@ -5,11 +5,12 @@ import java.util.zip.CRC32C;
 import kontiki.kvstore.api.KeyRange;
 
 /**
- * The hash by which etcd members compare their history: CRC32C over {@code "key"}, then for each
- * revision up to the one asked for its 17 byte name (8 main, '_', 8 sub; 't' after a tombstone) and
- * its KeyValue. Of what lies at or below the compacted revision only those versions count that a
- * compaction at the revision asked for would keep, and no tombstone: so members agree however far
- * each has come with removing, and so do etcd's releases with different rules for tombstones.
+ * Computes etcd's HashKV, with which members compare their histories. It is a CRC32C over {@code
+ * "key"} and then, for each version up to the requested revision, its 17-byte revision key (8 main,
+ * '_', 8 sub, plus 't' for a tombstone) and its KeyValue. At or below the compact revision, it
+ * skips tombstones and includes only the versions that a compaction at the requested revision would
+ * keep. The hash therefore depends neither on a member's compaction progress nor on the tombstone
+ * rules of the etcd release.
  */
 final class KvHash {
   private static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);
@@ -37,7 +38,7 @@ final class KvHash {
     return (int) crc.getValue();
   }
 
-  /** Of the KeyValues that were current at {@code revision}, in key order. */
+  /** Returns the hash of the KeyValues that were current at {@code revision}, in key order. */
   static int ofKeys(EngineView view, StoreState state, long revision) {
     CRC32C crc = new CRC32C();
     try (VersionScan scan = VersionScan.open(view, KeyRange.all(), at(state, revision))) {
@@ -52,7 +53,10 @@ final class KvHash {
     return revision >= state.revision() ? VersionScan.HEAD : revision;
   }
 
-  /** Without a single key etcd has nothing to keep, and then skips nothing but what is gone. */
+  /**
+   * Without any keys etcd's keep set is empty, and it then skips only versions that are already
+   * removed.
+   */
   private static boolean hasKeys(EngineView view, StoreState state, long revision) {
     try (VersionScan scan = VersionScan.open(view, KeyRange.all(), at(state, revision))) {
       return scan.next();

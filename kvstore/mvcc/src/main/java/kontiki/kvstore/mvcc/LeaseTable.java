@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases in {@link Table#META}: {@code 'L' id} to the granted TTL in seconds, and {@code 'K' id
- * key} for each key attached. When a lease runs out is not state: the leader knows, and revokes.
+ * Stores leases in {@link Table#META}. {@code 'L' id} maps to the granted TTL in seconds, and there
+ * is a {@code 'K' id key} for each attached key. Expiry times are not replicated: the leader tracks
+ * them and revokes expired leases.
  */
 public final class LeaseTable {
   private static final byte LEASE = 'L';
@@ -19,17 +20,19 @@ public final class LeaseTable {
   private LeaseTable() {}
 
   /**
-   * @param ttlSeconds as granted
+   * A lease.
+   *
+   * @param ttlSeconds the granted TTL
    */
   public record Lease(long id, long ttlSeconds) {}
 
-  /** Null where there is no such lease. */
+  /** Returns the lease, or null if it does not exist. */
   public static @Nullable Lease find(EngineView view, long id) {
     byte[] ttl = view.get(Table.META, prefix(LEASE, id));
     return ttl == null ? null : new Lease(id, ByteBuffer.wrap(ttl).getLong());
   }
 
-  /** All leases, by id. */
+  /** Returns all leases, sorted by ID. */
   public static List<Lease> all(EngineView view) {
     List<Lease> leases = new ArrayList<>();
     try (Cursor cursor = view.cursor(Table.META, new byte[] {LEASE}, new byte[] {LEASE + 1})) {
@@ -41,7 +44,7 @@ public final class LeaseTable {
     return leases;
   }
 
-  /** The keys attached to the lease, in key order. */
+  /** Returns the keys attached to the lease, in key order. */
   public static List<ByteString> keys(EngineView view, long id) {
     List<ByteString> keys = new ArrayList<>();
     byte[] from = prefix(KEY, id);
@@ -54,7 +57,7 @@ public final class LeaseTable {
     return keys;
   }
 
-  /** The ids that keys are attached to, each once. */
+  /** Returns the distinct IDs of the leases that have keys attached. */
   static List<Long> attached(EngineView view) {
     List<Long> ids = new ArrayList<>();
     try (Cursor cursor = view.cursor(Table.META, new byte[] {KEY}, new byte[] {KEY + 1})) {
@@ -79,7 +82,7 @@ public final class LeaseTable {
     writes.delete(Table.META, prefix(LEASE, id));
   }
 
-  /** The key belongs to another lease from now on; 0 stands for none. */
+  /** Moves a key from one lease to another. ID 0 means no lease. */
   static void move(WriteSet writes, ByteString key, long from, long to) {
     if (from == to) {
       return;
@@ -102,7 +105,7 @@ public final class LeaseTable {
     return ByteBuffer.allocate(PREFIX).put(kind).putLong(id).array();
   }
 
-  /** The key after every key with this prefix; the kind byte keeps it from overflowing. */
+  /** Returns the first key after all keys with this prefix. The kind byte prevents overflow. */
   private static byte[] next(byte[] prefix) {
     byte[] next = prefix.clone();
     for (int i = next.length - 1; ++next[i] == 0; ) {

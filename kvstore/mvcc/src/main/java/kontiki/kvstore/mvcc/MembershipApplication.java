@@ -5,9 +5,9 @@ import java.util.Optional;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.Member;
 
-/** Changes the table of members as etcd does; a member that was removed never comes back. */
+/** Applies membership changes as etcd does. The ID of a removed member can never be reused. */
 final class MembershipApplication {
-  /** As etcd without {@code --max-learners}. */
+  /** etcd's default for {@code --max-learners}. */
   static final int MAX_LEARNERS = 1;
 
   private final EngineView view;
@@ -28,7 +28,7 @@ final class MembershipApplication {
     }
   }
 
-  /** What a member says of itself; what the cluster decided about it stays. */
+  /** Updates a member's name and client URLs. Its peer URLs and learner status stay unchanged. */
   void publish(Member said) {
     Optional<Member> known = find(said.getID());
     if (known.isEmpty() && ClusterTable.isFounded(view)) {

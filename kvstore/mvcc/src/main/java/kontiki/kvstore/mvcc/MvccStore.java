@@ -6,16 +6,16 @@ import kontiki.kvstore.api.pb.AlarmMember;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state machine over one engine. Entries are applied by one thread, in log order;
- * after each, a new {@link StoreView} is published, and any thread may read it. Given the same
- * entries, every member has the same state and gives the same outcomes.
+ * The replicated state machine, on top of a storage engine. One thread applies entries in log
+ * order. After each entry a new {@link StoreView} is published, which any thread may read. Given
+ * the same entries, all members reach the same state and outcomes.
  */
 public final class MvccStore implements AutoCloseable {
   private final Engine engine;
   private final HeaderIds ids;
   private volatile @Nullable StoreView current;
 
-  /** Owns the engine from now on. */
+  /** Creates a store that takes ownership of the engine. */
   public MvccStore(Engine engine, HeaderIds ids) {
     this.engine = engine;
     this.ids = ids;
@@ -30,13 +30,13 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Applies one entry: when this returns it is in the engine, whole, and readable.
+   * Applies one entry atomically. Its writes are in the engine and readable when this returns.
    *
-   * <p>An entry that was proposed for another term than that of its log position changes nothing
-   * and has no outcomes.
+   * <p>An entry that was committed in a different term than it was proposed for changes nothing and
+   * has no outcomes.
    *
-   * @param index greater than that of every entry applied before
-   * @param answer whether outcomes must carry responses; the state does not depend on it
+   * @param index must be greater than that of every entry applied before
+   * @param answer whether the outcomes must include responses; does not affect the state
    */
   public Applied apply(long index, long term, Entry entry, boolean answer) {
     if (entry.origin().term() != term) {
@@ -50,7 +50,7 @@ public final class MvccStore implements AutoCloseable {
     }
   }
 
-  /** Passes a log position that holds nothing for the state machine. */
+  /** Advances the applied index past a log entry that has nothing for the state machine. */
   public Applied skip(long index, long term) {
     try (StoreView before = next(index)) {
       StoreState state = before.state().applied(index, term, 0);
@@ -61,7 +61,7 @@ public final class MvccStore implements AutoCloseable {
     }
   }
 
-  /** The newest state; the caller closes it. */
+  /** Returns a view of the latest state. The caller must close it. */
   public StoreView view() {
     while (true) {
       StoreView view = open();
@@ -75,7 +75,7 @@ public final class MvccStore implements AutoCloseable {
     return open().state();
   }
 
-  /** Users and roles of now. */
+  /** Returns the current users and roles. */
   public AuthState auth() {
     return open().auth();
   }
@@ -94,12 +94,12 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Gives back the disk space of what was overwritten or deleted, beside the entries that are
-   * applied meanwhile. May take long.
+   * Reclaims the disk space of overwritten and deleted data, concurrently with applying entries.
+   * May take a long time.
    */
   public void reclaim() {
     synchronized (this) {
-      // The newest view is of the last entry: it still holds what was removed after that.
+      // Replace the current view: it dates from the last entry and pins data removed since then.
       StoreView before = open();
       publish(before.state(), before.auth(), before.alarms());
     }
@@ -120,15 +120,16 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * What the entry finds; the caller closes it. {@link #reclaim} may put another view of it into
-   * its place meanwhile.
+   * Returns the view that the entry applies to. The caller must close it. {@link #reclaim} may
+   * meanwhile publish another view of the same state.
    */
   private StoreView next(long index) {
     StoreView before = view();
     long applied = before.state().appliedIndex();
     if (index <= applied) {
       before.close();
-      throw new IllegalStateException("entry " + index + " was applied before: " + applied);
+      throw new IllegalStateException(
+          "entry " + index + " was already applied; the applied index is " + applied);
     }
     return before;
   }
@@ -139,7 +140,7 @@ public final class MvccStore implements AutoCloseable {
     publish(state, auth, alarms);
   }
 
-  /** Under the lock under which the engine was written. */
+  /** Must be called under the same lock as the engine write. */
   private void publish(StoreState state, AuthState auth, List<AlarmMember> alarms) {
     StoreView before = open();
     current = new StoreView(engine.view(), state, auth, alarms, ids);

@@ -1,16 +1,16 @@
 package kontiki.kvstore.mvcc;
 
 /**
- * How much an entry's commands did, counted as etcd counts it ({@code etcd_mvcc_*_total}): every
- * operation of a transaction counts by itself, a comparison as a range.
+ * The operation counts of an entry, as in etcd's {@code etcd_mvcc_*_total} metrics. Each operation
+ * in a transaction is counted separately, and a comparison is counted as a range.
  *
- * @param txns transactions of more than one operation, or with more than one comparison
- * @param putBytes of the keys and values that were put
+ * @param txns the transactions with more than one operation or more than one comparison
+ * @param putBytes the total size of the keys and values put
  */
 public record Operations(long puts, long deletes, long ranges, long txns, long putBytes) {
   public static final Operations NONE = new Operations(0, 0, 0, 0, 0);
 
-  /** Sums up while an entry is applied. Used by one thread. */
+  /** Accumulates the counts while an entry is applied. Not thread-safe. */
   static final class Tally {
     private long puts;
     private long deletes;
@@ -23,7 +23,7 @@ public record Operations(long puts, long deletes, long ranges, long txns, long p
       deletes += transaction.deletes();
       ranges += transaction.ranges() + transaction.comparisons();
       putBytes += transaction.putBytes();
-      // Where it writes, etcd compares in a transaction of its own.
+      // For a write transaction, etcd evaluates the comparisons in a separate transaction.
       txns += transaction.comparisons() > 1 ? 1 : 0;
       txns += transaction.puts() + transaction.deletes() + transaction.ranges() > 1 ? 1 : 0;
     }

@@ -3,17 +3,22 @@ package kontiki.kvstore.mvcc;
 import com.google.protobuf.MessageLite;
 import kontiki.kvstore.api.EtcdError;
 
-/** How the state machine answers one command. */
+/** The result of applying one command. */
 public sealed interface Outcome {
   /**
-   * @param response the RPC's response message, header included
+   * The command succeeded.
+   *
+   * @param response the RPC response, including its header
    */
   record Done(MessageLite response) implements Outcome {}
 
-  /** Nothing was changed. */
+  /** The command was rejected and changed nothing. */
   record Refused(EtcdError error) implements Outcome {}
 
-  /** Done, and no client of this member waits for the answer. */
+  /**
+   * The command succeeded, but no response was built because no client of this member is waiting
+   * for it.
+   */
   enum Unanswered implements Outcome {
     UNANSWERED
   }

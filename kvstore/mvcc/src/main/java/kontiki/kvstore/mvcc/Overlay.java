@@ -7,9 +7,9 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view with a {@link WriteSet} on top: the commands of one log entry see what the earlier ones
- * wrote before any of it reaches the engine. Used by one thread; cursors do not see writes made
- * after they were positioned. Closing it leaves the base open.
+ * Overlays a {@link WriteSet} on a view, so that each command in a log entry sees the writes of
+ * earlier commands before they reach the engine. Cursors do not see writes made after they were
+ * positioned. Closing the overlay leaves the base view open. Not thread-safe.
  */
 final class Overlay implements EngineView {
   private final EngineView base;
@@ -101,7 +101,7 @@ final class Overlay implements EngineView {
       below.close();
     }
 
-    /** Decides which of the two is first; skips what is deleted and what is overwritten. */
+    /** Selects the source with the smaller key, skipping deleted and overwritten entries. */
     private void settle() {
       onTop = false;
       while (top != null) {

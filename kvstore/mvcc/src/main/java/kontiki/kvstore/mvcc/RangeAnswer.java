@@ -12,10 +12,10 @@ import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
 
 /**
- * The RangeResponse to a range of the newest versions in key order, in protobuf's bytes, without
- * ever holding it: its size is measured first, and {@link #writeTo} reads the same picture of the
- * store again, one version at a time. Keeps that picture open until it is closed; used by one
- * thread at a time.
+ * Streams a serialized RangeResponse for the latest versions of a range, in key order, without
+ * buffering it. The size is measured first, and {@link #writeTo} then reads the same store view
+ * again, one version at a time. The view stays open until this object is closed. Must be used by
+ * one thread at a time.
  */
 public final class RangeAnswer implements AutoCloseable {
   private static final int WRITE_BUFFER = 16 << 10;
@@ -44,8 +44,8 @@ public final class RangeAnswer implements AutoCloseable {
   }
 
   /**
-   * Whether the answer to this request is of this kind: several keys as they are now, whole, in
-   * their order and unfiltered.
+   * Returns whether this class can serve the request: a multi-key range at the current revision,
+   * with values, in key order and without filters.
    */
   public static boolean suits(StoreView view, RangeRequest request) {
     KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
@@ -61,11 +61,11 @@ public final class RangeAnswer implements AutoCloseable {
   }
 
   /**
-   * Measures the answer.
+   * Measures the response and prepares to write it.
    *
-   * @param view is held by the answer too
-   * @param maxBytes of the answer
-   * @throws AnswerTooLargeException it would be larger
+   * @param view retained until the response is closed
+   * @param maxBytes the maximum response size
+   * @throws AnswerTooLargeException if the response would be larger
    */
   public static RangeAnswer of(StoreView view, RangeRequest request, long maxBytes) {
     if (!view.retain()) {
@@ -105,7 +105,7 @@ public final class RangeAnswer implements AutoCloseable {
     return view.header();
   }
 
-  /** Bytes that {@link #writeTo} writes. */
+  /** Returns the number of bytes that {@link #writeTo} writes. */
   public int size() {
     return Math.toIntExact(size);
   }
@@ -134,17 +134,18 @@ public final class RangeAnswer implements AutoCloseable {
     out.flush();
     if (out.getTotalBytesWritten() != size) {
       throw new IllegalStateException(
-          "a range of %d bytes became %d".formatted(size, out.getTotalBytesWritten()));
+          "a range response was measured as %d bytes, but %d were written"
+              .formatted(size, out.getTotalBytesWritten()));
     }
   }
 
-  /** From now on somebody else closes it: who writes it. */
+  /** Transfers ownership to the code that writes the response, which must then close it. */
   public RangeAnswer take() {
     taken = true;
     return this;
   }
 
-  /** Closes an answer that nobody wrote, because its client had gone. */
+  /** Closes the response if it was never taken for writing, as when the client has disconnected. */
   public void closeUnlessTaken() {
     if (!taken) {
       close();

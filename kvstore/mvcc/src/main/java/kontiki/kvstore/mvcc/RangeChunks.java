@@ -6,10 +6,10 @@ import kontiki.kvstore.api.pb.EncodedRangeResponse;
 import kontiki.kvstore.api.pb.RangeRequest;
 
 /**
- * The answer to one range in pieces of bounded size: put together they are what {@link
- * StoreView#range} answers. Only the last piece has header, count and {@code more}, as in etcd.
- * Holds the view, so neither a write nor a compaction is seen; closing gives it back. Used by one
- * thread at a time.
+ * Splits a range response into chunks of bounded size, which together equal the result of {@link
+ * StoreView#range}. As in etcd, only the last chunk has the header, the count and {@code more}.
+ * Holds a store view until closed, so concurrent writes and compactions are not visible. Must be
+ * used by one thread at a time.
  */
 public final class RangeChunks implements AutoCloseable {
   private final StoreView view;
@@ -21,10 +21,12 @@ public final class RangeChunks implements AutoCloseable {
   private boolean ended;
 
   /**
-   * @param view is this object's from now on
-   * @param request without order and revision filters
-   * @param chunkBytes after which a piece ends; one key-value may be larger
-   * @throws RefusedException the revision is compacted, or of the future
+   * Starts reading a range.
+   *
+   * @param view owned by this object from now on
+   * @param request must not have a sort order or revision filters
+   * @param chunkBytes the size at which a chunk is cut; a single key-value may exceed it
+   * @throws RefusedException if the revision is compacted or in the future
    */
   public RangeChunks(StoreView view, RangeRequest request, int chunkBytes) {
     this.view = view;
@@ -52,7 +54,7 @@ public final class RangeChunks implements AutoCloseable {
     return !ended;
   }
 
-  /** The next piece; call only while {@link #hasNext}. */
+  /** Returns the next chunk. Call only while {@link #hasNext} returns true. */
   public EncodedRangeResponse next() {
     EncodedRangeResponse.Builder piece = EncodedRangeResponse.newBuilder();
     long bytes = 0;

@@ -11,26 +11,29 @@ import kontiki.kvstore.api.pb.RangeRequest.SortOrder;
 import kontiki.kvstore.api.pb.RangeRequest.SortTarget;
 import kontiki.kvstore.api.pb.RangeResponse;
 
-/** Range with etcd's exact meaning of limit, count, filters and order. Pure. */
+/**
+ * Executes range requests with etcd's exact semantics for limit, count, filters and sorting. Has no
+ * side effects.
+ */
 final class Ranges {
   private Ranges() {}
 
   /**
-   * What a range answers.
+   * The result of a range request.
    *
-   * @param count of the keys in it, whatever limit and filters say
+   * @param count the number of keys in the range, regardless of limit and filters
    */
   record Found(List<StoredVersion> versions, boolean more, long count) {
     private static final Found NOTHING = new Found(List.of(), false, 0);
 
-    /** All but the header. */
+    /** Builds the response without its header. */
     RangeResponse.Builder response(boolean keysOnly) {
       RangeResponse.Builder response = RangeResponse.newBuilder().setMore(more).setCount(count);
       versions.forEach(version -> response.addKvs(version.keyValue(keysOnly)));
       return response;
     }
 
-    /** The same with the bytes that lie in the engine. */
+    /** Builds the response without its header, from the serialized key-values in the engine. */
     EncodedRangeResponse.Builder encoded(boolean keysOnly) {
       EncodedRangeResponse.Builder response =
           EncodedRangeResponse.newBuilder().setMore(more).setCount(count);
@@ -40,10 +43,10 @@ final class Ranges {
   }
 
   /**
-   * @param view what is read; may hold changes that are not in {@code state} yet
-   * @param maxBytes of the versions that are held at a time
-   * @throws RefusedException the revision is compacted, or of the future
-   * @throws AnswerTooLargeException more must be held
+   * @param view the data to read; may include changes that are not in {@code state} yet
+   * @param maxBytes the size limit for the versions held in memory
+   * @throws RefusedException if the revision is compacted or in the future
+   * @throws AnswerTooLargeException if the limit is exceeded
    */
   static Found range(EngineView view, StoreState state, RangeRequest request, long maxBytes) {
     checkRevision(state, request.getRevision());
@@ -58,7 +61,7 @@ final class Ranges {
     return range.isEmpty() ? Found.NOTHING : scan(view, range, at, request, maxBytes);
   }
 
-  /** Refuses a revision that cannot be read; 0 and less mean now. */
+  /** Rejects a compacted or future revision. Zero or less means the current revision. */
   static void checkRevision(StoreState state, long revision) {
     if (revision > state.revision()) {
       throw new RefusedException(EtcdError.FUTURE_REV);
@@ -79,8 +82,8 @@ final class Ranges {
 
   private static Found scan(
       EngineView view, KeyRange range, long at, RangeRequest request, long maxBytes) {
-    // As etcd does: a limit ends the reading only where no order or filter needs every key; one
-    // key more than the limit is read, because it shows that there is more.
+    // As in etcd, the limit stops the scan only if no sort order or filter needs all keys. One
+    // extra key is read to find out whether there are more.
     boolean needsAll = request.getSortOrder() != SortOrder.NONE || filters(request);
     long limit = request.getLimit();
     long readLimit = limit <= 0 || needsAll ? Long.MAX_VALUE : limit + 1;

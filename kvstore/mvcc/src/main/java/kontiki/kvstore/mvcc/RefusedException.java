@@ -2,7 +2,10 @@ package kontiki.kvstore.mvcc;
 
 import kontiki.kvstore.api.EtcdError;
 
-/** A request cannot be served, for a reason that its client is told. Carries no stack trace. */
+/**
+ * Thrown when a request is rejected with an error that is returned to the client. Has no stack
+ * trace.
+ */
 public final class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -1,9 +1,9 @@
 package kontiki.kvstore.mvcc;
 
 /**
- * What one entry replaced or deleted, kept for watchers that want previous values. There is room
- * for {@link #MAX_BYTES}; whoever wants what came after must read it from the history. So a
- * deletion of any size takes little memory. Used by one thread.
+ * Limits the memory for previous values that one entry retains for watchers. Beyond {@link
+ * #MAX_BYTES}, values are dropped and watchers must read them from the history, so even a very
+ * large deletion needs little memory. Not thread-safe.
  */
 final class ReplacedVersions {
   static final long MAX_BYTES = 16 << 20;
@@ -11,7 +11,7 @@ final class ReplacedVersions {
   private long bytes;
   private boolean complete = true;
 
-  /** The version, without its value where there is no room for that. */
+  /** Returns the version, without its value if the budget is used up. */
   StoredVersion keep(StoredVersion replaced) {
     bytes += replaced.bytes().length;
     if (bytes <= MAX_BYTES) {
@@ -21,7 +21,7 @@ final class ReplacedVersions {
     return replaced.withoutValue();
   }
 
-  /** Whether all values were kept. */
+  /** Returns whether all values were retained. */
   boolean areComplete() {
     return complete;
   }

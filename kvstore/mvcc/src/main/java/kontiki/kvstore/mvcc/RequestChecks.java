@@ -14,8 +14,8 @@ import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 
 /**
- * What can be said about a request without the state, in the order in which etcd says it. Each
- * method throws {@link RefusedException} or returns.
+ * Stateless request validation, in the same order as etcd's. Each method throws {@link
+ * RefusedException} for an invalid request.
  */
 public final class RequestChecks {
   private RequestChecks() {}
@@ -43,7 +43,10 @@ public final class RequestChecks {
   }
 
   /**
-   * @param maxOps operations allowed in each list; nested transactions get what the outer leaves
+   * Validates a transaction.
+   *
+   * @param maxOps the maximum number of operations in each list; nested transactions get what the
+   *     outer one leaves
    */
   public static void check(TxnRequest request, int maxOps) {
     checkNested(request, maxOps);
@@ -88,8 +91,8 @@ public final class RequestChecks {
 
   /**
    * The keys that a list of operations may put and the ranges that it may delete. A key may be put
-   * once, and not be deleted too; deletions may overlap; the two branches of a nested transaction
-   * may put the same key, because only one of them runs.
+   * only once and must not also be deleted. Deletions may overlap. Both branches of a nested
+   * transaction may put the same key, because only one of them runs.
    */
   private record Intervals(TreeSet<ByteString> puts, List<KeyRange> deletes) {
     static Intervals of(List<RequestOp> ops) {

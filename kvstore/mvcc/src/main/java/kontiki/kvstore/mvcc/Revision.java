@@ -3,15 +3,15 @@ package kontiki.kvstore.mvcc;
 import java.nio.ByteBuffer;
 
 /**
- * A change's place in history: the store's revision and the number of the change within it.
+ * The position of a change in the history.
  *
- * @param main as clients see it, from 1
- * @param sub from 0
+ * @param main the store revision that clients see, starting at 1
+ * @param sub the index of the change within that revision, starting at 0
  */
 public record Revision(long main, int sub) implements Comparable<Revision> {
   public static final Revision NONE = new Revision(0, 0);
 
-  /** Bytes of the encoded form, which sorts as revisions do. */
+  /** The size of the encoded form, which sorts in revision order. */
   static final int BYTES = 12;
 
   byte[] encode() {

@@ -1,7 +1,8 @@
 package kontiki.kvstore.mvcc;
 
 /**
- * The store is closed: the member ends, or another member's state is taking the place of its own.
+ * Thrown when the store is closed, because the member is stopping or is installing a snapshot from
+ * another member.
  */
 public final class StoreClosedException extends IllegalStateException {
   private static final long serialVersionUID = 1;

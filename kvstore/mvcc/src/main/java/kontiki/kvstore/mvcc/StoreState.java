@@ -4,14 +4,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The counters of the state machine, written with every entry.
+ * The state machine's counters, which are written with every entry.
  *
- * @param appliedIndex raft index of the last entry applied, -1 before the first
- * @param appliedTerm its term
- * @param revision of the store; 1 before the first change
- * @param compactRevision the oldest revision that can be read; -1 before the first compaction
- * @param timeMillis the latest time that an entry carried, since 1970
- * @param keys that there are; {@link #UNCOUNTED} where an earlier version wrote the state
+ * @param appliedIndex the raft index of the last applied entry, or -1 before the first
+ * @param appliedTerm the term of that entry
+ * @param revision the store revision; 1 before the first change
+ * @param compactRevision the oldest readable revision, or -1 before the first compaction
+ * @param timeMillis the latest time in any entry, in Unix milliseconds
+ * @param keys the number of keys, or {@link #UNCOUNTED} if an older release wrote the state
  */
 public record StoreState(
     long appliedIndex,
@@ -50,7 +50,7 @@ public record StoreState(
       throw new IllegalStateException(
           "the store's data has format "
               + format
-              + ", this program reads "
+              + ", but this version reads format "
               + FORMAT
               + ": use the version that wrote it");
     }
@@ -73,7 +73,7 @@ public record StoreState(
         appliedIndex, appliedTerm, revision, newCompactRevision, timeMillis, keys);
   }
 
-  /** With the keys counted, where that was not done yet. */
+  /** Returns this state with the key count filled in, counting the keys if necessary. */
   StoreState counted(EngineView view) {
     if (keys != UNCOUNTED) {
       return this;

@@ -17,8 +17,8 @@ import kontiki.kvstore.api.pb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as it was after one entry: nothing in it changes any more. Safe for many threads. Each
- * holder closes it once; the last one frees the engine's snapshot.
+ * An immutable snapshot of the store after one entry. Thread-safe and reference-counted: each
+ * holder closes it once, and the last close releases the engine snapshot.
  */
 public final class StoreView implements AutoCloseable {
   private final EngineView engine;
@@ -45,12 +45,12 @@ public final class StoreView implements AutoCloseable {
     return state;
   }
 
-  /** Users and roles. */
+  /** Returns the users and roles. */
   public AuthState auth() {
     return auth;
   }
 
-  /** What the caller may do. */
+  /** Returns the permission checks for a caller. */
   public Access access(Identity who) {
     return new Access(auth, engine, who);
   }
@@ -60,18 +60,20 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * As the other {@code range}, however large the answer is.
+   * Reads a range without a size limit.
    *
-   * @throws RefusedException the revision is compacted, or of the future
+   * @throws RefusedException if the revision is compacted or in the future
    */
   public RangeResponse range(RangeRequest request) {
     return range(request, Long.MAX_VALUE);
   }
 
   /**
-   * @param maxBytes of the versions that the answer is made of
-   * @throws RefusedException the revision is compacted, or of the future
-   * @throws AnswerTooLargeException the answer would be larger
+   * Reads a range.
+   *
+   * @param maxBytes the size limit for the versions in the response
+   * @throws RefusedException if the revision is compacted or in the future
+   * @throws AnswerTooLargeException if the limit is exceeded
    */
   public RangeResponse range(RangeRequest request, long maxBytes) {
     return Ranges.range(engine, state, request, maxBytes)
@@ -81,11 +83,12 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * As {@code range}, with the same bytes on the wire: key-values are not read, only passed on.
+   * Reads a range like {@code range}, with the same wire format, but passes the key-values through
+   * without parsing them.
    *
-   * @param maxBytes of the versions that the answer is made of
-   * @throws RefusedException the revision is compacted, or of the future
-   * @throws AnswerTooLargeException the answer would be larger
+   * @param maxBytes the size limit for the versions in the response
+   * @throws RefusedException if the revision is compacted or in the future
+   * @throws AnswerTooLargeException if the limit is exceeded
    */
   public EncodedRangeResponse encodedRange(RangeRequest request, long maxBytes) {
     return Ranges.range(engine, state, request, maxBytes)
@@ -99,10 +102,10 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Runs a transaction that only reads.
+   * Runs a read-only transaction.
    *
-   * @param maxRangeBytes that its ranges may hold together
-   * @throws RefusedException a range in it cannot be read, or they hold more
+   * @param maxRangeBytes the combined size limit for its ranges
+   * @throws RefusedException if a range cannot be read or the limit is exceeded
    */
   public TxnResponse read(TxnRequest request, long maxRangeBytes) {
     WriteSet writes = new WriteSet();
@@ -115,17 +118,17 @@ public final class StoreView implements AutoCloseable {
       throw new RefusedException(EtcdError.TXN_ANSWER_TOO_LARGE);
     }
     if (!writes.isEmpty()) {
-      throw new IllegalArgumentException("the transaction writes");
+      throw new IllegalArgumentException("the transaction is not read-only");
     }
     return response.setHeader(header()).build();
   }
 
   /**
-   * Tells the changes from revision {@code from} on, in order, until the visitor has enough.
+   * Visits the changes from revision {@code from} on, in order.
    *
-   * @param visitor returns false to stop; a change given to it is good only until it returns,
-   *     except for the events it has made by then
-   * @return true when the visitor was told everything up to this view's revision
+   * @param visitor returns false to stop; a change is valid only during the call, but events
+   *     obtained from it stay valid
+   * @return true if all changes up to this view's revision were visited
    */
   public boolean changesFrom(long from, Predicate<Change> visitor) {
     byte[] first = new Revision(from, 0).encode();
@@ -140,7 +143,7 @@ public final class StoreView implements AutoCloseable {
     return true;
   }
 
-  /** Tells, in order of revisions, every version that a compaction has not made unreadable. */
+  /** Visits every version that has not been compacted, in revision order. */
   public void history(Consumer<HistoryRecord> visitor) {
     try (Cursor cursor = engine.cursor(Table.HISTORY, Revision.NONE.encode(), null)) {
       for (; cursor.valid(); cursor.next()) {
@@ -160,7 +163,7 @@ public final class StoreView implements AutoCloseable {
     return bytes == null ? null : StoredVersion.parse(bytes);
   }
 
-  /** Null where there is no such lease. */
+  /** Returns the lease, or null if it does not exist. */
   public LeaseTable.@Nullable Lease lease(long id) {
     return LeaseTable.find(engine, id);
   }
@@ -173,30 +176,36 @@ public final class StoreView implements AutoCloseable {
     return LeaseTable.keys(engine, id);
   }
 
-  /** By id; before {@link #isFounded} only those that said something of themselves. */
+  /**
+   * Returns the members, sorted by ID. Until {@link #isFounded}, these are only the members that
+   * have published their attributes.
+   */
   public List<Member> members() {
     return ClusterTable.members(engine);
   }
 
-  /** Whether the table of members is complete. */
+  /**
+   * Returns whether the initial members have been recorded, so that the member table is complete.
+   */
   public boolean isFounded() {
     return ClusterTable.isFounded(engine);
   }
 
-  /** Whether that member was removed from the cluster, for ever. */
+  /** Returns whether the member has been permanently removed from the cluster. */
   public boolean isRemoved(long memberId) {
     return ClusterTable.isRemoved(engine, memberId);
   }
 
-  /** What is raised, by type, then member id. */
+  /** Returns the active alarms, sorted by type and then member ID. */
   public List<AlarmMember> alarms() {
     return alarms;
   }
 
   /**
-   * etcd's HashKV up to {@code revision} (0: all); the same before and after a compaction there.
+   * Returns etcd's HashKV up to {@code revision}, or of all revisions for 0. Compacting at that
+   * revision does not change the hash.
    *
-   * @throws RefusedException the revision is compacted, or of the future
+   * @throws RefusedException if the revision is compacted or in the future
    */
   public int hashKv(long revision) {
     return revision > 0 && revision == state.compactRevision()
@@ -205,10 +214,10 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Of everything up to {@code revision}. Reads it all.
+   * Reads all data up to {@code revision} and returns its checksum.
    *
-   * @param revision 1 or more
-   * @throws RefusedException the revision is compacted, or of the future
+   * @param revision at least 1
+   * @throws RefusedException if the revision is compacted or in the future
    */
   public Checksum checksum(long revision) {
     return new Checksum(
@@ -218,7 +227,7 @@ public final class StoreView implements AutoCloseable {
         KvHash.ofKeys(engine, state, revision));
   }
 
-  /** One more holder; false where the view is already closed. */
+  /** Increments the reference count. Returns false if the view is already closed. */
   boolean retain() {
     int held = holders.get();
     while (held > 0) {
@@ -236,7 +245,7 @@ public final class StoreView implements AutoCloseable {
     if (left == 0) {
       engine.close();
     } else if (left < 0) {
-      throw new IllegalStateException("a store view was closed more often than it was held");
+      throw new IllegalStateException("a store view was closed more often than it was retained");
     }
   }
 }

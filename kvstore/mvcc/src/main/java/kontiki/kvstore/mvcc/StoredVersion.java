@@ -13,18 +13,18 @@ import kontiki.kvstore.api.pb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of one key as it lies in the engine, in {@link Table#LATEST} and {@link
- * Table#HISTORY} alike: flags (1 byte), sub revision (4), the revision of the version before it
- * (12, zero: none), then exactly the protobuf bytes of mvccpb.KeyValue, ready to be sent. A
- * tombstone's KeyValue has only the key and the mod revision. Immutable; shares its array. What
- * stands in it is read when it is first asked for: most versions are only sent on.
+ * One version of a key, as stored in both {@link Table#LATEST} and {@link Table#HISTORY}: flags (1
+ * byte), sub revision (4), the revision of the previous version (12, zero if none), then a
+ * serialized mvccpb.KeyValue that can be sent as is. A tombstone's KeyValue has only the key and
+ * the mod revision. Immutable; the array is not copied. Fields are parsed lazily, because most
+ * versions are only forwarded.
  */
 public final class StoredVersion {
   private static final int PREFIX = 1 + 4 + Revision.BYTES;
   private static final int TOMBSTONE = 1;
 
   private final byte[] bytes;
-  // Made by whoever comes first; several threads would make equal ones.
+  // Parsed on first use. The race is benign: all threads compute equal values.
   private @Nullable Fields fields;
 
   private record Fields(
@@ -80,12 +80,12 @@ public final class StoredVersion {
     return new StoredVersion(bytes);
   }
 
-  /** The version that a put makes. */
+  /** Creates the version for a put. */
   static StoredVersion put(KeyValue kv, int sub, Revision previous) {
     return encode(kv, sub, previous, 0);
   }
 
-  /** The version that a deletion makes. */
+  /** Creates the version for a deletion. */
   static StoredVersion tombstone(ByteString key, Revision revision, Revision previous) {
     KeyValue kv = KeyValue.newBuilder().setKey(key).setModRevision(revision.main()).build();
     return encode(kv, revision.sub(), previous, TOMBSTONE);
@@ -107,7 +107,7 @@ public final class StoredVersion {
     return new StoredVersion(bytes);
   }
 
-  /** The same without its value, and without holding it in memory. */
+  /** Returns a copy without the value, so that the value's memory can be freed. */
   StoredVersion withoutValue() {
     return encode(keyValue(true), revision().sub(), previous(), bytes[0]);
   }
@@ -124,7 +124,7 @@ public final class StoredVersion {
     return new Revision(fields().modRevision, ByteBuffer.wrap(bytes).getInt(1));
   }
 
-  /** Of the version of this key before this one, {@link Revision#NONE} where there was none. */
+  /** Returns the revision of the key's previous version, or {@link Revision#NONE}. */
   Revision previous() {
     ByteBuffer prefix = ByteBuffer.wrap(bytes, 1 + Integer.BYTES, Revision.BYTES);
     return new Revision(prefix.getLong(), prefix.getInt());
@@ -166,7 +166,10 @@ public final class StoredVersion {
         .build();
   }
 
-  /** The same in protobuf's bytes, with a value as they lie in the engine. */
+  /**
+   * Returns the serialized KeyValue. Unless the value is omitted, these are the stored bytes, not a
+   * copy.
+   */
   ByteString encodedKeyValue(boolean keyOnly) {
     if (keyOnly && !value().isEmpty()) {
       return keyValue(true).toByteString();
@@ -174,12 +177,12 @@ public final class StoredVersion {
     return UnsafeByteOperations.unsafeWrap(bytes, PREFIX, bytes.length - PREFIX);
   }
 
-  /** Of a stored version of so many bytes, those at its end that are the KeyValue. */
+  /** Returns the length of the trailing KeyValue in a stored version of the given length. */
   static int keyValueBytes(int storedBytes) {
     return storedBytes - PREFIX;
   }
 
-  /** Only the mod revision, without reading the rest. */
+  /** Returns the mod revision of a serialized version. */
   static long modRevision(byte[] bytes) {
     return parse(bytes).fields().modRevision;
   }

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Key of {@link Table#SUPERSEDED}: the user key, escaped so that keys sort as they do unescaped and
- * none is a prefix of another, then the version's revision, newest first.
+ * A key in {@link Table#SUPERSEDED}: the user key, then the version's revision, newest first. The
+ * user key is escaped so that the sort order is preserved and no key is a prefix of another.
  */
 record SupersededKey(byte[] key, Revision revision) {
   private static final byte ESCAPE = 0;
@@ -17,19 +17,21 @@ record SupersededKey(byte[] key, Revision revision) {
     return at(key, revision.main(), revision.sub());
   }
 
-  /** Where the versions of {@code key} that were made at or before {@code main} begin. */
+  /**
+   * Returns the seek position for the versions of {@code key} written at or before {@code main}.
+   */
   static byte[] notAfter(byte[] key, long main) {
     return at(key, main, Integer.MAX_VALUE);
   }
 
-  /** After every version of {@code key}, before those of the next key. */
+  /** Returns a position after all versions of {@code key} and before those of the next key. */
   static byte[] afterAll(byte[] key) {
     byte[] prefix = prefix(key);
     prefix[prefix.length - 1]++;
     return prefix;
   }
 
-  /** Before every version of {@code key} and every later key. */
+  /** Returns a position before all versions of {@code key} and of later keys. */
   static byte[] beforeAll(byte[] key) {
     return prefix(key);
   }

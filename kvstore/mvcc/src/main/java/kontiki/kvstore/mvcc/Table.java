@@ -2,12 +2,17 @@ package kontiki.kvstore.mvcc;
 
 /** The four key spaces of an {@link Engine}. Keys are ordered as unsigned bytes in each. */
 public enum Table {
-  /** What is not a key of the user: {@link StoreState}, leases, members, alarms, users. */
+  /** Everything except user keys: {@link StoreState}, leases, members, alarms, users and roles. */
   META,
-  /** User key to its newest {@link StoredVersion}; deleted keys are absent. */
+  /** Maps each user key to its latest {@link StoredVersion}. Deleted keys are absent. */
   LATEST,
-  /** {@link Revision} to the {@link StoredVersion} that it wrote: puts and tombstones. */
+  /**
+   * Maps each {@link Revision} to the {@link StoredVersion} that it wrote, a put or a tombstone.
+   */
   HISTORY,
-  /** {@link SupersededKey} of each version in HISTORY that has a successor, to that successor. */
+  /**
+   * Maps the {@link SupersededKey} of each superseded version in HISTORY to the revision of its
+   * successor.
+   */
   SUPERSEDED
 }

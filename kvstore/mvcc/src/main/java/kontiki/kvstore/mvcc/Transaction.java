@@ -13,8 +13,8 @@ import kontiki.kvstore.api.pb.PutResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one command: all get the same main revision, and sub revisions in order. Writes go
- * to a {@link WriteSet}; reads see them. Used by one thread.
+ * The changes of one command, which share a main revision and get consecutive sub revisions. Writes
+ * go to a {@link WriteSet} and are visible to later reads. Not thread-safe.
  */
 final class Transaction {
   private final Overlay view;
@@ -64,17 +64,16 @@ final class Transaction {
     return comparisons;
   }
 
-  /** Keys that it made, without those that it deleted: may be negative. */
+  /** Returns the number of keys created minus the number deleted. */
   long newKeys() {
     return newKeys;
   }
 
-  /** Of the keys and values that were put. */
+  /** Returns the total size of the keys and values put. */
   long putBytes() {
     return putBytes;
   }
 
-  /** A range was read in it. */
   void ranged() {
     ranges++;
   }
@@ -83,12 +82,12 @@ final class Transaction {
     comparisons++;
   }
 
-  /** Of the store as this transaction sees it now. */
+  /** Returns the store revision as this transaction currently sees it. */
   long revision() {
     return changes.isEmpty() ? before.revision() : before.revision() + 1;
   }
 
-  /** Throws {@link RefusedException} where the put cannot be done. */
+  /** Throws {@link RefusedException} if the put cannot be applied. */
   void check(PutRequest request) {
     if (request.getLease() != 0 && LeaseTable.find(view, request.getLease()) == null) {
       throw new RefusedException(EtcdError.LEASE_NOT_FOUND);
@@ -99,7 +98,7 @@ final class Transaction {
     }
   }
 
-  /** The request was checked. The answer lacks its header. */
+  /** Applies a put that has been checked. The response has no header. */
   PutResponse.Builder put(PutRequest request) {
     puts++;
     putBytes += request.getKey().size() + request.getValue().size();
@@ -130,10 +129,10 @@ final class Transaction {
   }
 
   /**
-   * The answer lacks its header.
+   * Deletes a range. The response has no header.
    *
-   * @param maxAnswerBytes of the versions that it is made of
-   * @throws AnswerTooLargeException it would hold more; nothing is deleted
+   * @param maxAnswerBytes the size limit for the previous values in the response
+   * @throws AnswerTooLargeException if the limit is exceeded; nothing is deleted
    */
   DeleteRangeResponse.Builder delete(DeleteRangeRequest request, long maxAnswerBytes) {
     deletes++;
@@ -169,7 +168,7 @@ final class Transaction {
     return response.setDeleted(doomed.size());
   }
 
-  /** Deletes the key where it exists. */
+  /** Deletes the key if it exists. */
   void delete(ByteString key) {
     deletes++;
     StoredVersion version = VersionScan.latest(view, key);

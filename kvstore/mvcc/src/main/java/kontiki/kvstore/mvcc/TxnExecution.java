@@ -20,9 +20,9 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 
 /**
- * A transaction in three steps, as etcd takes them: all comparisons, those of nested transactions
- * too, are decided on the state before it; then every operation that will run is checked; only then
- * does anything change.
+ * Executes a transaction in three steps, as etcd does. It evaluates all comparisons, including
+ * nested ones, against the initial state; then checks every operation that will run; and only then
+ * applies them.
  */
 final class TxnExecution {
   private final Transaction transaction;
@@ -30,21 +30,25 @@ final class TxnExecution {
   private long rangeBytes;
 
   /**
-   * @param maxRangeBytes that all ranges and previous values together may hold
+   * @param maxRangeBytes the combined size limit for all ranges and previous values
    */
   TxnExecution(Transaction transaction, long maxRangeBytes) {
     this.transaction = transaction;
     this.maxRangeBytes = maxRangeBytes;
   }
 
-  /** Which branch runs, here and in the nested transactions of that branch, in order. */
+  /**
+   * The selected branch of a transaction, with the selected branches of its nested transactions in
+   * order.
+   */
   private record Path(boolean succeeded, List<RequestOp> ops, List<Path> nested) {}
 
   /**
-   * The answer lacks its outermost header.
+   * Runs the transaction. The response has no top-level header.
    *
-   * @throws RefusedException with nothing done
-   * @throws AnswerTooLargeException the ranges hold too much; some of the writes may be done
+   * @throws RefusedException if an operation is invalid; nothing has been applied
+   * @throws AnswerTooLargeException if the size limit is exceeded; some writes may have been
+   *     applied
    */
   TxnResponse.Builder run(TxnRequest request) {
     Path path = decide(request);
@@ -131,7 +135,7 @@ final class TxnExecution {
     return ResponseHeader.newBuilder().setRevision(transaction.revision()).build();
   }
 
-  /** A missing key has no value to compare, and 0 for everything else. */
+  /** For a missing key, a value comparison fails and all other fields compare as 0. */
   private boolean holds(Compare compare) {
     transaction.compared();
     KeyRange range = new KeyRange(compare.getKey(), compare.getRangeEnd());

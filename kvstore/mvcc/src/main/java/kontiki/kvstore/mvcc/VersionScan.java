@@ -6,13 +6,13 @@ import kontiki.kvstore.api.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the versions of a key range that were current at one revision, in key order. At the head
- * that is one sequential scan. At an older revision two scans are merged: the keys whose newest
- * version is old enough, and the superseded versions that were still valid then. Used by one
- * thread; memory is one version.
+ * Iterates, in key order, over the versions in a key range that were current at one revision. For
+ * the latest revision this is one sequential scan. For an older revision it merges two scans: the
+ * keys whose latest version is old enough, and the superseded versions that were current then.
+ * Holds one version in memory. Not thread-safe.
  */
 final class VersionScan implements AutoCloseable {
-  /** The revision to ask for where the newest state is meant, unwritten changes included. */
+  /** The revision that selects the latest state, including pending writes. */
   static final long HEAD = Long.MAX_VALUE;
 
   private final EngineView view;
@@ -43,13 +43,13 @@ final class VersionScan implements AutoCloseable {
     return new VersionScan(view, range, at);
   }
 
-  /** The newest version of one key, null where there is none. */
+  /** Returns the latest version of a key, or null if the key does not exist. */
   static @Nullable StoredVersion latest(EngineView view, ByteString key) {
     byte[] bytes = view.get(Table.LATEST, key.toByteArray());
     return bytes == null ? null : StoredVersion.parse(bytes);
   }
 
-  /** Goes to the next version; false at the end. */
+  /** Advances to the next version. Returns false at the end. */
   boolean next() {
     if (superseded == null) {
       if (started && latest.valid()) {
@@ -101,7 +101,10 @@ final class VersionScan implements AutoCloseable {
     return true;
   }
 
-  /** The next newest version that is not younger than the revision; the cursor stays on it. */
+  /**
+   * Returns the next latest version that is not newer than the revision, and leaves the cursor on
+   * it.
+   */
   private byte @Nullable [] nextNewest() {
     for (; latest.valid(); latest.next()) {
       byte[] bytes = latest.value();
@@ -112,7 +115,10 @@ final class VersionScan implements AutoCloseable {
     return null;
   }
 
-  /** The next superseded version that was valid at the revision; the cursor leaves its key. */
+  /**
+   * Returns the next superseded version that was current at the revision, and moves the cursor past
+   * its key.
+   */
   private @Nullable SupersededKey nextOld(Cursor superseded) {
     while (superseded.valid()) {
       byte[] key = SupersededKey.decode(superseded.key()).key();
@@ -134,12 +140,12 @@ final class VersionScan implements AutoCloseable {
   private byte[] history(Revision revision) {
     byte[] bytes = view.get(Table.HISTORY, revision.encode());
     if (bytes == null) {
-      throw new IllegalStateException("history lacks revision " + revision);
+      throw new IllegalStateException("the history is missing revision " + revision);
     }
     return bytes;
   }
 
-  /** The key after the last one of the range, null where it has no end. */
+  /** Returns the exclusive upper bound of the range, or null if it is unbounded. */
   static byte @Nullable [] upperBound(KeyRange range, byte[] from) {
     if (range.isSingle()) {
       return Arrays.copyOf(from, from.length + 1);

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts and deletes of one atomic write, the last one of a key counts; readable while it grows. Used
- * by one thread. The arrays given to it belong to it from then on.
+ * The puts and deletes of one atomic write. The last write to a key wins, and pending writes can be
+ * read. The set takes ownership of the arrays passed to it. Not thread-safe.
  */
 public final class WriteSet {
   private static final byte[] DELETED = new byte[0];
@@ -26,7 +26,9 @@ public final class WriteSet {
   @FunctionalInterface
   public interface Visitor {
     /**
-     * @param value null: the key is deleted
+     * Visits one write.
+     *
+     * @param value null for a delete
      */
     void write(Table table, byte[] key, byte @Nullable [] value);
   }
@@ -39,7 +41,7 @@ public final class WriteSet {
     pending(table).put(key, DELETED);
   }
 
-  /** The writes of {@code other} come after those that are here. */
+  /** Adds the writes of {@code other}, which override existing writes to the same keys. */
   void addAll(WriteSet other) {
     other.tables.forEach((table, written) -> pending(table).putAll(written));
   }
@@ -48,7 +50,7 @@ public final class WriteSet {
     return tables.values().stream().allMatch(Map::isEmpty);
   }
 
-  /** Tables in their order, keys in theirs. */
+  /** Visits the writes in table order, then key order. */
   public void forEach(Visitor visitor) {
     for (Table table : Table.values()) {
       pending(table)
@@ -60,7 +62,7 @@ public final class WriteSet {
     return Objects.requireNonNull(tables.get(table));
   }
 
-  /** Whether a value of {@link #pending} stands for "deleted". */
+  /** Returns whether a value from {@link #pending} is the deletion marker. */
   static boolean isDeleted(byte[] value) {
     return value == DELETED;
   }

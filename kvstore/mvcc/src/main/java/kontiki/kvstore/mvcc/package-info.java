@@ -1,7 +1,7 @@
 /**
- * The store's state machine: revisions, transactions, ranges, leases, compaction. Pure: time, ids
- * and expiry arrive inside commands, and the same log gives the same state on every member. Disk is
- * behind {@link kontiki.kvstore.mvcc.Engine}.
+ * The store's state machine: revisions, transactions, ranges, leases and compaction. It is
+ * deterministic: time, IDs and lease expiry arrive in commands, so the same log produces the same
+ * state on every member. All disk access goes through {@link kontiki.kvstore.mvcc.Engine}.
  */
 @NullMarked
 package kontiki.kvstore.mvcc;

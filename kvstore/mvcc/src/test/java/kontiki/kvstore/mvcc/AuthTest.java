@@ -294,7 +294,9 @@ class AuthTest {
     assertThat(as(user, command)).isNull();
   }
 
-  /** Through its bytes, as it comes from the log. Null where it was done. */
+  /**
+   * Encodes, decodes and applies the command, as if it came from the log. Returns null on success.
+   */
   private EtcdError run(Command command, Identity who) {
     Command proposed = who.equals(Identity.NOBODY) ? command : new Command.As(who, command);
     Entry entry = new Entry(new Entry.Origin(3, 4, 1), 0, List.of(proposed));

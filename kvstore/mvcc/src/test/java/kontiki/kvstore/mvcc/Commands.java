@@ -11,7 +11,7 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 
-/** Random commands over few keys, so that they meet. */
+/** Generates random commands over a small key space, so that they collide. */
 final class Commands {
   private static final int KEYS = 12;
   private static final int LEASES = 4;

@@ -9,12 +9,15 @@ import java.util.Random;
 import kontiki.kvstore.api.KeyRange;
 import org.junit.jupiter.api.Test;
 
-/** Against asking every range about every key of a small world. */
+/** Compares the set with a brute-force check of every range and key in a small key space. */
 class KeySetTest {
   private static final int ROUNDS = 20_000;
   private static final long SEED = 7;
 
-  /** Keys of one and two letters of four, in order; a point in the set may have a successor. */
+  /**
+   * All one- and two-letter keys over a four-letter alphabet, in order. A single key in the set may
+   * have a successor.
+   */
   private static final List<ByteString> WORLD = world();
 
   private final Random random = new Random(SEED);
@@ -63,7 +66,7 @@ class KeySetTest {
     assertThat(KeySet.of(List.of(KeyRange.prefix(key("p")))).covers(KeyRange.prefix("p/q")))
         .isTrue();
     assertThat(KeySet.NONE.covers(KeyRange.single("a"))).isFalse();
-    // A permission on nothing is none.
+    // A permission on an empty range grants nothing.
     assertThat(KeySet.of(List.of(range("b", "a"))).covers(KeyRange.single("b"))).isFalse();
   }
 
@@ -76,7 +79,7 @@ class KeySetTest {
     };
   }
 
-  /** Keys of which WORLD has every neighbour, so that a gap shows. */
+  /** Returns keys whose neighbors are all in ALL_KEYS, so that any gap is detected. */
   private static List<ByteString> ends() {
     return List.of(key("a"), key("ab"), key("b"), key("ba"), key("bb"), key("c"), key("ca"));
   }

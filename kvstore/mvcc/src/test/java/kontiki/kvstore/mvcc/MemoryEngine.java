@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dumb twin of the real engine: sorted maps in the heap, copied at every write. Nothing can be
- * read from a view that is closed: the real engine would read freed memory.
+ * A simple reference engine: sorted in-memory maps that are copied on every write. Reading from a
+ * closed view fails, because the real engine would read freed memory.
  */
 final class MemoryEngine implements Engine {
   private Runnable meanwhile = () -> {};
@@ -41,7 +41,7 @@ final class MemoryEngine implements Engine {
     tables = copy;
   }
 
-  /** Happens once, in the middle of the next read. */
+  /** Runs an action once, in the middle of the next read. */
   void meanwhile(Runnable event) {
     meanwhile = event;
   }

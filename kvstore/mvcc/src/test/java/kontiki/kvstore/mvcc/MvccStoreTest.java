@@ -126,7 +126,7 @@ class MvccStoreTest extends StoreSuite {
       assertThat(two.getKvsCount()).isEqualTo(2);
       assertThat(two.getMore()).isTrue();
       assertThat(two.getCount()).isEqualTo(3);
-      // A sort target without an order sorts after the limit, as in etcd.
+      // As in etcd, a sort target without a sort order sorts after the limit is applied.
       RangeResponse sorted =
           view.range(
               all()
@@ -169,7 +169,7 @@ class MvccStoreTest extends StoreSuite {
     assertThat(run(new Command.Txn(puts, 1500)))
         .isEqualTo(new Outcome.Refused(EtcdError.TXN_ANSWER_TOO_LARGE));
     assertThat(store.state().revision()).isEqualTo(3);
-    // Whoever does not ask for them may delete any number.
+    // Without prev_kv, any number of keys can be deleted.
     DeleteRangeRequest plain = request.toBuilder().setPrevKv(false).build();
     assertThat(((DeleteRangeResponse) done(new Command.DeleteRange(plain, 1500))).getDeleted())
         .isEqualTo(2);

@@ -11,7 +11,7 @@ import kontiki.kvstore.api.pb.PutResponse;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RequestOp;
 
-/** A store in memory, and the requests that tests send to it. */
+/** A base class for tests, with an in-memory store and request builders. */
 abstract class StoreSuite {
   final MemoryEngine engine = new MemoryEngine();
   final MvccStore store = new MvccStore(engine, new HeaderIds(1, 2));

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random histories on the real engine, on its dumb twin, and on a model that keeps everything. */
+/**
+ * Runs random histories against RocksDB, the in-memory engine and a model that keeps every version.
+ */
 class TwinTest {
   private static final HeaderIds IDS = new HeaderIds(7, 8);
   private static final int ENTRIES = 400;
@@ -38,7 +40,7 @@ class TwinTest {
     MemoryEngine memory = new MemoryEngine();
     Path data = directory.resolve("db");
     MvccStore rocks = open(data);
-    // The events of the model are those that the twin reports.
+    // The model is fed with the events that the in-memory store reports.
     NavigableMap<Long, NavigableMap<ByteString, KeyValue>> model = new TreeMap<>();
     model.put(1L, newMap());
     List<Event> events = new ArrayList<>();
@@ -59,7 +61,7 @@ class TwinTest {
         follow(model, expected);
         compare(commands.range(twin.state()), twin, rocks, model);
         checksums.add(checksum(twin, twin.state().revision()));
-        // One member is ahead of the other, and has come further or less far with removing.
+        // One member is ahead of the other, and their compaction progress differs.
         compare(checksums.get(random.nextInt(checksums.size())), rocks);
         if (random.nextInt(5) == 0) {
           new Compactor(rocks.engine()).step(1 + random.nextInt(9));
@@ -176,7 +178,7 @@ class TwinTest {
     }
   }
 
-  /** History tells every event after the compaction again. */
+  /** Asserts that the history replays every event after the compaction. */
   private static void assertHistory(List<Event> events, MvccStore store) {
     try (StoreView view = store.view()) {
       long from = Math.max(1, view.state().compactRevision() + 1);

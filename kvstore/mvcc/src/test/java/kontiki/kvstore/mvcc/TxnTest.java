@@ -12,7 +12,7 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 import org.junit.jupiter.api.Test;
 
-/** Transactions: one revision, all of it or nothing. */
+/** Tests that a transaction is atomic and creates one revision. */
 class TxnTest extends StoreSuite {
   @Test
   void aTransactionIsOneRevisionAndReadsItsOwnWrites() {
@@ -77,7 +77,7 @@ class TxnTest extends StoreSuite {
     Entry entry = new Entry(new Entry.Origin(3, 4, 1), 0, List.of(new Command.Txn(request, 2000)));
     Entry read = Entry.decode(ByteString.copyFrom(entry.encode()));
     assertThat(read).isEqualTo(entry);
-    // Where nobody waits for the answer it is the same.
+    // The result is the same on a member that builds no response.
     assertThat(store.apply(++index, 1, read, false).outcomes()).containsExactly(refused);
     assertThat(store.state().revision()).isEqualTo(2);
     try (StoreView view = store.view()) {

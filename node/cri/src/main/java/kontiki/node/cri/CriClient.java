@@ -13,29 +13,30 @@ import java.util.function.Supplier;
 import kontiki.node.cri.pb.*;
 
 /**
- * The {@link CriRuntime} behind a unix socket. Safe for use from any thread; one connection, which
- * comes back by itself after the engine was restarted. Every call but an image pull has a deadline.
+ * A {@link CriRuntime} client over a Unix socket. It uses one connection and reconnects
+ * automatically after the container runtime restarts. Every call except an image pull has a
+ * deadline. Thread-safe.
  */
 public final class CriClient implements CriRuntime, AutoCloseable {
-  /** Questions about state. */
+  /** The timeout for read-only calls. */
   static final int QUERY_SECONDS = 20;
 
-  /** Changes, after the kubelet's runtime request timeout of two minutes. */
+  /** The timeout for mutating calls; matches the kubelet's default runtime request timeout. */
   static final int CHANGE_SECONDS = 120;
 
-  /** Making a sandbox calls network plugins, which may queue for each other. */
+  /** Creating a sandbox calls CNI plugins, which may be serialized. */
   static final int SANDBOX_SECONDS = 240;
 
-  /** A pull may take any time, but not this long without progress. */
+  /** A pull has no overall timeout, but fails after this long without progress. */
   private static final Duration PULL_PROGRESS_TIMEOUT = Duration.ofMinutes(3);
 
-  /** A command without a timeout of its own. */
+  /** The timeout for an exec that does not specify one. */
   static final int EXEC_SECONDS = 600;
 
-  /** A command that prints more fails its call, because all of the output is held in memory. */
+  /** An exec with more output fails, because the whole output is held in memory. */
   static final int MAX_EXEC_OUTPUT_BYTES = 1 << 20;
 
-  /** What a call may take beyond a timeout that the engine itself keeps. */
+  /** Added to the deadline of a call whose timeout the runtime enforces itself. */
   static final int GRACE_SECONDS = 10;
 
   private final ManagedChannel channel;
@@ -51,7 +52,7 @@ public final class CriClient implements CriRuntime, AutoCloseable {
   }
 
   /**
-   * Opens a client; the connection is made with the first call.
+   * Opens a client, which connects on the first call.
    *
    * @param endpoint a path or {@code unix:///path}
    */
@@ -59,18 +60,20 @@ public final class CriClient implements CriRuntime, AutoCloseable {
     return open(socketPath(endpoint));
   }
 
-  /** Opens a client on a socket file, which need not exist yet. */
+  /** Opens a client for a socket file, which need not exist yet. */
   public static CriClient open(Path socket) {
     return open(socket, PULL_PROGRESS_TIMEOUT);
   }
 
-  /** The same, with the time after which an image pull that makes no progress fails. */
+  /** Opens a client whose image pulls fail after the given time without progress. */
   public static CriClient open(Path socket, Duration pullProgressTimeout) {
     UnixSockets sockets = new UnixSockets("cri");
     return new CriClient(sockets.channel(socket), sockets, pullProgressTimeout);
   }
 
-  /** The socket file that an endpoint as in {@code --container-runtime-endpoint} names. */
+  /**
+   * Returns the socket path of an endpoint in the format of {@code --container-runtime-endpoint}.
+   */
   public static Path socketPath(String endpoint) {
     String path =
         endpoint.startsWith("unix://") ? endpoint.substring("unix://".length()) : endpoint;
@@ -321,7 +324,7 @@ public final class CriClient implements CriRuntime, AutoCloseable {
     } catch (StatusRuntimeException failure) {
       CriException.Reason reason = reason(failure.getStatus());
       if (reason == CriException.Reason.UNAVAILABLE) {
-        // The next call tries to connect at once instead of after a growing pause.
+        // Make the next call reconnect immediately instead of backing off.
         channel.resetConnectBackoff();
       }
       String description = failure.getStatus().getDescription();

@@ -1,23 +1,23 @@
 package kontiki.node.cri;
 
 /**
- * A call to the container engine that did not succeed. {@link #reason()} says what to do about it;
- * the message is the engine's own and is shown to people, never parsed.
+ * Thrown when a call to the container runtime fails. Use {@link #reason()} to handle it. The
+ * message comes from the runtime and is for display only, never for parsing.
  */
 public final class CriException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** What kind of failure it was. */
+  /** The kind of failure. */
   public enum Reason {
-    /** The sandbox, container or image does not exist (any more). */
+    /** The sandbox, container or image does not exist. */
     NOT_FOUND,
-    /** The engine cannot be reached, or is starting: try again. */
+    /** The runtime is unreachable or still starting. The call can be retried. */
     UNAVAILABLE,
-    /** The call took longer than its deadline: its effect is unknown, look before retrying. */
+    /** The call timed out and may or may not have taken effect. Check the state before retrying. */
     DEADLINE_EXCEEDED,
-    /** The engine does not know this call. */
+    /** The runtime does not implement this call. */
     UNIMPLEMENTED,
-    /** The engine tried and failed. */
+    /** The runtime attempted the operation, and it failed. */
     FAILED
   }
 

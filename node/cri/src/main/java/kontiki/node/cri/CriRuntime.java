@@ -27,9 +27,9 @@ import kontiki.node.cri.pb.StatusResponse;
 import kontiki.node.cri.pb.VersionResponse;
 
 /**
- * What a kubelet asks of a container engine, after the services of the Container Runtime Interface
- * v1. Every call blocks the caller (use a virtual thread), may be made from any thread, and throws
- * {@link CriException}. Stopping and removing what does not exist succeeds.
+ * The operations that the kubelet needs from a container runtime, modeled on the Container Runtime
+ * Interface (CRI) v1. Every call blocks (use a virtual thread), is thread-safe and may throw {@link
+ * CriException}. Stopping or removing something that does not exist succeeds.
  */
 public interface CriRuntime {
   VersionResponse version();
@@ -37,14 +37,15 @@ public interface CriRuntime {
   StatusResponse status(boolean verbose);
 
   /**
-   * Creates the pod's namespaces and network and starts its sandbox.
+   * Creates the pod's namespaces and network, and starts its sandbox. If the call fails, a
+   * not-ready sandbox may still reserve the name (namespace, name, UID, attempt), so retry with a
+   * new attempt number.
    *
-   * @return the sandbox's id. When the call fails, the name (namespace, name, uid, attempt) can
-   *     stay reserved by a sandbox that is not ready: use another attempt
+   * @return the sandbox ID
    */
   String runPodSandbox(PodSandboxConfig config, String runtimeHandler);
 
-  /** Kills what runs in the sandbox and gives its network back. Idempotent. */
+  /** Kills the sandbox's processes and releases its network. Idempotent. */
   void stopPodSandbox(String sandboxId);
 
   /** Removes the sandbox and its containers. Idempotent. */
@@ -54,7 +55,10 @@ public interface CriRuntime {
 
   List<PodSandbox> listPodSandboxes(PodSandboxFilter filter);
 
-  /** Creates, but does not start; {@code sandboxConfig} is the one the sandbox was run with. */
+  /**
+   * Creates a container without starting it. {@code sandboxConfig} must be the config that the
+   * sandbox was created with.
+   */
   String createContainer(String sandboxId, ContainerConfig config, PodSandboxConfig sandboxConfig);
 
   void startContainer(String containerId);
@@ -62,7 +66,7 @@ public interface CriRuntime {
   /** Signals the container to stop and kills it after the timeout. Blocks until it has stopped. */
   void stopContainer(String containerId, long timeoutSeconds);
 
-  /** Removes a container, killing it when it runs. Idempotent. */
+  /** Removes a container, killing it if it is running. Idempotent. */
   void removeContainer(String containerId);
 
   List<Container> listContainers(ContainerFilter filter);
@@ -75,18 +79,17 @@ public interface CriRuntime {
 
   void updateContainerResources(String containerId, LinuxContainerResources resources);
 
-  /** Opens the log file anew after it was moved away. */
+  /** Reopens the container's log file after it has been rotated. */
   void reopenContainerLog(String containerId);
 
   /**
-   * Runs a command to its end.
+   * Runs a command and waits for it to exit. A timeout of 0 means the client's default.
    *
-   * @throws CriException with {@code DEADLINE_EXCEEDED} when it takes longer than the timeout; 0
-   *     means the client's own limit
+   * @throws CriException with {@code DEADLINE_EXCEEDED} if the command times out
    */
   ExecSyncResponse execSync(String containerId, List<String> command, long timeoutSeconds);
 
-  /** Prepares a streaming command; the answer is the address to connect to. */
+  /** Prepares a streaming exec and returns the URL to connect to. */
   String exec(ExecRequest request);
 
   String attach(AttachRequest request);
@@ -99,34 +102,35 @@ public interface CriRuntime {
 
   List<Image> listImages();
 
-  /** The image, when the engine has it. */
+  /** Returns the image, or empty if it is not present on the node. */
   Optional<Image> imageStatus(ImageSpec image);
 
   /**
-   * Pulls and unpacks an image; answers with the reference by which containers can use it.
-   * Interrupting the thread cancels the pull.
+   * Pulls and unpacks an image, and returns the image reference to use for containers. Interrupting
+   * the thread cancels the pull.
    */
   String pullImage(ImageSpec image, AuthConfig auth, PodSandboxConfig sandboxConfig);
 
-  /** Removes an image and all its names. Idempotent. */
+  /** Removes an image and all its tags. Idempotent. */
   void removeImage(ImageSpec image);
 
   List<FilesystemUsage> imageFilesystems();
 
   /**
-   * Keeps the files of an image until they are released, even where the image is removed. Again for
-   * the same key it answers the same.
+   * Pins an image's files until they are released, even if the image is removed. Idempotent for the
+   * same key.
    *
-   * @param key names this use of the files
-   * @return what shows them when it is mounted
-   * @throws CriException with {@code UNIMPLEMENTED} where the engine has no such thing: it is none
-   *     of the interface's calls
+   * @param key identifies this use of the files
+   * @return the mounts that expose the files
+   * @throws CriException with {@code UNIMPLEMENTED} if the runtime does not support this, as it is
+   *     not part of the CRI
    */
   default List<ImageMount> holdFiles(String key, ImageSpec image) {
     throw new CriException(
-        CriException.Reason.UNIMPLEMENTED, "the engine does not show the files of images");
+        CriException.Reason.UNIMPLEMENTED,
+        "the container runtime does not support mounting images");
   }
 
-  /** Nothing is mounted any more that {@link #holdFiles} has answered; idempotent. */
+  /** Releases files pinned by {@link #holdFiles}, once they are unmounted. Idempotent. */
   default void releaseFiles(String key) {}
 }

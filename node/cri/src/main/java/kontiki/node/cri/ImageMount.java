@@ -3,10 +3,10 @@ package kontiki.node.cri;
 import java.util.List;
 
 /**
- * A file system that shows an image's files, as the kernel's call {@code mount} has it.
+ * The arguments of a {@code mount} system call that exposes an image's files.
  *
- * @param type such as {@code overlay}, or {@code bind} for a directory
- * @param options in the words of fstab
+ * @param type the filesystem type, such as {@code overlay}, or {@code bind} for a directory
+ * @param options the mount options, as in fstab
  */
 public record ImageMount(String type, String source, List<String> options) {
   public ImageMount {

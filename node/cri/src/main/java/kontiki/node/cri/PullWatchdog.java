@@ -42,7 +42,7 @@ final class PullWatchdog {
   }
 
   /**
-   * The pull's result. Interrupting the thread cancels the pull.
+   * Waits for the pull and returns its result. Interrupting the thread cancels the pull.
    *
    * @throws StatusRuntimeException if it fails, stalls or is cancelled
    */
@@ -73,7 +73,10 @@ final class PullWatchdog {
     }
   }
 
-  /** Empty if unknown: the runtime is not containerd, or a layer was finished during the check. */
+  /**
+   * Returns empty if progress is unknown: the runtime is not containerd, or a layer completed
+   * during the check.
+   */
   private Optional<Progress> progress() {
     try {
       List<Ingest> downloads =

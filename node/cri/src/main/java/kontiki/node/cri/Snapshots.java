@@ -23,17 +23,17 @@ import kontiki.node.cri.pb.SnapshotsGrpc;
 import kontiki.node.cri.pb.ViewSnapshotRequest;
 
 /**
- * The files of images, from containerd's own service behind the socket of the Container Runtime
- * Interface. Other engines do not have it. Thread-safe.
+ * A client for containerd's snapshots service, which shares the CRI socket and gives access to
+ * image files. Other container runtimes do not have this service. Thread-safe.
  */
 final class Snapshots {
-  /** Where containerd keeps what belongs to the interface. */
+  /** The containerd namespace that the CRI plugin uses. */
   private static final String NAMESPACE = "k8s.io";
 
-  /** What has this label stays, and so does what it is made of. */
+  /** Protects a snapshot and its parents from garbage collection. */
   private static final String KEPT = "containerd.io/gc.root";
 
-  /** The folder of an image file system is named for what made it. */
+  /** An image filesystem's directory name is this prefix followed by the snapshotter's name. */
   private static final String FOLDER = "io.containerd.snapshotter.v1.";
 
   private static final Pattern TOP =
@@ -53,7 +53,9 @@ final class Snapshots {
     return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
-  /** What keeps the files of images, by the file systems that the engine names. */
+  /**
+   * Returns the snapshotter's name, derived from the image filesystems that the runtime reports.
+   */
   static String snapshotter(List<FilesystemUsage> disks) {
     return disks.stream()
         .map(disk -> Path.of(disk.getFsId().getMountpoint()).getFileName())
@@ -63,7 +65,7 @@ final class Snapshots {
         .orElseThrow(Snapshots::unknown);
   }
 
-  /** The name of an image's uppermost layer, from what containerd says of the image. */
+  /** Returns the chain ID of an image's top layer, from containerd's verbose image info. */
   static String top(String facts) {
     Matcher found = TOP.matcher(facts);
     if (!found.find()) {
@@ -74,10 +76,14 @@ final class Snapshots {
 
   private static CriException unknown() {
     return new CriException(
-        CriException.Reason.UNIMPLEMENTED, "the engine does not show the files of images");
+        CriException.Reason.UNIMPLEMENTED,
+        "the container runtime does not support mounting images");
   }
 
-  /** The mounts of a view of a layer and those below it, which is made unless it is there. */
+  /**
+   * Returns the mounts of a read-only view of a layer and its parents, creating the view if
+   * necessary.
+   */
   List<ImageMount> hold(String snapshotter, String key, String layer) {
     try {
       return mounts(now().mounts(request(snapshotter, key)));
@@ -97,7 +103,7 @@ final class Snapshots {
                     .build()));
   }
 
-  /** The size of each layer that is being unpacked, by the name of its snapshot. */
+  /** Returns the size of each layer that is being unpacked, by snapshot name. */
   Map<String, SnapshotUsage> unpacking(String snapshotter) {
     Map<String, SnapshotUsage> sizes = new HashMap<>();
     now()

@@ -13,15 +13,17 @@ import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
 
-/** Makes gRPC channels to unix sockets, all on one thread. Thread-safe. */
+/** Creates gRPC channels to Unix sockets. All channels share one event loop thread. Thread-safe. */
 public final class UnixSockets implements AutoCloseable {
-  /** The largest answer, a list of all containers of a full node, is far below. */
+  /** Far above the largest response, the container list of a full node. */
   static final int MAX_MESSAGE_BYTES = 16 << 20;
 
   private final EventLoopGroup loop;
 
   /**
-   * @param thread its name
+   * Creates the event loop.
+   *
+   * @param thread the name of its thread
    */
   public UnixSockets(String thread) {
     this.loop =
@@ -29,15 +31,15 @@ public final class UnixSockets implements AutoCloseable {
             1, new DefaultThreadFactory(thread, true), EpollIoHandler.newFactory());
   }
 
-  /** A channel to a socket file, which need not exist yet; the caller closes it. */
+  /** Returns a channel to a socket file, which need not exist yet. The caller must close it. */
   public ManagedChannel channel(Path socket) {
     return NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
         .channelType(EpollDomainSocketChannel.class, DomainSocketAddress.class)
         .eventLoopGroup(loop)
         .usePlaintext()
-        // Without it the authority is the socket's path, which engines reject.
+        // The default :authority header is the socket path, which runtimes reject.
         .overrideAuthority("localhost")
-        // A unix socket has no keep-alive: unset the option that gRPC sets on every channel.
+        // Unix sockets do not support keep-alive, so unset the option that gRPC sets by default.
         .withOption(ChannelOption.SO_KEEPALIVE, null)
         .maxInboundMessageSize(MAX_MESSAGE_BYTES)
         .build();

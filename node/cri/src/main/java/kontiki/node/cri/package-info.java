@@ -1,6 +1,6 @@
 /**
- * The Container Runtime Interface v1: the seam to a container engine, its client over a unix socket
- * and an engine in memory for tests and for nodes without containers.
+ * The Container Runtime Interface (CRI) v1: the interface to a container runtime, a client over a
+ * Unix socket, and an in-memory runtime for tests and simulated nodes.
  */
 @NullMarked
 package kontiki.node.cri;

@@ -30,20 +30,23 @@ import kontiki.node.cri.pb.PodSandboxState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a kubelet relies on, checked on the fake and on a real engine alike. */
+/**
+ * Contract tests for the runtime behavior that the kubelet relies on. They run against both the
+ * fake and a real runtime.
+ */
 public abstract class CriContract {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-  /** The engine under test. */
+  /** Returns the runtime under test. */
   protected abstract CriRuntime runtime();
 
-  /** An image that the engine has, with a shell. */
+  /** Returns an image that is present in the runtime and contains a shell. */
   protected abstract String image();
 
-  /** A directory that the engine may write logs to. */
+  /** Returns a directory that the runtime may write logs to. */
   protected abstract String logDirectory();
 
-  /** A cgroup path under which sandboxes may be made. */
+  /** Returns the cgroup under which sandboxes may be created. */
   protected abstract String cgroupParent();
 
   @AfterEach
@@ -239,7 +242,7 @@ public abstract class CriContract {
     return runtime().containerStatus(id).getState();
   }
 
-  /** A sandbox of pod {@code name} in namespace {@code contract}. */
+  /** Returns a sandbox for pod {@code name} in namespace {@code contract}. */
   protected PodSandboxConfig sandbox(String name, int attempt) {
     return PodSandboxConfig.newBuilder()
         .setMetadata(
@@ -259,7 +262,7 @@ public abstract class CriContract {
         .build();
   }
 
-  /** A container that runs a line of shell. */
+  /** Returns a container that runs a shell command. */
   protected ContainerConfig container(String name, String line) {
     return ContainerConfig.newBuilder()
         .setMetadata(ContainerMetadata.newBuilder().setName(name))
@@ -278,7 +281,7 @@ public abstract class CriContract {
     return NamespaceOption.newBuilder().setPid(NamespaceMode.CONTAINER).build();
   }
 
-  /** Waits until the condition holds; fails after the patience. */
+  /** Waits until the condition holds, and fails on timeout. */
   protected static void await(BooleanSupplier condition) {
     Instant deadline = Instant.now().plus(PATIENCE);
     CountDownLatch never = new CountDownLatch(1);

@@ -3,7 +3,10 @@ package kontiki.node.csi;
 import io.grpc.Status;
 import java.io.IOException;
 
-/** A call to a driver that did not succeed. The message is the driver's own, for people. */
+/**
+ * Thrown when a call to a CSI driver fails. The message comes from the driver and is for display
+ * only.
+ */
 public final class CsiException extends IOException {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +17,7 @@ public final class CsiException extends IOException {
     this.code = code;
   }
 
-  /** The driver does not have this volume. */
+  /** Returns whether the driver reported that the volume does not exist. */
   public boolean isNotFound() {
     return code == Status.Code.NOT_FOUND;
   }

@@ -12,25 +12,25 @@ import kontiki.node.csi.pb.NodeUnpublishVolumeRequest;
 import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
 
 /**
- * What gives volumes to the pods of a node, in the terms of the Container Storage Interface. Every
- * call blocks, and may be repeated: what is done already is left as it is. Thread-safe.
+ * The CSI Node service, which makes volumes available to the pods on a node. All calls block and
+ * are idempotent. Thread-safe.
  */
 public interface NodeService {
   NodeGetInfoResponse info() throws CsiException;
 
   Set<NodeServiceCapability.RPC.Type> capabilities() throws CsiException;
 
-  /** Makes a volume ready on the node, for all pods there. */
+  /** Stages a volume on the node, once for all its pods. */
   void stage(NodeStageVolumeRequest request) throws CsiException;
 
   void unstage(NodeUnstageVolumeRequest request) throws CsiException;
 
-  /** Shows a volume at the place of one pod. */
+  /** Mounts a volume at one pod's target path. */
   void publish(NodePublishVolumeRequest request) throws CsiException;
 
   void unpublish(NodeUnpublishVolumeRequest request) throws CsiException;
 
-  /** Lets the file system on a volume grow to the volume's size. */
+  /** Expands the volume's filesystem to the size of the volume. */
   void expand(NodeExpandVolumeRequest request) throws CsiException;
 
   NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) throws CsiException;

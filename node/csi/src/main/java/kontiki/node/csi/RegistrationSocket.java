@@ -9,7 +9,7 @@ import kontiki.node.csi.pb.PluginInfo;
 import kontiki.node.csi.pb.RegistrationGrpc;
 import kontiki.node.csi.pb.RegistrationStatus;
 
-/** A socket at which a driver presents itself. */
+/** A client for the kubelet plugin registration service on a CSI driver's registration socket. */
 public final class RegistrationSocket implements AutoCloseable {
   private static final int SECONDS = 10;
 
@@ -28,9 +28,9 @@ public final class RegistrationSocket implements AutoCloseable {
   }
 
   /**
-   * Tells it what came of it.
+   * Reports the registration result to the plugin.
    *
-   * @param error why it is not registered; empty when it is
+   * @param error why registration failed, or empty on success
    */
   public void answer(String error) throws CsiException {
     RegistrationStatus status =

@@ -4,13 +4,13 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.util.function.Supplier;
 
-/** Calls over one connection, whose failures are those of drivers. */
+/** Invokes gRPC calls on a channel and translates their failures to {@link CsiException}. */
 record SocketCall(ManagedChannel channel) {
   <T> T of(Supplier<T> call) throws CsiException {
     try {
       return call.get();
     } catch (StatusRuntimeException failure) {
-      // The next call tries to connect at once instead of after a growing pause.
+      // Make the next call reconnect immediately instead of backing off.
       channel.resetConnectBackoff();
       String text = failure.getStatus().getDescription();
       String code = failure.getStatus().getCode().toString();

@@ -21,14 +21,14 @@ import kontiki.node.csi.pb.NodeUnpublishVolumeRequest;
 import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
 
 /**
- * A driver behind its socket; the connection comes back by itself after the driver was restarted.
- * Every call has a deadline.
+ * A client for a CSI driver's Node service over a Unix socket. It reconnects automatically after
+ * the driver restarts. Every call has a deadline.
  */
 public final class SocketDriver implements NodeService, AutoCloseable {
-  /** Questions. */
+  /** The timeout for read-only calls. */
   static final int QUERY_SECONDS = 10;
 
-  /** Changes, as long as Kubernetes gives drivers. */
+  /** The timeout for mutating calls, the same as in Kubernetes. */
   static final int CHANGE_SECONDS = 120;
 
   private final ManagedChannel channel;
@@ -37,7 +37,7 @@ public final class SocketDriver implements NodeService, AutoCloseable {
     this.channel = channel;
   }
 
-  /** The connection is made with the first call. */
+  /** Opens a client, which connects on the first call. */
   public static SocketDriver open(UnixSockets sockets, Path socket) {
     return new SocketDriver(sockets.channel(socket));
   }
@@ -95,9 +95,7 @@ public final class SocketDriver implements NodeService, AutoCloseable {
                 NodeGrpc.newBlockingStub(channel).withDeadlineAfter(seconds, TimeUnit.SECONDS)));
   }
 
-  /**
-   * Calls under way still get their answer: a driver that presents itself anew goes on with them.
-   */
+  /** Lets in-flight calls finish, because a driver that registers again keeps processing them. */
   @Override
   public void close() {
     channel.shutdown();

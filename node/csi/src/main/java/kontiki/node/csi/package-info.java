@@ -1,4 +1,6 @@
-/** The Container Storage Interface and the registration of its drivers, over unix sockets. */
+/**
+ * Clients for the Container Storage Interface (CSI) and for driver registration, over Unix sockets.
+ */
 @NullMarked
 package kontiki.node.csi;
 

@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /**
- * A client of a cluster's API servers. Thread-safe. Answers are read whole up to {@link
- * #MAX_ANSWER_BYTES}; a request that was refused for overload (429, or 503 with Retry-After) is
- * sent again up to {@link #MAX_TRIES} times, a read also when the connection broke, but not when no
- * answer came in time. {@link #close} cancels what is under way.
+ * A client for a cluster's API servers. Responses are read into memory, up to {@link
+ * #MAX_ANSWER_BYTES}. A request that is rejected because of overload (429, or 503 with Retry-After)
+ * is tried up to {@link #MAX_TRIES} times. A read is also retried after a broken connection, but
+ * not after a timeout. {@link #close} cancels in-flight requests. Thread-safe.
  */
 public final class ApiClient implements AutoCloseable {
-  /** The largest answer read into memory. */
+  /** The maximum size of a response that is read into memory. */
   public static final int MAX_ANSWER_BYTES = 512 << 20;
 
-  /** How often one request is sent before its refusal is reported. */
+  /** The maximum number of attempts per request. */
   public static final int MAX_TRIES = 4;
 
-  /** After so long without a ready server a client goes on, and is refused where it must be. */
+  /** How long to wait for a ready server before continuing anyway. */
   private static final Duration SERVER_PATIENCE = Duration.ofSeconds(30);
 
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
@@ -34,7 +34,7 @@ public final class ApiClient implements AutoCloseable {
   private final ApiTransport transport;
   private final RateLimiter limiter;
 
-  /** A client over a given transport with the default rate limit. */
+  /** Creates a client without a rate limit over the given transport. */
   public ApiClient(ApiTransport transport) {
     this(transport, RateLimiter.unlimited());
   }
@@ -45,32 +45,32 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /**
-   * A client of the current context's cluster.
+   * Creates a client for the cluster of the current context.
    *
-   * @throws IllegalArgumentException when the configuration is incomplete
+   * @throws IllegalArgumentException if the kubeconfig is incomplete
    */
   public static ApiClient connect(KubeConfig config) {
     return connect(config, "kontiki");
   }
 
   /**
-   * The same, of a component.
+   * Creates a client that identifies itself as a component.
    *
-   * @param component as Kubernetes names it: {@code kube-scheduler}
+   * @param component the Kubernetes component name, such as {@code kube-scheduler}
    */
   public static ApiClient connect(KubeConfig config, String component) {
     return new ApiClient(transport(config, component), RateLimiter.of(200, 400, 10_000));
   }
 
   /**
-   * The same without a rate limit, for those whose work grows with the cluster: the server's
-   * priority and fairness says who waits.
+   * Creates a client without a rate limit, for components whose load grows with the cluster. It
+   * relies on the server's API Priority and Fairness instead.
    */
   public static ApiClient unlimited(KubeConfig config, String component) {
     return new ApiClient(transport(config, component));
   }
 
-  /** To the one server of a kubeconfig, or to all that it names. */
+  /** Returns a transport to the kubeconfig's server, with failover if it lists several. */
   private static ApiTransport transport(KubeConfig config, String component) {
     HttpTransport transport = HttpTransport.of(config.connection(), component);
     KnownServers servers = config.servers();
@@ -83,25 +83,25 @@ public final class ApiClient implements AutoCloseable {
     return transport.server();
   }
 
-  /** The operations on a typed kind, in all namespaces. */
+  /** Returns a client for a typed resource, across all namespaces. */
   public <T extends HasMetadata> Resource<T> resource(Class<T> type) {
     return new Resource<>(this, ResourceRef.of(type), type, null, false);
   }
 
-  /** The operations on a kind known only by name, read as the given type. */
+  /** Returns a client for the given resource that decodes objects as the given type. */
   public <T extends HasMetadata> Resource<T> resource(ResourceRef ref, Class<T> type) {
     return new Resource<>(this, ref, type, null, false);
   }
 
-  /** The body of a GET of any path, such as {@code /version}. */
+  /** Sends a GET request for any path, such as {@code /version}, and returns the body. */
   public byte[] get(String path) {
     return request("GET", path, null, null);
   }
 
   /**
-   * Waits until the server is ready, for those who start at the same time: whoever asks sooner is
-   * refused, and would then wait longer than need be. Returns after 30 s in any case: callers must
-   * go on retrying, and serve their liveness endpoint before they call this.
+   * Waits until the server is ready. This is for components that start together with the server,
+   * whose early requests would fail and cause needless backoff. Returns after 30 s regardless, so
+   * callers must still retry, and must serve their liveness endpoint before calling this.
    */
   public void awaitServer() throws InterruptedException {
     long deadline = System.nanoTime() + SERVER_PATIENCE.toNanos();
@@ -119,10 +119,10 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /**
-   * Sends a request as it is, with the client's rate limit but without a second try, and gives the
-   * answer whatever its status; the caller closes it.
+   * Sends a request, subject to the rate limit but without retries, and returns the response
+   * regardless of its status. The caller must close it.
    *
-   * @throws ApiException with reason Unreachable when no answer came
+   * @throws ApiException with reason Unreachable if there was no response
    */
   public ApiTransport.Answer raw(ApiRequest request) {
     try {
@@ -148,7 +148,7 @@ public final class ApiClient implements AutoCloseable {
       return Json.mapper().readValue(json, 0, WithoutOwners.cut(json), type);
     } catch (JacksonException e) {
       throw new ApiException(
-          0, "MalformedAnswer", "the answer is no " + type.getSimpleName(), null, e);
+          0, "MalformedAnswer", "cannot decode the response as " + type.getSimpleName(), null, e);
     }
   }
 
@@ -156,7 +156,7 @@ public final class ApiClient implements AutoCloseable {
     return send(request(method, path, contentType, body, ApiRequest.DEFAULT_TIMEOUT));
   }
 
-  /** For who tries again in his own time: a request that is sent once, whatever becomes of it. */
+  /** Sends a request exactly once, for callers that handle retries themselves. */
   byte[] once(
       String method,
       String path,
@@ -186,15 +186,18 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /**
-   * Sends a request, again where that is allowed, and gives the body of a good answer.
+   * Sends a request, with retries where they are safe, and returns the body of the successful
+   * response.
    *
-   * @throws ApiException when the server refuses, or cannot be reached
+   * @throws ApiException if the server rejects the request or is unreachable
    */
   public byte[] send(ApiRequest request) {
     return send(request, this::readAll);
   }
 
-  /** A GET whose body is read as it arrives. The reader may be called again after a failure. */
+  /**
+   * Sends a GET request and streams the body to the reader, which may be called again on a retry.
+   */
   <T> T get(String path, Function<InputStream, T> reader) {
     return send(
         request("GET", path, null, null, ApiRequest.DEFAULT_TIMEOUT),
@@ -227,7 +230,7 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /** Opens a streamed answer, or throws the refusal. */
+  /** Opens a streaming response, or throws if it has an error status. */
   ApiTransport.Answer open(ApiRequest request) {
     ApiTransport.Answer answer = raw(request);
     if (answer.status() < 300) {
@@ -242,7 +245,7 @@ public final class ApiClient implements AutoCloseable {
     try {
       byte[] bytes = answer.body().readNBytes(MAX_ANSWER_BYTES);
       if (bytes.length == MAX_ANSWER_BYTES) {
-        throw new IOException("the answer is larger than " + MAX_ANSWER_BYTES + " bytes");
+        throw new IOException("the response is larger than " + MAX_ANSWER_BYTES + " bytes");
       }
       return bytes;
     } catch (IOException e) {
@@ -274,7 +277,7 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /** The exception for an answer with an error status, from its Status object if it has one. */
+  /** Returns the exception for an error response, using its Status object if it has one. */
   public static ApiException refusal(int code, byte[] body) {
     if (body.length > 0 && body[0] == '{') {
       try {
@@ -286,7 +289,8 @@ public final class ApiClient implements AutoCloseable {
           return ApiException.of(status);
         }
       } catch (JacksonException e) {
-        return new ApiException(code, "Unknown", "HTTP " + code + " with a broken Status", null, e);
+        return new ApiException(
+            code, "Unknown", "HTTP " + code + " with a malformed Status", null, e);
       }
     }
     String text = new String(body, 0, Math.min(body.length, 512), StandardCharsets.UTF_8).strip();

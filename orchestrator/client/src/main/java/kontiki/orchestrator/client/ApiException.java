@@ -4,12 +4,12 @@ import io.fabric8.kubernetes.api.model.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API server refused a request, or could not be reached. Carries the status code, the machine
- * readable reason of the Kubernetes {@code Status} object and its message; decide by {@link
- * #code()} and {@link #reason()}, never by the message.
+ * Thrown when the API server rejects a request or is unreachable. Carries the HTTP status code, and
+ * the reason and message of the Kubernetes {@code Status} object. Branch on {@link #code()} and
+ * {@link #reason()}, never on the message.
  */
 public final class ApiException extends RuntimeException {
-  /** The reason of a request that got no answer; its {@link #code()} is 0. */
+  /** The reason for a request that got no response. Its {@link #code()} is 0. */
   public static final String UNREACHABLE = "Unreachable";
 
   private static final long serialVersionUID = 1L;
@@ -18,7 +18,7 @@ public final class ApiException extends RuntimeException {
   private final String reason;
   private final transient @Nullable Status status;
 
-  /** Makes the exception of an answer with this HTTP status code. */
+  /** Creates an exception for a response with this HTTP status code. */
   public ApiException(int code, String reason, String message) {
     this(code, reason, message, null, null);
   }
@@ -45,22 +45,22 @@ public final class ApiException extends RuntimeException {
     return new ApiException(
         code == null ? 500 : code,
         reason == null ? "Unknown" : reason,
-        message == null ? "the API server gave no message" : message,
+        message == null ? "the API server returned no error message" : message,
         status,
         null);
   }
 
-  /** The HTTP status code, 0 where no answer came. */
+  /** Returns the HTTP status code, or 0 if there was no response. */
   public int code() {
     return code;
   }
 
-  /** The reason, as in {@code metav1.StatusReason}: NotFound, AlreadyExists, Conflict ... */
+  /** Returns the {@code metav1.StatusReason}, such as NotFound, AlreadyExists or Conflict. */
   public String reason() {
     return reason;
   }
 
-  /** The whole Status object, where the server sent one. */
+  /** Returns the Status object, or null if the server did not send one. */
   public @Nullable Status status() {
     return status;
   }
@@ -69,7 +69,10 @@ public final class ApiException extends RuntimeException {
     return code == 404;
   }
 
-  /** The resource version or a precondition did not match; read again and decide again. */
+  /**
+   * Returns whether the resource version or a precondition did not match. Read the object again
+   * before retrying.
+   */
   public boolean isConflict() {
     return code == 409 && !isAlreadyExists();
   }
@@ -78,7 +81,7 @@ public final class ApiException extends RuntimeException {
     return code == 409 && reason.equals("AlreadyExists");
   }
 
-  /** A resource version or continue token is too old (410). */
+  /** Returns whether a resource version or continue token has expired (410). */
   public boolean isGone() {
     return code == 410;
   }
@@ -87,7 +90,9 @@ public final class ApiException extends RuntimeException {
     return code == 403;
   }
 
-  /** The namespace of a create is being deleted: no retry helps. */
+  /**
+   * Returns whether a create failed because the namespace is terminating. Retrying does not help.
+   */
   public boolean isNamespaceTerminating() {
     return code == 403 && hasCause("NamespaceTerminating");
   }
@@ -99,7 +104,10 @@ public final class ApiException extends RuntimeException {
     return status.getDetails().getCauses().stream().anyMatch(c -> wanted.equals(c.getReason()));
   }
 
-  /** No answer, overload or a passing failure: the same request may succeed later. */
+  /**
+   * Returns whether the request may succeed later: there was no response, or the server was
+   * overloaded or had a transient failure.
+   */
   public boolean isRetriable() {
     return code == 0 || code == 429 || code == 500 || code == 502 || code == 503 || code == 504;
   }

@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP request to the API server.
+ * An HTTP request to the API server.
  *
  * @param method GET, POST, PUT, PATCH or DELETE
- * @param path path and query, already escaped, starting with a slash
- * @param headers further headers, such as Accept and Content-Type
- * @param body the body; null for none
- * @param timeout the longest wait for the answer's head; a stream's body may take longer
+ * @param path the escaped path and query, starting with a slash
+ * @param headers additional headers, such as Accept and Content-Type
+ * @param body the body, or null for none
+ * @param timeout how long to wait for the response headers; a streamed body may take longer
  */
 public record ApiRequest(
     String method,
@@ -20,22 +20,22 @@ public record ApiRequest(
     Map<String, String> headers,
     byte @Nullable [] body,
     Duration timeout) {
-  /** How long a request without another wish waits for an answer's head. */
+  /** The default time to wait for the response headers. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
   public ApiRequest {
     headers = Map.copyOf(headers);
     if (!path.startsWith("/")) {
-      throw new IllegalArgumentException("a request path starts with a slash: " + path);
+      throw new IllegalArgumentException("a request path must start with a slash: " + path);
     }
   }
 
-  /** A read that wants JSON. */
+  /** Returns a GET request that accepts JSON. */
   public static ApiRequest get(String path) {
     return new ApiRequest("GET", path, Map.of("Accept", "application/json"), null, DEFAULT_TIMEOUT);
   }
 
-  /** A write with a body of the given content type that wants JSON back. */
+  /** Returns a request that has a body of the given content type and accepts JSON. */
   public static ApiRequest of(String method, String path, String contentType, byte[] body) {
     return new ApiRequest(
         method,
@@ -45,7 +45,7 @@ public record ApiRequest(
         DEFAULT_TIMEOUT);
   }
 
-  /** The same request with one more header; an older value of that name is replaced. */
+  /** Returns a copy with the header set, replacing any existing value. */
   public ApiRequest withHeader(String name, String value) {
     Map<String, String> more = new LinkedHashMap<>(headers);
     more.put(name, value);

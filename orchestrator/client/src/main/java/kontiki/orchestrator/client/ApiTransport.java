@@ -5,26 +5,26 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries requests to one API server: over mutual TLS in production, to a server in memory in
- * simulations. Implementations may be used by many threads.
+ * Sends requests to an API server: over mutual TLS in production, or to an in-memory server in
+ * simulations. Implementations are thread-safe.
  */
 public interface ApiTransport extends AutoCloseable {
   /**
-   * Sends a request and waits for the head of its answer.
+   * Sends a request and waits for the response headers.
    *
-   * @throws IOException when no answer came
-   * @throws InterruptedException when the waiting thread was interrupted; the request is cancelled
+   * @throws IOException if there was no response
+   * @throws InterruptedException if the thread was interrupted; the request is cancelled
    */
   Answer send(ApiRequest request) throws IOException, InterruptedException;
 
-  /** The server's address for messages. */
+  /** Returns the server's address, for use in messages. */
   String server();
 
-  /** Ends all requests that are under way. */
+  /** Cancels all in-flight requests. */
   @Override
   void close();
 
-  /** The answer; whoever gets it closes it, which also cancels a stream. */
+  /** An HTTP response. The caller must close it, which also cancels a stream. */
   interface Answer extends AutoCloseable {
     int status();
 

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Waits that double from {@code first} to {@code most}, each shortened by a random part of up to
- * one half so that many clients do not come back together. Not thread-safe.
+ * Exponential backoff between an initial and a maximum delay. Each delay is shortened by a random
+ * jitter of up to half, so that clients do not retry in lockstep. Not thread-safe.
  */
 public final class Backoff {
   private static final int MAX_DOUBLINGS = 20;
@@ -21,7 +21,7 @@ public final class Backoff {
     this.random = random;
   }
 
-  /** The next wait; the one after it is twice as long. */
+  /** Returns the next delay, and doubles the following one. */
   public Duration next() {
     long nanos = first.toNanos() << Math.min(failures, MAX_DOUBLINGS);
     nanos = Math.min(nanos, most.toNanos());
@@ -29,7 +29,7 @@ public final class Backoff {
     return Duration.ofNanos(nanos / 2 + (long) (random.nextDouble() * (nanos - nanos / 2)));
   }
 
-  /** Starts from the first wait again. */
+  /** Resets the backoff to its initial delay. */
   public void reset() {
     failures = 0;
   }

@@ -8,14 +8,14 @@ import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one context of a kubeconfig reaches its cluster, and as whom.
+ * The server address and credentials of one kubeconfig context.
  *
- * @param server https address of the API server, with no trailing slash
- * @param authority the certificates that sign the server's
- * @param certificate the client's certificate; null with token authentication
+ * @param server the HTTPS URL of the API server, without a trailing slash
+ * @param authority the CA certificates that verify the server
+ * @param certificate the client certificate; null with token authentication
  * @param key the client's private key; null with token authentication
- * @param token a bearer token; null for none
- * @param tokenFile a file that holds the token and may be replaced; wins over token
+ * @param token a bearer token, or null
+ * @param tokenFile a file with the token, which may be rotated; takes precedence over token
  * @param namespace the context's default namespace
  */
 public record Connection(
@@ -28,10 +28,11 @@ public record Connection(
     String namespace) {
 
   /**
-   * What the client shows and trusts; certificates in files are followed as they change.
+   * Returns the client's TLS credentials and trusted CAs. Certificate files are reloaded when they
+   * change.
    *
-   * @throws IOException when a file cannot be read
-   * @throws kontiki.pki.ca.PkiException when one holds something else
+   * @throws IOException if a file cannot be read
+   * @throws kontiki.pki.ca.PkiException if a file has invalid contents
    */
   public TlsIdentity identity() throws IOException {
     if (authority instanceof PemSource.File trust) {
@@ -48,16 +49,16 @@ public record Connection(
         authority.pem());
   }
 
-  /** The same towards another server of the cluster. */
+  /** Returns a copy for another API server of the same cluster. */
   Connection towards(URI other) {
     return new Connection(other, authority, certificate, key, token, tokenFile, namespace);
   }
 
-  /** The token to send now, null for none. */
+  /** Returns the current bearer token, or null if there is none. */
   public @Nullable String bearer() throws IOException {
     String bearer = tokenFile == null ? token : TextFiles.read(tokenFile).strip();
     if (bearer != null && bearer.chars().anyMatch(c -> c < ' ' || c > '~')) {
-      // The HTTP client would refuse it too, with the token in its message.
+      // The HTTP client would reject it too, but would leak the token in its error message.
       throw new IOException(
           "the bearer token has a line break or another character that is not printable ASCII");
     }

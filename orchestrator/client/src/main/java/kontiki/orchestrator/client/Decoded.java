@@ -7,7 +7,10 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectReader;
 
-/** The result of decoding one object by itself, so that it cannot fail a whole list or watch. */
+/**
+ * The result of decoding a single object, so that one bad object does not fail a whole list or
+ * watch.
+ */
 sealed interface Decoded<T> {
   record Readable<T>(T object) implements Decoded<T> {}
 
@@ -22,9 +25,10 @@ sealed interface Decoded<T> {
   }
 
   /**
-   * Parses a response with the API server's own parser, which accepts whatever the server stores.
+   * Parses a response with the API server's own parser, which accepts anything that the server
+   * stores.
    *
-   * @throws ApiException when the response is not JSON
+   * @throws ApiException if the response is not JSON
    */
   static JsonObject tree(byte[] json, int length) {
     try {

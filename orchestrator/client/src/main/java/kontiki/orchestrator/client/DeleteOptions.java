@@ -5,10 +5,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to delete; null leaves a field to the server's default.
+ * The options of a delete request. A null field uses the server's default.
  *
- * @param uid precondition: the object still has this uid
- * @param resourceVersion precondition: the object still has this version
+ * @param uid a precondition on the object's UID
+ * @param resourceVersion a precondition on the object's resource version
  * @param propagation Background, Foreground or Orphan
  */
 public record DeleteOptions(
@@ -18,7 +18,7 @@ public record DeleteOptions(
     @Nullable String propagation) {
   public static final DeleteOptions DEFAULT = new DeleteOptions(null, null, null, null);
 
-  /** At once, without waiting for the node to confirm. */
+  /** Returns options that delete immediately, without waiting for the kubelet to confirm. */
   public static DeleteOptions force(@Nullable String uid) {
     return new DeleteOptions(0L, uid, null, null);
   }

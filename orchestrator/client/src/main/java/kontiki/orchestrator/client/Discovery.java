@@ -8,8 +8,8 @@ import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What kinds a server serves, from its aggregated discovery documents, or from the older ones where
- * it has only those.
+ * Lists the resources that a server serves, using aggregated discovery and falling back to legacy
+ * discovery.
  */
 public final class Discovery {
   private static final String AGGREGATED =
@@ -20,9 +20,9 @@ public final class Discovery {
   private Discovery() {}
 
   /**
-   * One served resource.
+   * A served API resource.
    *
-   * @param preferred whether its version is the group's preferred one
+   * @param preferred whether its version is the group's preferred version
    */
   public record Served(
       ResourceRef ref,
@@ -39,9 +39,9 @@ public final class Discovery {
   }
 
   /**
-   * Every resource of every version, core group first; no subresources.
+   * Returns every resource in every version, core group first, without subresources.
    *
-   * @throws ApiException when the server cannot be asked
+   * @throws ApiException if a discovery request fails
    */
   public static List<Served> all(ApiClient client) {
     List<Served> out = new ArrayList<>();

@@ -6,7 +6,10 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Durations as Go writes them: {@code 500ms}, {@code 15s}, {@code 5m0s}, {@code 1h30m}. */
+/**
+ * Parses Go-style duration flags, such as {@code 500ms}, {@code 15s}, {@code 5m0s} and {@code
+ * 1h30m}.
+ */
 public final class DurationFlag implements ITypeConverter<Duration> {
   private static final Pattern PART = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
 
@@ -14,7 +17,7 @@ public final class DurationFlag implements ITypeConverter<Duration> {
   public Duration convert(String text) {
     if (!text.matches("(" + PART.pattern() + ")+")) {
       throw new TypeConversionException(
-          "'" + text + "' is no duration; write for example 500ms, 15s or 1h30m");
+          "'" + text + "' is not a valid duration; use for example 500ms, 15s or 1h30m");
     }
     Duration sum = Duration.ZERO;
     Matcher parts = PART.matcher(text);

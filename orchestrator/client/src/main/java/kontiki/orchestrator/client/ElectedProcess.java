@@ -15,20 +15,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs control loops in a process of which one leads: views are filled first, the lease is taken
- * next, then the loops start. When the lease is lost the process ends with an error, because its
- * loops may no longer act; a shutdown gives the lease back so that the next process leads at once.
+ * Runs control loops under leader election: it syncs the informer caches, acquires the lease, and
+ * then starts the loops. If the lease is lost, the process exits with an error, because its loops
+ * must no longer act. On shutdown it releases the lease, so that another process can take over
+ * immediately.
  */
 public final class ElectedProcess {
   private static final Duration REPORT = Duration.ofSeconds(10);
   private static final Logger LOG = LoggerFactory.getLogger(ElectedProcess.class);
 
   /**
-   * How this process takes part.
+   * The leader election settings.
    *
-   * @param elect false to lead without a lease, where it is the only one
+   * @param elect false to run without a lease, if this is the only instance
    * @param lease the name of the Lease in {@code namespace}
-   * @param identity the holder's name; empty for one that no other process has
+   * @param identity the holder identity, or empty to generate a unique one
    */
   public record Settings(
       boolean elect,
@@ -37,7 +38,10 @@ public final class ElectedProcess {
       Optional<String> identity,
       LeaderElector.Timing timing) {}
 
-  /** What leads: its views are started and filled before {@link #start}. */
+  /**
+   * The control loops that run on the leader. Their informers are started and synced before {@link
+   * #start}.
+   */
   public interface Loops {
     InformerSet views();
 
@@ -45,7 +49,7 @@ public final class ElectedProcess {
 
     void stop();
 
-    /** Why one of the loops will not go on by itself; empty if all are well. Never waits. */
+    /** Returns why one of the loops is stuck, or empty if all are healthy. Never blocks. */
     Optional<String> stuck();
   }
 
@@ -62,7 +66,7 @@ public final class ElectedProcess {
     this.loops = loops;
   }
 
-  /** How this process is; one that stands by for the lease is well. */
+  /** Returns the health checks of this process. A standby that waits for the lease is healthy. */
   public Health health() {
     return new Health()
         .live("leaderElection", () -> Optional.ofNullable(elector).flatMap(LeaderElector::problem))
@@ -78,9 +82,9 @@ public final class ElectedProcess {
   }
 
   /**
-   * Runs until the process is told to end.
+   * Runs until the process is shut down.
    *
-   * @throws IllegalStateException when the lease was lost
+   * @throws IllegalStateException if the lease was lost
    */
   public void run() throws InterruptedException {
     Thread hook = Thread.ofPlatform().name("shutdown").unstarted(this::stop);
@@ -100,7 +104,7 @@ public final class ElectedProcess {
     }
     if (lost) {
       throw new IllegalStateException(
-          "the lease " + settings.namespace() + "/" + settings.lease() + " was lost; ending");
+          "the lease " + settings.namespace() + "/" + settings.lease() + " was lost; exiting");
     }
   }
 

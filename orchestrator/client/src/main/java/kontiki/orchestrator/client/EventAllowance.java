@@ -6,9 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * How many events a component writes about one object: {@link #AT_ONCE}, and one more every {@link
- * #INTERVAL}, as client-go has it. A set of ten thousand pods would have as many events otherwise.
- * For one thread.
+ * Rate-limits a component's events per object, as client-go does: a burst of {@link #AT_ONCE}, then
+ * one every {@link #INTERVAL}. Otherwise a ReplicaSet with ten thousand pods would get as many
+ * events. Not thread-safe.
  */
 final class EventAllowance {
   static final int AT_ONCE = 25;
@@ -16,7 +16,7 @@ final class EventAllowance {
 
   private static final Duration FULL = INTERVAL.multipliedBy(AT_ONCE);
 
-  /** By object, how far its events have used up the time: at most until now. */
+  /** For each object, the time up to which its tokens are consumed. Never later than now. */
   private final Map<String, Instant> used =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -27,7 +27,9 @@ final class EventAllowance {
         }
       };
 
-  /** Whether one more event about the object may be written now; it counts if so. */
+  /**
+   * Returns whether another event for the object may be written now, and consumes a token if so.
+   */
   boolean take(String object, Instant now) {
     Instant unused = now.minus(FULL);
     Instant before = used.getOrDefault(object, unused);

@@ -17,15 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes Event objects, as {@code kubectl describe} shows them, without holding up its callers:
- * they are queued (at most {@link #MAX_PENDING}, more are dropped and counted in the log) and
- * written by one virtual thread. An event that was written before only has its count raised. Of
- * very many about one object most are left out ({@link EventAllowance}). Thread-safe.
+ * Writes Event objects, as shown by {@code kubectl describe}, without blocking the caller. Events
+ * are queued and written by one virtual thread; beyond {@link #MAX_PENDING} they are dropped, and
+ * the total is logged. A repeated event only increments the count of the existing one. Events are
+ * rate-limited per object ({@link EventAllowance}). Thread-safe.
  */
 public final class EventRecorder implements Events, AutoCloseable {
   public static final int MAX_PENDING = 1000;
 
-  /** How many different events are remembered for counting. */
+  /** The maximum number of distinct events cached for deduplication. */
   public static final int MAX_REMEMBERED = 4096;
 
   private static final int MAX_MESSAGE = 1024;
@@ -60,8 +60,8 @@ public final class EventRecorder implements Events, AutoCloseable {
   /**
    * Starts a recorder.
    *
-   * @param component who reports, such as {@code replicaset-controller}
-   * @param host the node that the component runs on; null where that means nothing
+   * @param component the reporting component, such as {@code replicaset-controller}
+   * @param host the node that the component runs on, or null if not applicable
    */
   public EventRecorder(
       ApiClient client, String component, @Nullable String host, InstantSource clock) {
@@ -82,11 +82,11 @@ public final class EventRecorder implements Events, AutoCloseable {
     record(reference(about, null), "Warning", reason, message);
   }
 
-  /** An event of a given type about a part of an object or one that is known by name only. */
+  /** Records an event of the given type for an object reference, which may include a field path. */
   public void record(ObjectReference about, String type, String reason, String message) {
     String text = message.length() > MAX_MESSAGE ? message.substring(0, MAX_MESSAGE) : message;
     Instant now = clock.instant();
-    // Before the queue, so that a flood about one object cannot displace the events of others.
+    // Filter before queueing, so that a flood for one object cannot crowd out other events.
     synchronized (allowance) {
       if (!allowance.take(key(about), now)) {
         return;
@@ -100,7 +100,10 @@ public final class EventRecorder implements Events, AutoCloseable {
     }
   }
 
-  /** Points at an object, or with a field path such as {@code spec.containers{web}} into it. */
+  /**
+   * Returns a reference to an object, or to a part of it with a field path such as {@code
+   * spec.containers{web}}.
+   */
   public static ObjectReference reference(HasMetadata about, @Nullable String fieldPath) {
     return new ObjectReferenceBuilder()
         .withApiVersion(about.getApiVersion())

@@ -2,11 +2,11 @@ package kontiki.orchestrator.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 
-/** Takes events about objects, as {@code kubectl describe} shows them. Returns at once. */
+/** Records events for objects, as shown by {@code kubectl describe}. Never blocks. */
 public interface Events {
-  /** Something as it should be. */
+  /** Records an event of type Normal. */
   void normal(HasMetadata about, String reason, String message);
 
-  /** Something that needs somebody's attention. */
+  /** Records an event of type Warning, for something that needs attention. */
   void warning(HasMetadata about, String reason, String message);
 }

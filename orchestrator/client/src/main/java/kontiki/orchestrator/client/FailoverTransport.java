@@ -13,18 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests to one of several API servers: the first of the list that is ready. What could not be
- * sent to it goes to the next one at once; any other failure is the caller's, who may ask again.
- * Streams of a server that has died end, also where its machine is gone without a word, so that who
- * watches begins anew elsewhere. Thread-safe.
+ * Sends requests to the first ready API server in a list. A request that could not be sent goes to
+ * the next server immediately; any other failure is thrown to the caller, which may retry. Streams
+ * to a failed server are closed, even if its host vanished without closing the connection, so that
+ * watches restart on another server. Thread-safe.
  */
 final class FailoverTransport implements ApiTransport {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverTransport.class);
 
-  /** How often the servers are looked at. */
+  /** How often the servers are probed. */
   static final Duration LOOK = Duration.ofSeconds(5);
 
-  /** A server that is busy for a moment keeps its clients. */
+  /** More than one failed probe is needed, so that a briefly busy server keeps its clients. */
   private static final int MISSES = 2;
 
   private static final ApiRequest READY =
@@ -38,8 +38,8 @@ final class FailoverTransport implements ApiTransport {
   private int misses;
 
   /**
-   * @param known never empty; asked again and again
-   * @param opener makes the way to one of them
+   * @param known supplies the servers, never an empty list; called repeatedly
+   * @param opener creates the transport for a server
    */
   FailoverTransport(Supplier<List<URI>> known, Function<URI, ApiTransport> opener) {
     this.known = known;
@@ -47,7 +47,7 @@ final class FailoverTransport implements ApiTransport {
     this.current = known.get().getFirst();
   }
 
-  /** Looks at the servers from now on, until it is closed. */
+  /** Starts probing the servers until this transport is closed. */
   FailoverTransport start() {
     looking.start();
     return this;
@@ -98,7 +98,7 @@ final class FailoverTransport implements ApiTransport {
     throw failure;
   }
 
-  /** Goes to another server, and ends what still hangs at the one that is dead. */
+  /** Switches to another server and cancels the requests still pending on the failed one. */
   private void leave(URI dead, URI next) {
     ApiTransport left;
     synchronized (this) {
@@ -125,7 +125,7 @@ final class FailoverTransport implements ApiTransport {
     }
   }
 
-  /** Chooses the first server that is ready. For one thread. */
+  /** Selects the first ready server. Must be called by one thread only. */
   void look() throws InterruptedException {
     List<URI> servers = known.get();
     URI present = current();
@@ -153,7 +153,9 @@ final class FailoverTransport implements ApiTransport {
     }
   }
 
-  /** To a server that is asked rather; streams of the other one go on until they end. */
+  /**
+   * Switches to a more preferred server. Streams to the previous one stay open until they finish.
+   */
   private synchronized void comeBack(URI server) {
     LOG.info("event=server-changed from={} to={}", current, server);
     current = server;

@@ -3,8 +3,8 @@ package kontiki.orchestrator.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a piece of work has last got an answer of the API server, on its own thread or on one that
- * it has started: that tells work which takes long from work which hangs. Any thread may look.
+ * Tracks when a task last got a response from the API server, on its own thread or on one that it
+ * started. This distinguishes slow work from hung work. May be read from any thread.
  */
 final class Headway implements AutoCloseable {
   private static final InheritableThreadLocal<@Nullable Headway> CURRENT =
@@ -14,14 +14,14 @@ final class Headway implements AutoCloseable {
 
   private Headway() {}
 
-  /** Of what this thread does from now on, until it closes it. */
+  /** Starts tracking the current thread until the tracker is closed. */
   static Headway begin() {
     Headway headway = new Headway();
     CURRENT.set(headway);
     return headway;
   }
 
-  /** Says that this thread has got an answer. */
+  /** Records that the current thread got a response. */
   static void answered() {
     Headway headway = CURRENT.get();
     if (headway != null) {
@@ -29,7 +29,9 @@ final class Headway implements AutoCloseable {
     }
   }
 
-  /** By {@link System#nanoTime}; the begin, where there was no answer. */
+  /**
+   * Returns the {@link System#nanoTime} of the last response, or of the start if there was none.
+   */
   long lastNanos() {
     return lastNanos;
   }

@@ -6,40 +6,42 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * What a process says of itself when it is asked, as Kubernetes' components do: {@code /livez} (and
- * {@code /healthz}) fails when only a new start can help, {@code /readyz} also while it cannot do
- * its work now. Thread-safe.
+ * The health checks of a process, served as in Kubernetes components. {@code /livez} (and {@code
+ * /healthz}) fails if only a restart can help; {@code /readyz} also fails while the process cannot
+ * do its work. Thread-safe.
  */
 public final class Health {
 
-  /** One thing that may be wrong. Called on a request's thread: it looks, and never waits. */
+  /** A single health check. It runs on the request thread and must not block. */
   public interface Check {
-    /** Why it is not well; empty if it is. */
+    /** Returns why the check fails, or empty if it passes. */
     Optional<String> problem();
   }
 
-  /** What is answered: 200 or 500, and a line a check when one fails or all are asked for. */
+  /**
+   * A health response: status 200 or 500, with one line per check on failure or in verbose mode.
+   */
   public record Answer(int status, String text) {}
 
   private final Map<String, Check> live = new ConcurrentSkipListMap<>();
   private final Map<String, Check> ready = new ConcurrentSkipListMap<>();
 
-  /** Adds a check that fails when the process must be started again. */
+  /** Adds a liveness check, which fails when the process must be restarted. */
   public Health live(String name, Check check) {
     live.put(name, check);
     return this;
   }
 
-  /** Adds a check that fails while the process cannot work, though it may later. */
+  /** Adds a readiness check, which fails while the process is temporarily unable to work. */
   public Health ready(String name, Check check) {
     ready.put(name, check);
     return this;
   }
 
   /**
-   * The answer to a request.
+   * Returns the response for a health endpoint, or empty for any other path.
    *
-   * @param path {@code /healthz}, {@code /livez} or {@code /readyz}; empty for any other
+   * @param path {@code /healthz}, {@code /livez} or {@code /readyz}
    */
   public Optional<Answer> answer(String path, boolean isVerbose) {
     return switch (path) {

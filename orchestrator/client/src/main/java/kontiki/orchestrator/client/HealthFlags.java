@@ -13,61 +13,61 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The flags of the server on which a control loop's process shows its health, named as Kubernetes
- * names them: a picocli mixin. Who asks needs a certificate.
+ * A picocli mixin with the flags of a component's health server, named as in Kubernetes. Clients
+ * must present a certificate.
  */
 public final class HealthFlags {
   @Option(
       names = "--bind-address",
       defaultValue = "127.0.0.1",
       paramLabel = "ADDRESS",
-      description = "Where health is shown (default: 127.0.0.1).")
+      description = "The IP address to serve health checks on (default: 127.0.0.1).")
   private String address = "127.0.0.1";
 
   @Option(
       names = "--secure-port",
       defaultValue = "0",
       paramLabel = "PORT",
-      description = "The port of /healthz, /livez and /readyz (default: 0, none).")
+      description = "The port for /healthz, /livez and /readyz (default: 0, disabled).")
   private int port;
 
   @Option(
       names = "--tls-cert-file",
       paramLabel = "FILE",
-      description = "The certificate of that port.")
+      description = "The TLS serving certificate for --secure-port.")
   private @Nullable Path certificate;
 
   @Option(
       names = "--tls-private-key-file",
       paramLabel = "FILE",
-      description = "The key of that certificate.")
+      description = "The private key for --tls-cert-file.")
   private @Nullable Path key;
 
   @Option(
       names = "--client-ca-file",
       paramLabel = "FILE",
-      description = "The authority of those who may ask.")
+      description = "The CA that verifies client certificates.")
   private @Nullable Path clientAuthority;
 
-  /** Made by picocli. */
+  /** Called by picocli. */
   public HealthFlags() {}
 
-  /** The port; 0 for none. */
+  /** Returns the port, or 0 if the server is disabled. */
   public int port() {
     return port;
   }
 
-  /** As below, without other pages. */
+  /** Starts a server with only the health endpoints. Returns empty if no port is set. */
   public Optional<TlsServer> serve(Health health) throws IOException {
     return serve(health, Map.of());
   }
 
   /**
-   * Starts the server; empty without a port.
+   * Starts the server, or returns empty if no port is set.
    *
-   * @param pages what else is shown there, by path
-   * @throws IOException if the port is taken
-   * @throws IllegalArgumentException if a file is not named
+   * @param pages additional handlers, by path
+   * @throws IOException if the port is in use
+   * @throws IllegalArgumentException if a required file flag is missing
    */
   public Optional<TlsServer> serve(Health health, Map<String, HttpHandler> pages)
       throws IOException {

@@ -11,7 +11,10 @@ import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
-/** Requests over mutual TLS. Thread-safe; a waiting caller that is interrupted cancels its own. */
+/**
+ * Sends requests over mutual TLS. Interrupting a waiting caller cancels only that caller's request.
+ * Thread-safe.
+ */
 final class HttpTransport implements ApiTransport {
   private final Connection connection;
   private final TlsIdentity identity;
@@ -27,10 +30,11 @@ final class HttpTransport implements ApiTransport {
   }
 
   /**
-   * A transport for a connection; certificates in files are followed as they change.
+   * Creates a transport for a connection. Certificate files are reloaded when they change.
    *
-   * @param agent as whom the server's log and the managers of fields name the client
-   * @throws IllegalArgumentException when the certificates cannot be used; the message says why
+   * @param agent the User-Agent, which identifies the client in the server's log and as a field
+   *     manager
+   * @throws IllegalArgumentException if the certificates are unusable; the message says why
    */
   static HttpTransport of(Connection connection, String agent) {
     try {
@@ -41,7 +45,7 @@ final class HttpTransport implements ApiTransport {
     }
   }
 
-  /** The same towards another server of the cluster. */
+  /** Returns a transport to another API server of the same cluster. */
   HttpTransport towards(URI server) {
     return new HttpTransport(connection.towards(server), identity, agent);
   }
@@ -72,7 +76,7 @@ final class HttpTransport implements ApiTransport {
     try {
       return new HttpAnswer(shared.send(() -> client.send(ready)));
     } catch (HttpTimeoutException e) {
-      throw new IOException("no answer within " + request.timeout().toSeconds() + " s", e);
+      throw new IOException("no response within " + request.timeout().toSeconds() + " s", e);
     }
   }
 
@@ -102,7 +106,7 @@ final class HttpTransport implements ApiTransport {
       try {
         response.body().close();
       } catch (IOException e) {
-        // The stream is gone already, which is what closing asks for.
+        // The stream is already closed.
       }
     }
   }

@@ -8,18 +8,21 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import kontiki.orchestrator.client.volume.Claims;
 
-/** The indexes that most control loops need: names, and functions for {@link Informer#index}. */
+/**
+ * Names and functions of the informer indexes that most controllers need. See {@link
+ * Informer#index}.
+ */
 public final class Indexes {
-  /** By namespace; every informer has it. */
+  /** Indexes by namespace. Every informer has this index. */
   public static final String NAMESPACE = "namespace";
 
-  /** By the uid of each owner. */
+  /** Indexes by the UID of each owner. */
   public static final String OWNER = "owner-uid";
 
-  /** By the name of the node that a pod is bound to; the empty key holds the unbound. */
+  /** Indexes pods by node name. Unscheduled pods are under the empty key. */
   public static final String NODE = "node";
 
-  /** By the claim that a volume names, or a pod uses, as {@code namespace/name}. */
+  /** Indexes by the {@code namespace/name} of the PVC that a PV references or a pod uses. */
   public static final String CLAIM = "claim";
 
   private Indexes() {}

@@ -14,13 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link Store} equal to a collection of the API server, on one virtual thread from {@link
- * #start} to {@link #close}. It survives any failure of the server: a broken watch goes on from the
- * last version, an expired one lists again. Handlers run on its thread, in the order of changes.
+ * Keeps a {@link Store} in sync with a collection on the API server, using one virtual thread from
+ * {@link #start} to {@link #close}. It survives any server failure: a broken watch resumes from the
+ * last resource version, and an expired one causes a relist. Handlers run on the informer's thread,
+ * in the order of the changes.
  *
- * <p>An object fails alone. If it cannot be decoded, the store keeps its last readable version and
- * lists it under {@link Store#unreadable}. If an index function or a handler throws, the error is
- * logged and all other indexes and handlers still see the object.
+ * <p>Failures are isolated per object. If an object cannot be decoded, the store keeps its last
+ * readable version and lists it under {@link Store#unreadable}. If an index function or a handler
+ * throws, the error is logged and all other indexes and handlers still see the object.
  */
 public final class Informer<T extends HasMetadata> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Informer.class);
@@ -47,33 +48,41 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     this.thread = Thread.ofVirtual().name("informer-" + name).unstarted(this::run);
   }
 
-  /** An informer of everything that the resource covers; add indexes and handlers, then start. */
+  /**
+   * Creates an informer for all objects of the resource. Add indexes and handlers before starting
+   * it.
+   */
   public static <T extends HasMetadata> Informer<T> of(Resource<T> resource) {
     return of(resource, ListOptions.ALL);
   }
 
-  /** An informer of the objects that these selectors choose. */
+  /** Creates an informer for the objects that match the selectors. */
   public static <T extends HasMetadata> Informer<T> of(
       Resource<T> resource, ListOptions selectors) {
     return new Informer<>(
         resource, selectors, InstantSource.system(), RandomGenerator.getDefault());
   }
 
-  /** Adds an index; the same name again changes nothing. Only before the start. */
+  /** Adds an index, unless one with this name exists. Must be called before the informer starts. */
   public Informer<T> index(String name, Function<T, List<String>> keys) {
     requireNotStarted();
     store.addIndex(name, keys);
     return this;
   }
 
-  /** Adds a handler, which is told after those added before it. Only before the start. */
+  /**
+   * Adds a handler. Handlers are called in the order of addition. Must be called before the
+   * informer starts.
+   */
   public Informer<T> handler(ResourceHandler<? super T> handler) {
     requireNotStarted();
     core.addHandler(handler);
     return this;
   }
 
-  /** Treats objects that do not fit the budget as unreadable. Only before the start. */
+  /**
+   * Treats objects that exceed the budget as unreadable. Must be called before the informer starts.
+   */
   public Informer<T> within(ObjectBudget budget) {
     requireNotStarted();
     ObjectBudget.Account charges = budget.new Account();
@@ -82,7 +91,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     return this;
   }
 
-  /** The same with the budget of the process, and a warning event for each unreadable object. */
+  /** Applies the process-wide budget, and records a warning event for each unreadable object. */
   public Informer<T> withinProcessBudget(Events events) {
     return within(ObjectBudget.OF_PROCESS)
         .handler(
@@ -93,7 +102,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
                     "NotLoaded",
                     "A node cannot use this version of the object: "
                         + object.reason()
-                        + ". Change it or create it again");
+                        + ". Update or recreate it");
               }
             }));
   }
@@ -118,7 +127,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
 
   private void requireNotStarted() {
     if (started) {
-      throw new IllegalStateException("the informer of " + resource.ref() + " runs already");
+      throw new IllegalStateException("the informer for " + resource.ref() + " is already running");
     }
   }
 
@@ -133,7 +142,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     return resource.ref();
   }
 
-  /** The kind that it follows, such as {@code deployments.apps}. */
+  /** Returns the qualified resource name, such as {@code deployments.apps}. */
   public String name() {
     return resource.ref().qualifiedName();
   }
@@ -142,12 +151,12 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     return store;
   }
 
-  /** Whether the first list is in the store and was told to the handlers. */
+  /** Returns whether the initial list is in the store and has been delivered to the handlers. */
   public boolean hasSynced() {
     return core.synced();
   }
 
-  /** Waits for {@link #hasSynced}; false when the time was up first. */
+  /** Waits for {@link #hasSynced}. Returns false on timeout. */
   public boolean awaitSync(Duration timeout) throws InterruptedException {
     return synced.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
@@ -166,9 +175,9 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
   }
 
   /**
-   * Does one step if that needs no waiting: for simulations, instead of {@link #start}.
+   * Runs one step if it would not block. Simulations call this instead of {@link #start}.
    *
-   * @return false when there is nothing to do now
+   * @return false if there is nothing to do now
    */
   public boolean poll() {
     InformerCore.Step step = core.next(clock.instant());
@@ -201,7 +210,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     }
   }
 
-  /** Does one step; blocks for the network or for the wait it was told. */
+  /** Runs one step, blocking on the network or for a backoff delay. */
   private void step(InformerCore.Step step) throws InterruptedException {
     switch (step) {
       case InformerCore.Step.Wait wait -> {

@@ -15,22 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows one kind of object by list and watch, without a thread, clock or connection of its own:
- * {@link #next} says what to do, and the other methods take what came of it. Driven by one thread,
- * which also runs the handlers. It guarantees that the store is at some version of the collection
- * that never goes back, and that handlers hear of each difference once and in order.
+ * The list-and-watch state machine of an informer. It has no thread, clock or connection: {@link
+ * #next} returns the next step, and the other methods receive its result. One thread drives it and
+ * also runs the handlers. The store always reflects some version of the collection and never goes
+ * back in time, and handlers see each change once and in order.
  */
 final class InformerCore<T extends HasMetadata> {
-  /** Items in one list chunk. */
+  /** The number of items per list page. */
   static final int CHUNK = 500;
 
-  /** A watch that ends sooner than this without an event counts as a failure. */
+  /** A watch that closes sooner than this without an event is treated as a failure. */
   static final Duration SHORTEST_WATCH = Duration.ofSeconds(1);
 
   private static final int WATCH_SECONDS = 300;
   private static final Logger LOG = LoggerFactory.getLogger(InformerCore.class);
 
-  /** What the driver does next. */
+  /** The next action for the driving thread. */
   sealed interface Step {
     record ListChunk(ListOptions options) implements Step {}
 
@@ -76,7 +76,7 @@ final class InformerCore<T extends HasMetadata> {
     handlers.add(handler);
   }
 
-  /** The action gets the keys of each complete list. */
+  /** Sets an action that receives the keys of each complete list. */
   void onListed(Consumer<Set<String>> action) {
     onListed = action;
   }
@@ -115,7 +115,8 @@ final class InformerCore<T extends HasMetadata> {
   }
 
   void listFailed(ApiException failure, Instant now) {
-    // An expired chunk starts again, in one piece, because the collection changes too fast.
+    // If the continue token expired, the collection changes too fast to paginate: list it in one
+    // request.
     whole = failure.isGone();
     chunks.clear();
     continueToken = null;
@@ -146,7 +147,7 @@ final class InformerCore<T extends HasMetadata> {
     }
   }
 
-  /** The watch is over: by the server's wish (null), or by a failure. */
+  /** Handles the end of a watch. {@code failure} is null if the server closed it normally. */
   void watchEnded(@Nullable ApiException failure, Instant now) {
     state = State.OPENING;
     if (failure == null) {
@@ -218,7 +219,7 @@ final class InformerCore<T extends HasMetadata> {
   }
 
   /**
-   * @param last the object's final state; null if it is not known
+   * @param last the object's final state, or null if it is unknown
    */
   private void remove(String key, @Nullable T last) {
     Optional<UnreadableObject> unreadable = store.unreadable(key);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The informers of a process, started and ended together. Loops add their handlers to the shared
- * informers first; then {@link #start} starts all. Not thread-safe before the start.
+ * The shared informers of a process, which are started and stopped together. Controllers first add
+ * their handlers, and {@link #start} then starts all informers. Not thread-safe before the start.
  */
 public final class InformerSet implements AutoCloseable {
   private final ApiClient client;
@@ -24,15 +24,16 @@ public final class InformerSet implements AutoCloseable {
     this.random = random;
   }
 
-  /** Adds an informer of a kind in all namespaces, indexed by owner. */
+  /** Adds an informer for a kind in all namespaces, indexed by owner. */
   public <T extends HasMetadata> Informer<T> add(Class<T> type) {
     return add(type, ListOptions.ALL);
   }
 
-  /** Adds an informer of the objects of a kind that these selectors choose. */
+  /** Adds an informer for the objects of a kind that match the selectors. */
   public <T extends HasMetadata> Informer<T> add(Class<T> type, ListOptions selectors) {
     Resource<T> objects = client.resource(type);
-    // Templates of pods, in other kinds, stay whole: pods are made from them.
+    // Only Pods are trimmed. Pod templates in other kinds stay complete, because pods are created
+    // from them.
     Informer<T> made =
         new Informer<>(type == Pod.class ? objects.inOutline() : objects, selectors, clock, random)
             .index(Indexes.OWNER, Indexes::ownerUids);
@@ -44,7 +45,7 @@ public final class InformerSet implements AutoCloseable {
     informers.forEach(Informer::start);
   }
 
-  /** Waits until every informer is in step; false when the time was up first. */
+  /** Waits until all informers have synced. Returns false on timeout. */
   public boolean awaitSync(Duration timeout) throws InterruptedException {
     long end = System.nanoTime() + timeout.toNanos();
     for (Informer<?> informer : informers) {
@@ -55,7 +56,7 @@ public final class InformerSet implements AutoCloseable {
     return true;
   }
 
-  /** The kinds that are not in step yet. */
+  /** Returns the names of the resources that have not synced yet. */
   public List<String> waiting() {
     List<String> out = new ArrayList<>();
     for (Informer<?> informer : informers) {
@@ -66,7 +67,7 @@ public final class InformerSet implements AutoCloseable {
     return out;
   }
 
-  /** Every informer, in the order of asking: for simulations. */
+  /** Returns all informers in the order of addition, for simulations. */
   public List<Informer<?>> all() {
     return List.copyOf(informers);
   }

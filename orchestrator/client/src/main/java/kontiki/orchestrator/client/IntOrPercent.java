@@ -2,17 +2,18 @@ package kontiki.orchestrator.client;
 
 import io.fabric8.kubernetes.api.model.IntOrString;
 
-/** Counts that are written as a number or as a part of another count, such as {@code 25%}. */
+/** Resolves values that are either an integer or a percentage, such as {@code 25%}. */
 public final class IntOrPercent {
   private static final int WHOLE = 100;
 
   private IntOrPercent() {}
 
   /**
-   * The count that is meant; 0 for a text that is no percentage, and at most the largest int.
+   * Returns the absolute value, capped at the largest int, or 0 for a string that is not a
+   * percentage.
    *
-   * @param total what a percentage is a part of
-   * @param up whether part of one counts as one
+   * @param total the value that a percentage refers to
+   * @param up whether to round up instead of down
    */
   public static int of(IntOrString value, int total, boolean up) {
     if (value.getIntVal() != null) {
@@ -22,7 +23,7 @@ public final class IntOrPercent {
     if (!text.matches("[0-9]+%")) {
       return 0;
     }
-    // Exact for every product that fits an int; the cast limits all others to the largest int.
+    // Exact for every result that fits in an int; the cast clamps larger ones.
     double count = Double.parseDouble(text.substring(0, text.length() - 1)) * total / WHOLE;
     return (int) (up ? Math.ceil(count) : Math.floor(count));
   }

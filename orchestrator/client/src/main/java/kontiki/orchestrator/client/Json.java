@@ -12,15 +12,15 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The one object mapper for typed models. It is made on first use, because its set-up and its
- * per-class introspection are a large part of a small process' start-up. Thread-safe.
+ * The shared object mapper for typed models. It is created lazily, because its setup and per-class
+ * introspection are a large part of a small process's startup time. Thread-safe.
  */
 public final class Json {
   private Json() {}
 
   /**
-   * Who owns which field is the server's to know: of a pod it is nine tenths of the memory. What is
-   * written without it keeps it.
+   * Drops managedFields, which only the server needs and which take 90% of a pod's memory. The
+   * server preserves them when an update omits them.
    */
   @JsonIgnoreProperties("managedFields")
   private interface WithoutOwners {}
@@ -31,7 +31,7 @@ public final class Json {
             .addMixIn(ObjectMeta.class, WithoutOwners.class)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
-            // A null list in an answer means an empty one, as Go writes it.
+            // Go writes an empty list as null, so treat null as empty.
             .changeDefaultNullHandling(nulls -> nulls.withValueNulls(Nulls.SKIP))
             .build();
   }
@@ -41,9 +41,9 @@ public final class Json {
   }
 
   /**
-   * Reads the next value of a parser, whatever follows it.
+   * Returns a reader for the next value of a parser, which ignores trailing tokens.
    *
-   * @param outline whether without what loops do not look at
+   * @param outline whether to drop the pod fields that controllers do not use
    */
   static ObjectReader next(Class<?> type, boolean outline) {
     return (outline ? Outline.mapper() : mapper())
@@ -51,41 +51,41 @@ public final class Json {
         .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
   }
 
-  /** The JSON bytes of a model object. */
+  /** Serializes a model object to JSON bytes. */
   public static byte[] write(Object value) {
     return mapper().writeValueAsBytes(value);
   }
 
-  /** The JSON text of a model object. */
+  /** Serializes a model object to a JSON string. */
   public static String text(Object value) {
     return mapper().writeValueAsString(value);
   }
 
   /**
-   * Reads a model object.
+   * Parses a model object.
    *
-   * @throws IllegalArgumentException when the bytes are no JSON of this type
+   * @throws IllegalArgumentException if the bytes are not valid JSON for this type
    */
   public static <T> T read(byte[] json, Class<T> type) {
     try {
       return mapper().readValue(json, type);
     } catch (JacksonException e) {
       throw new IllegalArgumentException(
-          "no " + type.getSimpleName() + " in JSON: " + e.getOriginalMessage(), e);
+          "cannot decode JSON as " + type.getSimpleName() + ": " + e.getOriginalMessage(), e);
     }
   }
 
-  /** The untyped tree of JSON bytes. */
+  /** Parses JSON bytes into an untyped tree. */
   public static JsonNode tree(byte[] json) {
     return mapper().readTree(json);
   }
 
-  /** An object of its own with the same content, so that a cached one is never changed. */
+  /** Returns a deep copy. Use it to avoid modifying a cached object. */
   public static <T> T copy(T value, Class<T> type) {
     return mapper().readValue(mapper().writeValueAsBytes(value), type);
   }
 
-  /** Turns a model object into plain maps, lists and scalars. */
+  /** Converts a model object to plain maps, lists and scalars. */
   public static Map<String, Object> map(Object value) {
     return mapper()
         .convertValue(

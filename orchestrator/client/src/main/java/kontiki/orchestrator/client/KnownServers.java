@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All API servers that a kubeconfig names, those first that are to be asked first. They stand in an
- * extension of the cluster, which other clients leave alone. Those of a file are followed as it
- * changes; one that cannot be read changes nothing. Thread-safe.
+ * The API servers listed in a kubeconfig, in order of preference. The list is stored in a cluster
+ * extension, which other clients ignore. It is reloaded when the file changes; an unreadable file
+ * leaves it unchanged. Thread-safe.
  */
 final class KnownServers implements Supplier<List<URI>> {
   private static final Logger LOG = LoggerFactory.getLogger(KnownServers.class);
@@ -30,14 +30,17 @@ final class KnownServers implements Supplier<List<URI>> {
   private @Nullable FileTime changed;
 
   /**
-   * @param file where they stand; null for those that never change
+   * @param file the kubeconfig to reload the list from, or null for a fixed list
    */
   KnownServers(List<URI> servers, @Nullable Path file) {
     this.servers = List.copyOf(servers);
     this.file = file;
   }
 
-  /** Empty where the kubeconfig has no such list: its cluster has the one server that it names. */
+  /**
+   * Returns the servers, or an empty list if the kubeconfig has only the standard {@code server}
+   * field.
+   */
   @Override
   public synchronized List<URI> get() {
     if (file == null) {
@@ -51,12 +54,13 @@ final class KnownServers implements Supplier<List<URI>> {
         servers = read.isEmpty() ? servers : read;
       }
     } catch (IOException | IllegalArgumentException unreadable) {
-      LOG.debug("servers not read again: file={} reason={}", file, unreadable.getMessage());
+      LOG.debug(
+          "cannot reload the API server list: file={} reason={}", file, unreadable.getMessage());
     }
     return servers;
   }
 
-  /** Those in a cluster of a kubeconfig. */
+  /** Reads the list from a kubeconfig cluster entry. */
   static List<URI> of(Map<String, Object> cluster) {
     if (cluster.get(EXTENSIONS) instanceof List<?> extensions) {
       for (Object one : extensions) {
@@ -71,7 +75,7 @@ final class KnownServers implements Supplier<List<URI>> {
     return List.of();
   }
 
-  /** The same cluster with these. */
+  /** Returns a copy of the cluster entry with this list. */
   static Map<String, Object> with(Map<String, Object> cluster, List<String> servers) {
     Map<String, Object> changed = new LinkedHashMap<>(cluster);
     changed.put(

@@ -23,9 +23,9 @@ import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 
 /**
- * A kubeconfig file as kubectl has it: clusters, users, contexts. Immutable: changes give a new
- * one. Fields that are not understood are kept when a file is written again. Authentication is by
- * certificate or token; plug-ins that run a command are refused.
+ * A kubeconfig file with its clusters, users and contexts. Immutable: modifications return a new
+ * instance. Unknown fields are preserved when the file is written. Supports certificate and token
+ * authentication; exec credential plugins are rejected.
  */
 public final class KubeConfig {
   private static final List<String> SECTIONS = List.of("clusters", "users", "contexts");
@@ -46,7 +46,7 @@ public final class KubeConfig {
     this.file = file;
   }
 
-  /** A kubeconfig with nothing in it. */
+  /** Returns an empty kubeconfig. */
   public static KubeConfig empty() {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("apiVersion", "v1");
@@ -58,16 +58,16 @@ public final class KubeConfig {
   }
 
   /**
-   * Reads a file; relative paths in it are relative to its directory.
+   * Reads a file. Relative paths in it are resolved against its directory.
    *
-   * @throws IOException when it cannot be read or is no kubeconfig; the message says why
+   * @throws IOException if it cannot be read or is not a valid kubeconfig; the message says why
    */
   public static KubeConfig load(Path file) throws IOException {
     String text;
     try {
       text = TextFiles.read(file);
     } catch (NoSuchFileException e) {
-      throw new IOException("there is no kubeconfig " + file, e);
+      throw new IOException("kubeconfig " + file + " does not exist", e);
     }
     Path parent = file.toAbsolutePath().getParent();
     try {
@@ -79,9 +79,9 @@ public final class KubeConfig {
   }
 
   /**
-   * Reads the text of a kubeconfig, YAML or JSON.
+   * Parses a kubeconfig from YAML or JSON.
    *
-   * @throws IllegalArgumentException when it is none
+   * @throws IllegalArgumentException if it is not valid
    */
   public static KubeConfig parse(String yaml, Path directory) {
     Object tree = YamlFiles.parse(yaml);
@@ -91,7 +91,7 @@ public final class KubeConfig {
     return new KubeConfig(object(tree, "the document"), directory);
   }
 
-  /** A kubeconfig with one cluster, user and context, all certificates inline. */
+  /** Creates a kubeconfig with one cluster, user and context, and embedded certificates. */
   public static KubeConfig of(
       String context, String user, String server, String caPem, String certPem, String keyPem) {
     Map<String, Object> cluster = new LinkedHashMap<>();
@@ -122,7 +122,7 @@ public final class KubeConfig {
     return Base64.getEncoder().encodeToString(pem.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** The name of the current context; empty for none. */
+  /** Returns the name of the current context, or an empty string if none is set. */
   public String currentContext() {
     return document.get("current-context") instanceof String name ? name : "";
   }
@@ -146,8 +146,8 @@ public final class KubeConfig {
   }
 
   /**
-   * With all API servers of the current context's cluster, those first that are to be asked first.
-   * Clients of this class go on with another one when theirs dies; others know {@code server}.
+   * Returns a copy that lists all API servers of the current context's cluster, in order of
+   * preference. Kontiki's clients fail over between them; other clients use only {@code server}.
    */
   public KubeConfig withServers(List<String> urls) {
     Map<String, Object> link = body("contexts", currentContext());
@@ -168,7 +168,9 @@ public final class KubeConfig {
     return new KubeConfig(changed, directory);
   }
 
-  /** All API servers of the current context's cluster; empty where it says nothing of others. */
+  /**
+   * Returns the API server list of the current context's cluster, which is empty if it has none.
+   */
   KnownServers servers() {
     Map<String, Object> link = body("contexts", currentContext());
     Map<String, Object> cluster =
@@ -176,7 +178,7 @@ public final class KubeConfig {
     return new KnownServers(cluster == null ? List.of() : KnownServers.of(cluster), file);
   }
 
-  /** This file plus the other's entries, which replace those of the same name. */
+  /** Returns a copy with the other kubeconfig's entries added, replacing those of the same name. */
   public KubeConfig merge(KubeConfig other) {
     Map<String, Object> changed = new LinkedHashMap<>(document);
     changed.putIfAbsent("apiVersion", "v1");
@@ -197,7 +199,10 @@ public final class KubeConfig {
     return new KubeConfig(changed, directory);
   }
 
-  /** Without this context, and without its cluster and user where no other context uses them. */
+  /**
+   * Returns a copy without this context, and without its cluster and user unless another context
+   * uses them.
+   */
   public KubeConfig without(String context) {
     Map<String, Object> link = body("contexts", context);
     if (link == null) {
@@ -229,16 +234,17 @@ public final class KubeConfig {
     return entries(section).stream().filter(e -> !name.equals(e.get("name"))).toList();
   }
 
-  /** The text of the file. */
+  /** Serializes the kubeconfig to YAML. */
   public String yaml() {
     DumpSettings settings = DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).build();
     return new Dump(settings).dumpToString(document);
   }
 
-  /** Writes the file, readable by its owner only; an older one is replaced in one step. */
+  /** Writes the file with owner-only permissions, atomically replacing any existing one. */
   public void write(Path file) throws IOException {
     Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
-    Path parent = Objects.requireNonNull(target.getParent(), "a file has a directory");
+    Path parent =
+        Objects.requireNonNull(target.getParent(), "the file must have a parent directory");
     Files.createDirectories(parent);
     Path draft =
         Files.createTempFile(
@@ -254,7 +260,7 @@ public final class KubeConfig {
     }
   }
 
-  /** How the current context reaches its cluster. */
+  /** Returns the connection settings of the current context. */
   public Connection connection() {
     String current = currentContext();
     if (current.isEmpty()) {
@@ -265,10 +271,10 @@ public final class KubeConfig {
   }
 
   /**
-   * How a context reaches its cluster.
+   * Returns the connection settings of a context.
    *
-   * @throws IllegalArgumentException when the context, its cluster or its user is not there, or is
-   *     not usable; the message says what is missing
+   * @throws IllegalArgumentException if the context, its cluster or its user is missing or
+   *     unusable; the message says which
    */
   public Connection connection(String context) {
     Map<String, Object> link = body("contexts", context);
@@ -282,11 +288,13 @@ public final class KubeConfig {
     Map<String, Object> user = body("users", userName);
     if (cluster == null || user == null) {
       throw new IllegalArgumentException(
-          "context " + context + " names a cluster or user that the kubeconfig does not have");
+          "context " + context + " refers to a cluster or user that is not in the kubeconfig");
     }
     if (user.containsKey("exec") || user.containsKey("auth-provider")) {
       throw new IllegalArgumentException(
-          "user " + userName + " needs a credential plug-in; use a certificate or a token");
+          "user "
+              + userName
+              + " needs a credential plugin, which is not supported; use a certificate or a token");
     }
     for (String unsupported : List.of("insecure-skip-tls-verify", "tls-server-name", "proxy-url")) {
       Object value = cluster.get(unsupported);
@@ -304,7 +312,7 @@ public final class KubeConfig {
     PemSource key = pem(user, "client-key");
     if ((certificate == null) != (key == null)) {
       throw new IllegalArgumentException(
-          "user " + userName + " needs client-certificate and client-key, both or none");
+          "user " + userName + " must set both client-certificate and client-key, or neither");
     }
     String tokenFile = string(user, "tokenFile");
     String namespace = string(link, "namespace");
@@ -322,7 +330,7 @@ public final class KubeConfig {
     String server = string(cluster, "server");
     if (server == null || !server.startsWith("https://")) {
       throw new IllegalArgumentException(
-          "cluster " + name + " has server " + server + "; only https is spoken");
+          "cluster " + name + " has server " + server + "; only https is supported");
     }
     return URI.create(server.endsWith("/") ? server.substring(0, server.length() - 1) : server);
   }
@@ -333,7 +341,7 @@ public final class KubeConfig {
       try {
         return PemSource.Inline.of(Base64.getMimeDecoder().decode(data));
       } catch (IllegalArgumentException e) {
-        throw new IllegalArgumentException(field + "-data is no base64", e);
+        throw new IllegalArgumentException(field + "-data is not valid base64", e);
       }
     }
     String path = string(from, field);
@@ -367,7 +375,7 @@ public final class KubeConfig {
 
   private static Map<String, Object> object(Object value, String what) {
     if (!(value instanceof Map<?, ?> map)) {
-      throw new IllegalArgumentException(what + " is no mapping");
+      throw new IllegalArgumentException(what + " is not a mapping");
     }
     Map<String, Object> out = new LinkedHashMap<>();
     map.forEach((k, v) -> out.put(String.valueOf(k), v));

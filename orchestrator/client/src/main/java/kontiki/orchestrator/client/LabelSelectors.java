@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matching of labels against {@code metav1.LabelSelector}: a null selector matches nothing, an
- * empty one everything.
+ * Matches labels against a {@code metav1.LabelSelector}. A null selector matches nothing, and an
+ * empty one matches everything.
  */
 public final class LabelSelectors {
   private LabelSelectors() {}
@@ -33,7 +33,7 @@ public final class LabelSelectors {
     return selector.getMatchExpressions().stream().allMatch(e -> matches(e, labels));
   }
 
-  /** Whether the labels hold every wanted pair. */
+  /** Returns whether the labels contain every required key-value pair. */
   public static boolean matches(Map<String, String> wanted, Map<String, String> labels) {
     for (Map.Entry<String, String> pair : wanted.entrySet()) {
       if (!Objects.requireNonNullElse(pair.getValue(), "").equals(labels.get(pair.getKey()))) {
@@ -43,18 +43,18 @@ public final class LabelSelectors {
     return true;
   }
 
-  /** The labels of an object; never null. */
+  /** Returns the labels of an object, never null. */
   public static Map<String, String> labels(HasMetadata object) {
     return labels(object.getMetadata());
   }
 
-  /** The labels in metadata; never null. */
+  /** Returns the labels in the metadata, never null. */
   public static Map<String, String> labels(@Nullable ObjectMeta meta) {
     Map<String, String> labels = meta == null ? null : meta.getLabels();
     return labels == null ? Map.of() : labels;
   }
 
-  /** Whether a selector chooses nothing in particular: null, or without any requirement. */
+  /** Returns whether a selector is null or has no requirements. */
   public static boolean isEmpty(@Nullable LabelSelector selector) {
     return selector == null
         || ((selector.getMatchLabels() == null || selector.getMatchLabels().isEmpty())

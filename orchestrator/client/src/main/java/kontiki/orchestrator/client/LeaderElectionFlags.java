@@ -5,10 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The flags of leader election, named as Kubernetes names them: a picocli mixin for every role that
- * is elected.
- */
+/** A picocli mixin with the leader election flags, named as in Kubernetes. */
 public final class LeaderElectionFlags {
   private static final String DURATION = "DURATION";
 
@@ -18,7 +15,7 @@ public final class LeaderElectionFlags {
       defaultValue = "true",
       fallbackValue = "true",
       paramLabel = "true|false",
-      description = "Act only while holding the lease (default: true).")
+      description = "Run only while holding the leader lease (default: true).")
   private boolean elect;
 
   @Option(
@@ -26,7 +23,7 @@ public final class LeaderElectionFlags {
       defaultValue = "15s",
       paramLabel = DURATION,
       converter = DurationFlag.class,
-      description = "How long others wait for a leader that is silent (default: 15s).")
+      description = "How long standbys wait before taking over an unrenewed lease (default: 15s).")
   private Duration lease = Duration.ofSeconds(15);
 
   @Option(
@@ -34,7 +31,8 @@ public final class LeaderElectionFlags {
       defaultValue = "10s",
       paramLabel = DURATION,
       converter = DurationFlag.class,
-      description = "How long a leader tries to renew before it gives up (default: 10s).")
+      description =
+          "How long the leader tries to renew the lease before stepping down (default: 10s).")
   private Duration renew = Duration.ofSeconds(10);
 
   @Option(
@@ -42,29 +40,31 @@ public final class LeaderElectionFlags {
       defaultValue = "2s",
       paramLabel = DURATION,
       converter = DurationFlag.class,
-      description = "The wait between attempts (default: 2s).")
+      description =
+          "How long to wait between attempts to acquire or renew the lease (default: 2s).")
   private Duration retry = Duration.ofSeconds(2);
 
   @Option(
       names = "--leader-elect-resource-namespace",
       defaultValue = "kube-system",
       paramLabel = "NAMESPACE",
-      description = "The namespace of the lease (default: kube-system).")
+      description = "The namespace of the Lease object (default: kube-system).")
   private String namespace = "kube-system";
 
   @Option(
       names = "--leader-elect-identity",
       paramLabel = "NAME",
       description = {
-        "Under which name to hold the lease (default: the host's name and a random part).",
-        "A process that comes back under its name leads at once: only for who never starts two."
+        "The holder identity for the lease (default: the hostname plus a random suffix).",
+        "A process that restarts with the same identity leads at once. Never run two with the same"
+            + " one."
       })
   private @Nullable String identity;
 
-  /** Made by picocli. */
+  /** Called by picocli. */
   public LeaderElectionFlags() {}
 
-  /** What the flags say, for the lease of the given name. */
+  /** Returns the settings from the flags, for the lease with the given name. */
   public ElectedProcess.Settings settings(String leaseName) {
     return new ElectedProcess.Settings(
         elect,

@@ -18,29 +18,31 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Holds a Lease so that one of several processes leads, as client-go's leaderelection does. {@link
- * #tick} makes one attempt and says when the next is due; {@link #run} is its driver. The listener
- * hears {@code started} once and {@code stopped} at most once after it, on the driver's thread. A
- * process that did not renew within the renew deadline stops leading before another can start,
- * because that is shorter than the lease, and no request outlasts it. Clocks of processes are not
- * compared: another's lease lapses when it was not seen to change for its duration.
+ * Elects one leader among several processes by holding a Lease, like client-go's leaderelection.
+ * {@link #tick} makes one attempt and returns the delay until the next; {@link #run} calls it in a
+ * loop. The listener gets {@code started} once and then {@code stopped} at most once, on the
+ * calling thread. A leader that misses the renew deadline steps down before another can take over,
+ * because the deadline is shorter than the lease duration and no request outlasts it. Clocks are
+ * never compared across processes: another holder's lease expires when it has been observed
+ * unchanged for its duration.
  */
 public final class LeaderElector implements AutoCloseable {
   private static final int FAILURES_PER_WARNING = 15;
   private static final Logger LOG = LoggerFactory.getLogger(LeaderElector.class);
 
   /**
-   * The timing.
+   * The timing of the election.
    *
-   * @param lease how long others wait for a leader that does not renew
-   * @param renewDeadline how long a leader tries to renew before it gives up; shorter than lease
-   * @param retry the wait between attempts
+   * @param lease how long standbys wait before taking over an unrenewed lease
+   * @param renewDeadline how long the leader tries to renew before stepping down; shorter than
+   *     lease
+   * @param retry the delay between attempts
    */
   public record Timing(Duration lease, Duration renewDeadline, Duration retry) {
     public Timing {
       if (lease.compareTo(renewDeadline) <= 0 || renewDeadline.compareTo(retry) <= 0) {
         throw new IllegalArgumentException(
-            "leader election needs lease duration > renew deadline > retry period, not "
+            "leader election requires lease duration > renew deadline > retry period, but got "
                 + lease
                 + ", "
                 + renewDeadline
@@ -50,10 +52,10 @@ public final class LeaderElector implements AutoCloseable {
     }
   }
 
-  /** A leader whose lease has been over for so long does not see that it is. */
+  /** A process that still leads this long after its lease expired is considered hung. */
   static final Duration OVERDUE = Duration.ofSeconds(20);
 
-  /** Hears of leadership, on the elector's thread. */
+  /** Receives leadership changes, on the elector's thread. */
   public interface Listener {
     void started();
 
@@ -94,9 +96,9 @@ public final class LeaderElector implements AutoCloseable {
   }
 
   /**
-   * Tries to take or renew the lease once.
+   * Makes one attempt to acquire or renew the lease.
    *
-   * @return how long to wait until the next attempt
+   * @return how long to wait before the next attempt
    */
   public synchronized Duration tick() {
     boolean held = attempt();
@@ -108,7 +110,7 @@ public final class LeaderElector implements AutoCloseable {
         LOG.info("lease={} event=leading identity={}", name, identity);
         listener.started();
       }
-      // Renewed in good time for two more attempts before the deadline.
+      // Renew early enough to allow two more attempts before the deadline.
       Duration third = timing.renewDeadline().dividedBy(3);
       return third.compareTo(timing.retry()) > 0 ? third : timing.retry();
     }
@@ -123,11 +125,14 @@ public final class LeaderElector implements AutoCloseable {
     return leading;
   }
 
-  /** A leader that should have stopped long ago: its thread hangs. Never waits for that thread. */
+  /**
+   * Reports a problem if the leader should have stepped down long ago, which means that its thread
+   * is hung. Never blocks on that thread.
+   */
   Optional<String> problem() {
     Instant renewed = renewedAt;
     return leading && clock.instant().isAfter(renewed.plus(timing.lease()).plus(OVERDUE))
-        ? Optional.of("leads with the lease " + name + " renewed last at " + renewed)
+        ? Optional.of("still leading, but the lease " + name + " was last renewed at " + renewed)
         : Optional.empty();
   }
 
@@ -138,9 +143,9 @@ public final class LeaderElector implements AutoCloseable {
   }
 
   /**
-   * For the next request: one that hangs does not outlast the leadership that it is to prolong.
+   * Returns a client whose timeout keeps a hung request from outlasting the renew deadline.
    *
-   * @throws ApiException when that is over
+   * @throws ApiException if the deadline has passed
    */
   private Resource<Lease> soon() {
     Duration patience = timing.renewDeadline().dividedBy(2);
@@ -181,7 +186,7 @@ public final class LeaderElector implements AutoCloseable {
     }
   }
 
-  /** Another holds the lease: a leader that finds this stops at once. */
+  /** Handles a lease held by another process: a leader steps down immediately. */
   private boolean lost() {
     if (leading) {
       stop("another process holds the lease");
@@ -231,7 +236,10 @@ public final class LeaderElector implements AutoCloseable {
         .build();
   }
 
-  /** Ticks on the calling thread until {@link #close}; then gives the lease back. */
+  /**
+   * Runs the election on the calling thread until {@link #close}. Call {@link #release} afterwards
+   * to give up the lease.
+   */
   public void run() {
     driver = Thread.currentThread();
     while (!closed) {
@@ -244,7 +252,7 @@ public final class LeaderElector implements AutoCloseable {
     }
   }
 
-  /** Gives the lease back, so that another process can lead at once. */
+  /** Releases the lease, so that another process can take over immediately. */
   public synchronized void release() {
     if (!leading) {
       return;

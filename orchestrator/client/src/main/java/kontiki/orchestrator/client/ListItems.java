@@ -7,19 +7,19 @@ import java.io.InputStream;
 import java.util.function.Consumer;
 
 /**
- * Splits a list response into its items while it arrives, so that only one item at a time is in
- * memory as JSON. It looks at brackets and strings alone; the parser checks the rest.
+ * Splits a streaming list response into its items, so that only one item's JSON is in memory at a
+ * time. It tracks only brackets and strings; the parser validates the rest.
  */
 final class ListItems {
   private static final int BUFFER_BYTES = 16 << 10;
   private static final int MAX_ITEM_BYTES = 64 << 20;
 
-  /** The depth of an item's own braces: in the list object, in its only array. */
+  /** The nesting depth of an item: inside the list object and its only array. */
   private static final int ITEM_DEPTH = 3;
 
   private ListItems() {}
 
-  /** Hands over each item, and returns the list without them. */
+  /** Passes each item to the consumer, and returns the list object without its items. */
   static byte[] split(InputStream body, Consumer<byte[]> items) throws IOException {
     ByteArrayOutputStream list = new ByteArrayOutputStream();
     ByteArrayOutputStream item = new ByteArrayOutputStream();
@@ -57,11 +57,11 @@ final class ListItems {
         item.write(buffer, itemStart, length - itemStart);
       }
       if (item.size() + list.size() > MAX_ITEM_BYTES) {
-        throw new IOException("an item of the list is larger than " + MAX_ITEM_BYTES + " bytes");
+        throw new IOException("a list item is larger than " + MAX_ITEM_BYTES + " bytes");
       }
     }
     if (depth != 0) {
-      throw new EOFException("the list ends in the middle");
+      throw new EOFException("the list response is truncated");
     }
     return list.toByteArray();
   }

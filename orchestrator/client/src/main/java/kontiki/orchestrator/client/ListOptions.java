@@ -5,11 +5,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a list or watch asks for; null leaves a field out. Fields are those of {@code
- * metav1.ListOptions}.
+ * The options of a list or watch request, as in {@code metav1.ListOptions}. Null fields are
+ * omitted.
  *
- * @param limit at most this many items an answer; 0 for all
- * @param timeoutSeconds the server ends a watch after so long; 0 for the server's default
+ * @param limit the maximum number of items per response, or 0 for all
+ * @param timeoutSeconds when the server closes a watch, or 0 for the server's default
  */
 public record ListOptions(
     @Nullable String labelSelector,
@@ -47,7 +47,10 @@ public record ListOptions(
         labelSelector, fieldSelector, version, null, null, limit, timeoutSeconds, bookmarks);
   }
 
-  /** For a watch that goes on after a version, with bookmarks, for at most so long. */
+  /**
+   * Returns options for a watch with bookmarks that starts after a resource version and has the
+   * given timeout.
+   */
   public ListOptions watchFrom(@Nullable String version, int seconds) {
     return new ListOptions(labelSelector, fieldSelector, version, null, null, 0, seconds, true);
   }

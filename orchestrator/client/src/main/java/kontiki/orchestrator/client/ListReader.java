@@ -11,11 +11,11 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.ObjectReader;
 
-/** Reads a list answer item by item, so that no tree of the whole answer is made. */
+/** Decodes a list response item by item, without building a tree of the whole response. */
 final class ListReader {
   private ListReader() {}
 
-  /** Reads a list; one item that cannot be decoded fails all of it. */
+  /** Decodes a list. One undecodable item fails the whole list. */
   static <T> ResourceList<T> read(byte[] json, Class<T> type, boolean outline) {
     try {
       return stream(json, WithoutOwners.cut(json), type, outline);
@@ -23,16 +23,16 @@ final class ListReader {
       throw new ApiException(
           0,
           "MalformedAnswer",
-          "the list answer of the API server is no list of " + type.getSimpleName(),
+          "cannot decode the API server's response as a list of " + type.getSimpleName(),
           null,
           e);
     }
   }
 
   /**
-   * Reads a list in which each item that cannot be decoded fails alone.
+   * Decodes a list in which an undecodable item does not fail the others.
    *
-   * @param admit gets each item as it arrives, and returns what to keep of it
+   * @param admit receives each item as it arrives, and returns the value to keep
    */
   static <T> ResourceList<Decoded<T>> readEach(
       InputStream body,
@@ -94,7 +94,7 @@ final class ListReader {
     if (in.currentToken() != JsonToken.START_ARRAY) {
       return;
     }
-    // Made with the first item only: to look into a type costs more than to read an empty list.
+    // Created lazily: introspecting a type costs more than reading an empty list.
     ObjectReader reader = null;
     while (in.nextToken() != JsonToken.END_ARRAY) {
       if (reader == null) {

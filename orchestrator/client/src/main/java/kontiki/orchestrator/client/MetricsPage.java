@@ -7,13 +7,13 @@ import java.io.IOException;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 
-/** Shows what a process counts, in Prometheus' text format. Thread-safe. */
+/** Serves a process's metrics in the Prometheus text format. Thread-safe. */
 public final class MetricsPage {
   public static final String PATH = "/metrics";
 
   private MetricsPage() {}
 
-  /** Answers with all that is registered. */
+  /** Responds with all metrics in the registry. */
   public static void answer(HttpExchange exchange, PrometheusRegistry registry) throws IOException {
     PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
     ByteArrayOutputStream page = new ByteArrayOutputStream();

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Matching of nodes against {@code v1.NodeSelectorTerm}: an empty term matches nothing. */
+/** Matches nodes against {@code v1.NodeSelectorTerm}s. An empty term matches nothing. */
 public final class NodeSelectors {
   private static final String NUMBER = "-?[0-9]{1,18}";
 
   private NodeSelectors() {}
 
-  /** Whether a node has what a pod's node selector and required node affinity ask for. */
+  /** Returns whether a node satisfies a pod's node selector and required node affinity. */
   public static boolean matches(PodSpec pod, Node node) {
     Map<String, String> selector = pod.getNodeSelector();
     if (selector != null && !LabelSelectors.matches(selector, LabelSelectors.labels(node))) {

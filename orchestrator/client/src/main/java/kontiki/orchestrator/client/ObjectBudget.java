@@ -7,19 +7,21 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Limits the memory that unusually large objects take in the informers of a process, for each
- * namespace and in all. An object can have over a megabyte, so a few hundred would fill a node's
- * heap. Only what an object needs beyond {@link #FREE_BYTES} counts, so ordinary objects are never
- * refused. Thread-safe.
+ * Limits the memory that unusually large objects use in a process's informers, per namespace and in
+ * total. An object can exceed a megabyte, so a few hundred would fill the heap of a node component.
+ * Only the size above {@link #FREE_BYTES} is charged, so ordinary objects are never rejected.
+ * Thread-safe.
  */
 public final class ObjectBudget {
-  /** For the components of a node: an eighth of the heap for a namespace, a quarter in all. */
+  /**
+   * The budget for node components: an eighth of the heap per namespace, and a quarter in total.
+   */
   public static final ObjectBudget OF_PROCESS =
       new ObjectBudget(Runtime.getRuntime().maxMemory() / 8, Runtime.getRuntime().maxMemory() / 4);
 
   static final int FREE_BYTES = 64 << 10;
 
-  /** What a model object and a string take beyond their JSON; a string has two quotes. */
+  /** The estimated heap overhead per JSON object and per quote character (two per string). */
   private static final int STRUCT_BYTES = 128;
 
   private static final int QUOTE_BYTES = 16;
@@ -49,9 +51,9 @@ public final class ObjectBudget {
     private final Map<String, Charge> charges = new HashMap<>();
 
     /**
-     * Charges for an object, in place of its earlier version; false if it does not fit. One that is
-     * charged already may exceed the limits by a quarter, so that its status and its deletion are
-     * still seen when the budget is used up.
+     * Charges an object in place of its previous version, or returns false if it does not fit. An
+     * object that is already charged may exceed the limits by 25%, so that its status updates and
+     * deletion are still seen when the budget is used up.
      */
     boolean admit(HasMetadata object) {
       String key = Store.key(object);

@@ -11,19 +11,25 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to it that requests to a server share a connection. Java's client opens one for each request
- * until the first connection stands: a thousand informers that return to a server together would
- * cost it a thousand handshakes. Here one request goes first, and the others wait for its answer.
- * Thread-safe.
+ * Makes concurrent requests to a server share one connection. Java's HTTP client opens a connection
+ * per request until the first is established, so a thousand informers that reconnect together would
+ * cause a thousand TLS handshakes. This gate lets one request go first, and the others wait for its
+ * response. Thread-safe.
  */
 final class OneConnection {
-  /** As long as a connection may take; after it the others wait no more for a slow answer. */
+  /**
+   * The time allowed for connecting. After it, other requests stop waiting for a slow first
+   * response.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /** Ends with the first request's answer, or with why there is no connection; null: none yet. */
+  /**
+   * Completes with the first response, or fails with the connection error. Null before the first
+   * request.
+   */
   private @Nullable CompletableFuture<Void> opening;
 
-  /** A request that waits for the head of its answer. */
+  /** A request that blocks until the response headers arrive. */
   @FunctionalInterface
   interface Call<T> {
     T send() throws IOException, InterruptedException;
@@ -53,7 +59,7 @@ final class OneConnection {
     }
   }
 
-  /** The connection may have ended: the next request goes first again. */
+  /** The connection may have closed, so let the next request go first again. */
   private synchronized void forget(CompletableFuture<Void> seen) {
     if (opening == seen) {
       opening = null;
@@ -78,7 +84,7 @@ final class OneConnection {
     }
   }
 
-  /** Whether no server can have seen the request: there was no connection for it. */
+  /** Returns whether the request cannot have reached a server because connecting failed. */
   static boolean isUnsent(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException

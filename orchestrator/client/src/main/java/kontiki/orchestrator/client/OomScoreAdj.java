@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /** The {@code --oom-score-adj} of a node's components, which protects them from the OOM killer. */
 public final class OomScoreAdj {
-  /** Below that of Guaranteed pods, so that those are killed first. */
+  /** Lower than the score of Guaranteed pods, so that those are killed first. */
   public static final String DEFAULT = "-999";
 
   private static final Logger LOG = LoggerFactory.getLogger(OomScoreAdj.class);
@@ -16,7 +16,7 @@ public final class OomScoreAdj {
   private OomScoreAdj() {}
 
   /**
-   * Applies it to this process, or logs that this is not permitted.
+   * Applies the value to this process, or logs that this is not permitted.
    *
    * @throws IllegalArgumentException if it is not an integer from -1000 to 1000
    */

@@ -12,9 +12,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.util.StdConverter;
 
 /**
- * Objects as control loops follow them: of a pod's specification what is of use to its node alone
- * is left out, and equal parts are one ({@link SharedParts}). A loop that writes such a pod back
- * whole would lose that: it patches the pod, or replaces its status.
+ * Trims pods for controller caches: it drops the spec fields that only the kubelet needs, and
+ * deduplicates equal parts ({@link SharedParts}). Updating such a pod as a whole would lose the
+ * dropped fields, so controllers must patch it or update only its status.
  */
 final class Outline {
   private Outline() {}
@@ -56,7 +56,10 @@ final class Outline {
     List<Volume> getVolumes();
   }
 
-  /** The volume of a pod's token has a name of its own in each pod, which only its node needs. */
+  /**
+   * Replaces non-PVC volumes with a placeholder. The token volume has a unique name in each pod,
+   * which only the kubelet needs.
+   */
   static final class ClaimOrNothing extends StdConverter<Volume, Volume> {
     private static final Volume NOTHING = new VolumeBuilder().withName("").build();
 

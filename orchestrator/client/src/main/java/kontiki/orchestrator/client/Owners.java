@@ -6,11 +6,11 @@ import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import java.util.List;
 import java.util.Optional;
 
-/** Owner references: who controls an object, and how a controller marks what is its own. */
+/** Reads and creates controller owner references. */
 public final class Owners {
   private Owners() {}
 
-  /** The one reference with {@code controller: true}. */
+  /** Returns the owner reference with {@code controller: true}, if any. */
   public static Optional<OwnerReference> controllerOf(HasMetadata object) {
     List<OwnerReference> owners = object.getMetadata().getOwnerReferences();
     if (owners == null) {
@@ -19,20 +19,26 @@ public final class Owners {
     return owners.stream().filter(o -> Boolean.TRUE.equals(o.getController())).findFirst();
   }
 
-  /** Whether this very owner, not an older one of its name, controls the object. */
+  /**
+   * Returns whether this owner controls the object. Compares UIDs, so an earlier owner with the
+   * same name does not match.
+   */
   public static boolean isControlledBy(HasMetadata object, HasMetadata owner) {
     String uid = owner.getMetadata().getUid();
     return controllerOf(object).filter(o -> o.getUid().equals(uid)).isPresent()
         && canOwn(owner, object);
   }
 
-  /** A namespaced owner has dependents only in its own namespace, whatever others claim. */
+  /**
+   * A namespaced owner can have dependents only in its own namespace, regardless of owner
+   * references elsewhere.
+   */
   static boolean canOwn(HasMetadata owner, HasMetadata object) {
     String namespace = owner.getMetadata().getNamespace();
     return namespace == null || namespace.equals(object.getMetadata().getNamespace());
   }
 
-  /** The reference that a controller puts on what it makes or adopts. */
+  /** Returns the owner reference that a controller sets on objects that it creates or adopts. */
   public static OwnerReference controller(HasMetadata owner) {
     return new OwnerReferenceBuilder()
         .withApiVersion(owner.getApiVersion())

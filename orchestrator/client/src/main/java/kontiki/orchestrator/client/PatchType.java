@@ -1,6 +1,6 @@
 package kontiki.orchestrator.client;
 
-/** The forms of patch that the API server takes. */
+/** The patch types that the API server accepts. */
 public enum PatchType {
   JSON("application/json-patch+json"),
   MERGE("application/merge-patch+json"),

@@ -5,12 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import kontiki.pki.ca.TextFiles;
 
-/** Where a kubeconfig keeps a certificate or a key: in a file of its own, or inline. */
+/** The source of a certificate or key in a kubeconfig: a separate file or inline data. */
 public sealed interface PemSource {
-  /** The PEM text now. */
+  /** Returns the current PEM text. */
   String pem() throws IOException;
 
-  /** A file, which may be replaced while it is used. */
+  /** A PEM file, which may be replaced while in use. */
   record File(Path path) implements PemSource {
     @Override
     public String pem() throws IOException {
@@ -18,7 +18,7 @@ public sealed interface PemSource {
     }
   }
 
-  /** Text inside the kubeconfig. */
+  /** PEM text embedded in the kubeconfig. */
   record Inline(String pem) implements PemSource {
     static Inline of(byte[] bytes) {
       return new Inline(new String(bytes, StandardCharsets.US_ASCII));

@@ -7,24 +7,24 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** What a pod's status means to control loops. */
+/** Interprets the status of pods for controllers. */
 public final class Pods {
   private Pods() {}
 
-  /** The phase; Pending where the status has none yet. */
+  /** Returns the phase, or Pending if none is set yet. */
   public static String phase(Pod pod) {
     return pod.getStatus() == null || pod.getStatus().getPhase() == null
         ? "Pending"
         : pod.getStatus().getPhase();
   }
 
-  /** Ended for good: Succeeded or Failed. */
+  /** Returns whether the pod is in a terminal phase: Succeeded or Failed. */
   public static boolean isFinished(Pod pod) {
     String phase = phase(pod);
     return phase.equals("Succeeded") || phase.equals("Failed");
   }
 
-  /** Neither ended nor being deleted. */
+  /** Returns whether the pod is neither finished nor terminating. */
   public static boolean isActive(Pod pod) {
     return !isFinished(pod) && !isTerminating(pod);
   }
@@ -33,7 +33,7 @@ public final class Pods {
     return pod.getMetadata().getDeletionTimestamp() != null;
   }
 
-  /** The node that the pod is bound to; empty for none. */
+  /** Returns the node that the pod is bound to, or an empty string. */
   public static String nodeName(Pod pod) {
     String name = pod.getSpec() == null ? null : pod.getSpec().getNodeName();
     return name == null ? "" : name;
@@ -52,14 +52,14 @@ public final class Pods {
     return condition(pod, "Ready").filter(c -> "True".equals(c.getStatus())).isPresent();
   }
 
-  /** Since when the pod has been ready; empty where it is not, or the time is unknown. */
+  /** Returns when the pod became ready, or empty if it is not ready or the time is unknown. */
   public static Optional<Instant> readySince(Pod pod) {
     return condition(pod, "Ready")
         .filter(c -> "True".equals(c.getStatus()))
         .flatMap(c -> Timestamps.parse(c.getLastTransitionTime()));
   }
 
-  /** Ready for at least so long. */
+  /** Returns whether the pod has been ready for at least {@code minReadySeconds}. */
   public static boolean isAvailable(Pod pod, int minReadySeconds, Instant now) {
     if (!isReady(pod)) {
       return false;
@@ -70,7 +70,10 @@ public final class Pods {
             .isPresent();
   }
 
-  /** After how long a ready pod becomes available; empty where none is on its way. */
+  /**
+   * Returns the time until the next ready pod becomes available, or empty if no pod is waiting for
+   * that.
+   */
   public static Optional<Duration> untilAvailable(
       List<Pod> pods, int minReadySeconds, Instant now) {
     Duration minReady = Duration.ofSeconds(minReadySeconds);

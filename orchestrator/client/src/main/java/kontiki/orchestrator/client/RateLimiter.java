@@ -4,9 +4,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A token bucket: up to {@code burst} requests at once, {@code perSecond} in the long run, in the
- * order of their asking. Thread-safe. More than {@code maxWaiting} requests ahead is refused with
- * 429 instead of an ever longer wait.
+ * A FIFO token bucket that allows {@code burst} requests at once and {@code perSecond} on average.
+ * If more than {@code maxWaiting} requests are already waiting, a request is rejected with 429
+ * instead of being queued. Thread-safe.
  */
 public final class RateLimiter {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -25,7 +25,7 @@ public final class RateLimiter {
 
   public static RateLimiter of(int perSecond, int burst, int maxWaiting) {
     if (perSecond < 1 || burst < 1 || maxWaiting < 1) {
-      throw new IllegalArgumentException("a rate limit needs positive numbers");
+      throw new IllegalArgumentException("rate limit parameters must be positive");
     }
     return new RateLimiter(SECOND / perSecond, burst, maxWaiting);
   }
@@ -35,9 +35,9 @@ public final class RateLimiter {
   }
 
   /**
-   * Waits for this caller's turn.
+   * Blocks until a token is available.
    *
-   * @throws ApiException with code 429 when too many wait already
+   * @throws ApiException with code 429 if too many requests are already waiting
    */
   public void acquire() throws InterruptedException {
     if (nanosPerToken == 0) {
@@ -54,7 +54,10 @@ public final class RateLimiter {
     }
   }
 
-  /** Takes one token at a time in nanoseconds; gives how long to wait for it. */
+  /**
+   * Reserves a token at time {@code now}, and returns how long to wait for it. Both are in
+   * nanoseconds.
+   */
   synchronized long reserve(long now) {
     if (!started || now - nextFree > burstNanos) {
       nextFree = now - burstNanos;
@@ -65,7 +68,9 @@ public final class RateLimiter {
       throw new ApiException(
           429,
           "TooManyRequests",
-          "the client's own rate limit has " + maxWaitNanos / nanosPerToken + " requests ahead");
+          "the client-side rate limiter already has "
+              + maxWaitNanos / nanosPerToken
+              + " requests waiting");
     }
     nextFree += nanosPerToken;
     return Math.max(0, wait);

@@ -12,12 +12,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations on one kind of object, in one namespace or in all. Immutable; used by many
- * threads. Every operation throws {@link ApiException} when the server refuses it or cannot be
- * reached, and waits no longer than {@link ApiRequest#DEFAULT_TIMEOUT} for an answer.
+ * A client for one resource type, in one namespace or across all. Every operation throws {@link
+ * ApiException} if the server rejects it or is unreachable, and waits at most {@link
+ * ApiRequest#DEFAULT_TIMEOUT} for a response. Immutable and thread-safe.
  */
 public final class Resource<T extends HasMetadata> {
-  /** The chunk size of {@link #listAll}. */
+  /** The page size of {@link #listAll}. */
   public static final int CHUNK = 500;
 
   private static final String JSON_TYPE = "application/json";
@@ -57,22 +57,24 @@ public final class Resource<T extends HasMetadata> {
     return ref;
   }
 
-  /** The same kind in one namespace; ignored for kinds that have none. */
+  /**
+   * Returns a client scoped to a namespace. The namespace is ignored for cluster-scoped resources.
+   */
   public Resource<T> inNamespace(String name) {
     return new Resource<>(client, ref, type, ref.namespaced() ? name : null, outline, limit);
   }
 
   /**
-   * The same kind as loops follow it: lists and watches leave out of pods what is of use to their
-   * node alone. Such a pod is not written back whole.
+   * Returns a client whose lists and watches drop the pod fields that only the kubelet needs. Such
+   * pods must not be written back with a full update.
    */
   public Resource<T> inOutline() {
     return new Resource<>(client, ref, type, namespace, true, limit);
   }
 
   /**
-   * The same kind for who has to know in time: each request is sent once, and has failed when no
-   * answer came within the limit.
+   * Returns a client for time-critical callers, which sends each request once and fails it after
+   * the timeout.
    */
   Resource<T> within(Duration time) {
     return new Resource<>(client, ref, type, namespace, outline, time);
@@ -89,7 +91,7 @@ public final class Resource<T extends HasMetadata> {
     return client.read(request("GET", ref.path(namespace, name, null), null, null), type);
   }
 
-  /** The object, or empty where there is none of that name. */
+  /** Returns the object, or empty if it does not exist. */
   public Optional<T> find(String name) {
     try {
       return Optional.of(get(name));
@@ -101,13 +103,13 @@ public final class Resource<T extends HasMetadata> {
     }
   }
 
-  /** One list request: everything, or one chunk where the options have a limit. */
+  /** Sends one list request. Returns all items, or one page if the options have a limit. */
   public ResourceList<T> list(ListOptions options) {
     String path = ref.path(namespace, null, null) + options.query(false);
     return ListReader.read(request("GET", path, null, null), type, outline);
   }
 
-  /** The same as {@link #list}, but an item that cannot be decoded does not fail the others. */
+  /** Like {@link #list}, but an undecodable item does not fail the others. */
   ResourceList<Decoded<T>> listEach(ListOptions options, UnaryOperator<Decoded<T>> admit) {
     String path = ref.path(namespace, null, null) + options.query(false);
     return client.get(
@@ -121,7 +123,7 @@ public final class Resource<T extends HasMetadata> {
         });
   }
 
-  /** Every item, read in chunks; the version is that of the first chunk's snapshot. */
+  /** Lists all items, page by page. The resource version is that of the first page's snapshot. */
   public ResourceList<T> listAll(ListOptions options) {
     List<T> items = new ArrayList<>();
     ResourceList<T> chunk = list(options.page(CHUNK, null));
@@ -138,12 +140,12 @@ public final class Resource<T extends HasMetadata> {
     return client.read(request("POST", path, JSON_TYPE, Json.write(object)), type);
   }
 
-  /** Replaces the object; with a resource version in it, only if that is still the current one. */
+  /** Replaces the object. If it has a resource version, that must still be the current one. */
   public T update(T object) {
     return put(object, null);
   }
 
-  /** Replaces the status only. */
+  /** Replaces only the status. */
   public T updateStatus(T object) {
     return put(object, "status");
   }
@@ -153,28 +155,31 @@ public final class Resource<T extends HasMetadata> {
     return client.read(request("PUT", path, JSON_TYPE, Json.write(object)), type);
   }
 
-  /** Patches the object or, with a subresource such as {@code status}, that part of it. */
+  /** Patches the object, or a subresource such as {@code status}. */
   public T patch(String name, PatchType form, byte[] patch, @Nullable String subresource) {
     String path = ref.path(namespace, name, subresource);
     return client.read(request("PATCH", path, form.contentType(), patch), type);
   }
 
-  /** A merge patch given as maps, lists and scalars. */
+  /** Applies a merge patch given as maps, lists and scalars. */
   public T mergePatch(String name, Object patch) {
     return patch(name, PatchType.MERGE, Json.write(patch), null);
   }
 
-  /** A merge patch of the status subresource given as maps, lists and scalars. */
+  /** Applies a merge patch, given as maps, lists and scalars, to the status subresource. */
   public T mergePatchStatus(String name, Object patch) {
     return patch(name, PatchType.MERGE, Json.write(patch), "status");
   }
 
-  /** Asks for deletion; the object may live on until its finalizers or its grace period end. */
+  /**
+   * Requests deletion. The object may remain until its finalizers are removed and its grace period
+   * expires.
+   */
   public void delete(String name, DeleteOptions options) {
     request("DELETE", ref.path(namespace, name, null), JSON_TYPE, options.json());
   }
 
-  /** Deletes; false where there was nothing of that name. */
+  /** Deletes the object. Returns false if it does not exist. */
   public boolean deleteIfPresent(String name, DeleteOptions options) {
     try {
       delete(name, options);
@@ -187,7 +192,9 @@ public final class Resource<T extends HasMetadata> {
     }
   }
 
-  /** Deletes every object that the list options select, in chunks: no request takes long. */
+  /**
+   * Deletes all objects that match the list options, page by page so that each request stays short.
+   */
   public void deleteCollection(DeleteOptions options, ListOptions which) {
     String token = null;
     do {
@@ -197,13 +204,13 @@ public final class Resource<T extends HasMetadata> {
     } while (token != null);
   }
 
-  /** POSTs or PUTs a body to a subresource such as binding, eviction or finalize. */
+  /** Sends a POST or PUT request to a subresource such as binding, eviction or finalize. */
   public byte[] subresource(String method, String name, String subresource, Object body) {
     String path = ref.path(namespace, name, subresource);
     return request(method, path, JSON_TYPE, Json.write(body));
   }
 
-  /** Opens a watch; the caller closes it. */
+  /** Opens a watch. The caller must close it. */
   public Watch<T> watch(ListOptions options) {
     String path = ref.path(namespace, null, null) + options.query(true);
     return new Watch<>(client.open(ApiRequest.get(path)), ref, type, outline, client.server());
@@ -224,7 +231,7 @@ public final class Resource<T extends HasMetadata> {
   private static String nameOf(HasMetadata object) {
     ObjectMeta meta = object.getMetadata();
     if (meta.getName() == null) {
-      throw new IllegalArgumentException("an object to replace needs a name");
+      throw new IllegalArgumentException("an object must have a name to be updated");
     }
     return meta.getName();
   }

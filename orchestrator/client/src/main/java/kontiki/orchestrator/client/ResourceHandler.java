@@ -3,24 +3,25 @@ package kontiki.orchestrator.client;
 import java.util.function.Consumer;
 
 /**
- * Hears of changes, in order, on the informer's one thread: be quick, put a key on a queue. The
- * store already shows the change. Objects are shared: never change them.
+ * Receives an informer's changes, in order, on the informer's thread. Handlers must be fast, and
+ * typically just enqueue a key. The store already reflects the change. Objects are shared and must
+ * not be modified.
  */
 public interface ResourceHandler<T> {
   void added(T object);
 
   void updated(T old, T object);
 
-  /** Gone; the last state known, which may be older than the last real one. */
+  /** Called with the last known state of a deleted object, which may be stale. */
   void deleted(T object);
 
   /**
-   * An object that cannot be decoded was added, changed or deleted; {@link Store#unreadable} says
-   * whether it still exists. A consumer that must fail closed reacts to this.
+   * Called when an undecodable object was added, changed or deleted; {@link Store#unreadable} shows
+   * whether it still exists. Consumers that must fail closed override this.
    */
   default void unreadable(UnreadableObject object) {}
 
-  /** A handler that treats all changes alike. */
+  /** Returns a handler that passes every added, updated or deleted object to the consumer. */
   static <T> ResourceHandler<T> each(Consumer<T> consumer) {
     return new ResourceHandler<>() {
       @Override
@@ -40,7 +41,7 @@ public interface ResourceHandler<T> {
     };
   }
 
-  /** A handler of unreadable objects alone. */
+  /** Returns a handler that reacts only to unreadable objects. */
   static <T> ResourceHandler<T> ofUnreadable(Consumer<UnreadableObject> consumer) {
     return new ResourceHandler<>() {
       @Override

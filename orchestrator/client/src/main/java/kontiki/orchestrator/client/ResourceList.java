@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One answer to a list.
+ * The response to a list request.
  *
- * @param resourceVersion the version of the collection; a watch goes on from here
- * @param continueToken where the next chunk starts; null when this was the last
+ * @param resourceVersion the version of the collection, from which a watch can start
+ * @param continueToken the token for the next page, or null on the last page
  */
 public record ResourceList<T>(
     List<T> items, String resourceVersion, @Nullable String continueToken) {

@@ -7,15 +7,15 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names a kind of object and its place in the API.
+ * Identifies an API resource.
  *
  * @param group the API group; empty for the core group
- * @param plural the resource's name in paths, such as {@code pods}
+ * @param plural the resource name in paths, such as {@code pods}
  */
 public record ResourceRef(
     String group, String version, String plural, String kind, boolean namespaced) {
 
-  /** The reference of a typed model, from its annotations. */
+  /** Returns the reference for a typed model, from its annotations. */
   public static ResourceRef of(Class<? extends HasMetadata> type) {
     String group = HasMetadata.getGroup(type);
     return new ResourceRef(
@@ -26,17 +26,17 @@ public record ResourceRef(
         Namespaced.class.isAssignableFrom(type));
   }
 
-  /** {@code v1} or {@code apps/v1}. */
+  /** Returns the API version, such as {@code v1} or {@code apps/v1}. */
   public String apiVersion() {
     return group.isEmpty() ? version : group + "/" + version;
   }
 
-  /** {@code pods} or {@code deployments.apps}. */
+  /** Returns the group-qualified name, such as {@code pods} or {@code deployments.apps}. */
   public String qualifiedName() {
     return group.isEmpty() ? plural : plural + "." + group;
   }
 
-  /** The path of a collection, an object or a part of one. */
+  /** Returns the path of a collection, an object or a subresource. */
   public String path(
       @Nullable String namespace, @Nullable String name, @Nullable String subresource) {
     StringBuilder out = new StringBuilder(group.isEmpty() ? "/api/" : "/apis/");
@@ -56,7 +56,7 @@ public record ResourceRef(
 
   private static String escape(String segment) {
     if (segment.isEmpty()) {
-      throw new IllegalArgumentException("an empty name in an API path");
+      throw new IllegalArgumentException("a name in an API path must not be empty");
     }
     return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
   }

@@ -20,12 +20,13 @@ import tools.jackson.databind.deser.std.StdScalarDeserializer;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Reads models so that thousands of them take little room: a part that equals one that came lately
- * is that one, be it a text, a container or a list of tolerations, and a whole pod where two loops
- * of one process follow it. What was read so is never changed.
+ * A Jackson module that reduces the memory of cached models by interning. A value that equals a
+ * recently decoded one is replaced by that instance: a string, a container, a list of tolerations,
+ * or a whole pod if two controllers in one process watch it. Objects decoded this way must never be
+ * modified.
  *
- * <p>A model has a list or a map for each field that could have one. In a pod there are some fifty,
- * and all but a few are empty.
+ * <p>A model also allocates a list or map for every collection field. A pod has about fifty, nearly
+ * all empty, and these share one instance.
  */
 final class SharedParts {
   private SharedParts() {}
@@ -78,7 +79,7 @@ final class SharedParts {
             String name = "set" + get.getName().substring("get".length());
             out.add(new Property(get, type.getMethod(name, get.getReturnType())));
           } catch (NoSuchMethodException e) {
-            // Worked out from other fields.
+            // A derived property without a setter.
             continue;
           }
         }
@@ -131,7 +132,7 @@ final class SharedParts {
           property.share(value, lately);
         }
       } catch (ReflectiveOperationException e) {
-        throw new IllegalStateException("a model cannot be read or written by its methods", e);
+        throw new IllegalStateException("cannot call a getter or setter of a model", e);
       }
       return lately.one(value);
     }

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The objects that an informer knows, with indexes. Written by the informer's thread only; read by
- * any. What it hands out belongs to everybody and is never changed: make a copy through its builder
- * or {@link Json#copy} first. A list is a copy of one moment.
+ * An informer's indexed object cache. Only the informer's thread writes to it; any thread may read.
+ * Returned objects are shared and must not be modified: copy them first with their builder or
+ * {@link Json#copy}. Returned lists are snapshots.
  */
 public final class Store<T extends HasMetadata> {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
@@ -30,16 +30,16 @@ public final class Store<T extends HasMetadata> {
     addIndex(Indexes.NAMESPACE, object -> List.of(namespace(object)));
   }
 
-  /** Adds an index to a store that holds nothing yet; the same name again changes nothing. */
+  /** Adds an index to an empty store, unless one with this name exists. */
   synchronized void addIndex(String name, Function<T, List<String>> keys) {
     if (!byKey.isEmpty()) {
-      throw new IllegalStateException("an index is added before the first object");
+      throw new IllegalStateException("indexes must be added before the first object");
     }
     indexers.putIfAbsent(name, keys);
     indexes.putIfAbsent(name, new LinkedHashMap<>());
   }
 
-  /** {@code namespace/name}, or {@code name} where there is no namespace. */
+  /** Returns {@code namespace/name}, or {@code name} for a cluster-scoped object. */
   public static String key(HasMetadata object) {
     return key(object.getMetadata().getNamespace(), object.getMetadata().getName());
   }
@@ -48,7 +48,7 @@ public final class Store<T extends HasMetadata> {
     return namespace == null || namespace.isEmpty() ? name : namespace + "/" + name;
   }
 
-  /** The namespace in a key; empty where there is none. */
+  /** Returns the namespace of a key, or an empty string if it has none. */
   public static String namespaceOf(String key) {
     int slash = key.indexOf('/');
     return slash < 0 ? "" : key.substring(0, slash);
@@ -66,7 +66,7 @@ public final class Store<T extends HasMetadata> {
     return get(key(namespace, name));
   }
 
-  /** Everything at this moment; the same list until something changes. */
+  /** Returns a snapshot of all objects. The same list is returned until the store changes. */
   public synchronized List<T> list() {
     List<T> found = snapshot;
     if (found == null) {
@@ -81,23 +81,24 @@ public final class Store<T extends HasMetadata> {
   }
 
   /**
-   * The objects under a key of an index.
+   * Returns the objects with the given index key.
    *
-   * @throws IllegalArgumentException when the informer was built without that index
+   * @throws IllegalArgumentException if the informer does not have that index
    */
   public synchronized List<T> byIndex(String index, String key) {
     Map<String, Map<String, T>> found = indexes.get(index);
     if (found == null) {
-      throw new IllegalArgumentException("no index " + index + ", only " + indexes.keySet());
+      throw new IllegalArgumentException(
+          "unknown index " + index + "; the store has " + indexes.keySet());
     }
     Map<String, T> objects = found.get(key);
     return objects == null ? List.of() : List.copyOf(objects.values());
   }
 
   /**
-   * The objects that name this owner. A reference from another namespace does not count.
+   * Returns the objects that reference this owner, ignoring references from other namespaces.
    *
-   * @throws IllegalArgumentException when the informer has no index {@link Indexes#OWNER}
+   * @throws IllegalArgumentException if the informer does not have the index {@link Indexes#OWNER}
    */
   public List<T> ownedBy(HasMetadata owner) {
     return byIndex(Indexes.OWNER, owner.getMetadata().getUid()).stream()
@@ -106,14 +107,14 @@ public final class Store<T extends HasMetadata> {
   }
 
   /**
-   * The objects that exist but whose current version cannot be decoded. The other methods show
-   * their last readable version, if there was one.
+   * Returns the objects whose current version cannot be decoded. The other methods return their
+   * last readable version, if there was one.
    */
   public synchronized List<UnreadableObject> unreadable() {
     return List.copyOf(unreadable.values());
   }
 
-  /** One of {@link #unreadable()}, by its key. */
+  /** Returns the entry of {@link #unreadable()} with this key. */
   public synchronized Optional<UnreadableObject> unreadable(String key) {
     return Optional.ofNullable(unreadable.get(key));
   }
@@ -126,7 +127,7 @@ public final class Store<T extends HasMetadata> {
     return byKey.size();
   }
 
-  /** Puts an object; gives the older one. */
+  /** Stores an object and returns its previous version, or null. */
   synchronized @Nullable T put(T object) {
     String key = key(object);
     unreadable.remove(key);
@@ -149,7 +150,7 @@ public final class Store<T extends HasMetadata> {
     return old;
   }
 
-  /** The keys that are not among the given ones. */
+  /** Returns the stored keys that are not in the given collection. */
   synchronized List<String> keysWithout(Collection<String> kept) {
     return Stream.concat(byKey.keySet().stream(), unreadable.keySet().stream())
         .filter(key -> !kept.contains(key))
@@ -185,7 +186,7 @@ public final class Store<T extends HasMetadata> {
     });
   }
 
-  /** An object for which an index function throws is left out of that index only. */
+  /** If an index function throws, the object is omitted from that index only. */
   private List<String> indexKeys(String index, Function<T, List<String>> keys, T object) {
     try {
       return keys.apply(object);

@@ -7,7 +7,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Times as the API writes them: RFC 3339 in UTC with whole seconds ({@code metav1.Time}). */
+/** Formats and parses API timestamps ({@code metav1.Time}): RFC 3339 in UTC with whole seconds. */
 public final class Timestamps {
   /** About 300 years. */
   private static final long MAX_SECONDS = 10_000_000_000L;
@@ -18,12 +18,12 @@ public final class Timestamps {
     return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  /** Adds seconds from an API field. More than {@link #MAX_SECONDS}, either way, count as that. */
+  /** Adds a number of seconds from an API field, clamped to plus or minus {@link #MAX_SECONDS}. */
   public static Instant plusSeconds(Instant time, long seconds) {
     return time.plusSeconds(Math.clamp(seconds, -MAX_SECONDS, MAX_SECONDS));
   }
 
-  /** The time in a field; empty where the field is absent or no time. */
+  /** Parses a timestamp. Returns empty if it is absent or invalid. */
   public static Optional<Instant> parse(@Nullable String text) {
     if (text == null || text.isEmpty()) {
       return Optional.empty();

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** When a toleration covers a taint ({@code v1.Toleration.ToleratesTaint}). */
+/** Matches tolerations against taints, like {@code v1.Toleration.ToleratesTaint}. */
 public final class Tolerations {
   private Tolerations() {}
 
   public static boolean tolerated(Taint taint, @Nullable List<Toleration> tolerations) {
-    // Asked of each node for each pod: streams would take longer than what they compare.
+    // Runs for every pod on every node, where a stream would cost more than the comparisons.
     for (Toleration toleration : tolerations == null ? List.<Toleration>of() : tolerations) {
       if (tolerates(toleration, taint)) {
         return true;

@@ -8,10 +8,12 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
 
 /**
- * An object that exists on the API server but cannot be decoded into its typed model, or kept.
+ * An object that exists on the API server but cannot be decoded into its typed model, or is too
+ * large to cache.
  *
- * @param metadata its kind, namespace, name, UID and resource version; enough to record an event
- * @param reason the decoder's error, without any value of the object
+ * @param metadata its kind, namespace, name, UID and resource version, which suffice to record an
+ *     event
+ * @param reason the error, without any of the object's values
  */
 public record UnreadableObject(PartialObjectMetadata metadata, String reason) {
   static UnreadableObject of(JsonObject object, ResourceRef ref, JacksonException failure) {
@@ -27,7 +29,7 @@ public record UnreadableObject(PartialObjectMetadata metadata, String reason) {
     return of(meta, ref, reason);
   }
 
-  /** An object that does not fit an {@link ObjectBudget}. */
+  /** Describes an object that exceeds an {@link ObjectBudget}. */
   static UnreadableObject tooLarge(HasMetadata object, ResourceRef ref) {
     ObjectMeta meta = new ObjectMeta();
     meta.setNamespace(object.getMetadata().getNamespace());
@@ -45,7 +47,7 @@ public record UnreadableObject(PartialObjectMetadata metadata, String reason) {
     return new UnreadableObject(partial, reason);
   }
 
-  /** The object's key in a {@link Store}. */
+  /** Returns the object's key in a {@link Store}. */
   public String key() {
     return Store.key(metadata);
   }

@@ -12,11 +12,11 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.ObjectReader;
 
 /**
- * A stream of events in the order of their resource versions. Read by one thread; {@link #close}
- * may be called by any thread and ends a read that waits.
+ * A stream of watch events in resource version order. One thread reads it; any thread may call
+ * {@link #close}, which aborts a blocked read.
  */
 public final class Watch<T> implements AutoCloseable {
-  /** The largest event taken; a larger one ends the watch with an error. */
+  /** The maximum size of an event. A larger one fails the watch. */
   public static final int MAX_EVENT_BYTES = 16 << 20;
 
   private static final int BUFFER_BYTES = 16 << 10;
@@ -28,7 +28,7 @@ public final class Watch<T> implements AutoCloseable {
   private final boolean outline;
   private final String server;
   private final byte[] buffer = new byte[BUFFER_BYTES];
-  // Made with the first event: to look into a type costs more than to wait for one.
+  // Created on the first event, because introspecting a type is expensive.
   private @Nullable ObjectReader reader;
   private int position;
   private int end;
@@ -46,8 +46,9 @@ public final class Watch<T> implements AutoCloseable {
   /**
    * Waits for the next event.
    *
-   * @return null when the server ended the watch, which it does now and then: go on with a new one
-   * @throws ApiException when the server sent an error (410: list again), or the stream broke
+   * @return null if the server closed the watch, which it does periodically; open a new one to
+   *     continue
+   * @throws ApiException if the server sent an error (on 410, relist) or the stream broke
    */
   public @Nullable WatchEvent<T> next() {
     WatchEvent<Decoded<T>> event = nextDecoded();
@@ -62,7 +63,7 @@ public final class Watch<T> implements AutoCloseable {
     };
   }
 
-  /** The same as {@link #next}, but an object that cannot be decoded is an event too. */
+  /** Like {@link #next}, but also returns events whose object cannot be decoded. */
   @Nullable WatchEvent<Decoded<T>> nextDecoded() {
     byte[] line;
     try {
@@ -73,7 +74,7 @@ public final class Watch<T> implements AutoCloseable {
     return line == null ? null : event(line);
   }
 
-  /** Whether {@link #next} can begin without waiting. */
+  /** Returns whether {@link #next} can start reading without blocking. */
   boolean ready() {
     try {
       return position < end || in.available() > 0;
@@ -106,10 +107,10 @@ public final class Watch<T> implements AutoCloseable {
   }
 
   private static ApiException noEvent() {
-    return new ApiException(0, "MalformedAnswer", "the watch sent no event");
+    return new ApiException(0, "MalformedAnswer", "the watch stream contains a malformed event");
   }
 
-  /** Reads an event in one pass; the server names its type first. */
+  /** Parses an event in one pass, relying on the server to send the type field first. */
   private WatchEvent<Decoded<T>> stream(byte[] line, int length) {
     try (JsonParser in = Json.mapper().createParser(line, 0, length)) {
       in.nextToken();
@@ -149,7 +150,7 @@ public final class Watch<T> implements AutoCloseable {
         if (end <= 0) {
           end = 0;
           if (line.size() > 0) {
-            throw new IOException("the watch ended inside an event");
+            throw new IOException("the watch stream closed in the middle of an event");
           }
           return null;
         }

@@ -1,13 +1,13 @@
 package kontiki.orchestrator.client;
 
 /**
- * One event of a watch.
+ * A watch event.
  *
- * @param object the object after the change; for DELETED its last state; for BOOKMARK only its
- *     resource version counts
+ * @param object the object after the change; for DELETED, its last state; for BOOKMARK, only the
+ *     resource version is meaningful
  */
 public record WatchEvent<T>(Type type, T object) {
-  /** What happened. */
+  /** The type of the event. */
   public enum Type {
     ADDED,
     MODIFIED,

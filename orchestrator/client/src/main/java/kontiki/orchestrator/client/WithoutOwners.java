@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Takes {@code managedFields} out of JSON before it is read: half of a pod, which no loop looks at,
- * and full of names that are different in each object, for which parsers keep tables. No kind has
- * another list of that name. Stateless.
+ * Removes {@code managedFields} from JSON before it is parsed. They make up half of a pod, no
+ * controller reads them, and their keys differ in every object, which bloats the parser's symbol
+ * tables. No kind has another list with this name. Stateless.
  */
 final class WithoutOwners {
   private static final byte[] KEY = "\"managedFields\":[".getBytes(StandardCharsets.US_ASCII);
@@ -14,9 +14,9 @@ final class WithoutOwners {
   private WithoutOwners() {}
 
   /**
-   * Moves what is left to the front.
+   * Strips the fields in place, moving the remaining bytes to the front.
    *
-   * @return how many bytes are left
+   * @return the new length
    */
   static int cut(byte[] json) {
     int kept = 0;
@@ -47,7 +47,7 @@ final class WithoutOwners {
     return -1;
   }
 
-  /** Behind the end of a list. */
+  /** Returns the offset after the array's closing bracket. */
   private static int end(byte[] json, int inside) {
     int open = 1;
     int at = inside;

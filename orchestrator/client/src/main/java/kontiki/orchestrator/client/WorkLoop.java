@@ -11,26 +11,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Workers that take keys off a queue and reconcile them; a key that fails comes again later. One
- * virtual thread a worker from {@link #start} to {@link #close}; a simulation calls {@link #step}
- * instead.
+ * Runs workers that take keys from a queue and reconcile them. A key that fails is requeued with
+ * backoff. Each worker is a virtual thread that runs from {@link #start} to {@link #close};
+ * simulations call {@link #step} instead.
  */
 public final class WorkLoop<K> implements AutoCloseable {
   /**
-   * Every request has a deadline, so a worker that is at a key and gets no answer for so long
-   * hangs.
+   * Every request has a timeout, so a worker that gets no response for this long while processing a
+   * key is hung.
    */
   static final Duration HANGS_AFTER = Duration.ofMinutes(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkLoop.class);
 
-  /** Brings the world nearer to the wanted state of one key. */
+  /** Moves the actual state for one key toward the desired state. */
   public interface Reconcile<K> {
     /**
-     * Reads the state anew, decides, acts.
+     * Reads the current state and acts on it.
      *
-     * @return after how long to look again without any event; null for never
-     * @throws ApiException when the server refused; the key comes again later
+     * @return the delay after which to requeue the key even without an event, or null for none
+     * @throws ApiException if a request fails; the key is requeued with backoff
      */
     @Nullable Duration reconcile(K key) throws InterruptedException;
   }
@@ -68,7 +68,7 @@ public final class WorkLoop<K> implements AutoCloseable {
     }
   }
 
-  /** Works on one key that is due; false when none is. */
+  /** Processes one key that is due. Returns false if there is none. */
   public boolean step() throws InterruptedException {
     Optional<K> key = queue.poll();
     if (key.isPresent()) {
@@ -101,11 +101,11 @@ public final class WorkLoop<K> implements AutoCloseable {
     }
   }
 
-  /** Why this loop will not go on by itself; empty if it will. Never waits. */
+  /** Returns why this loop is stuck, or empty if it is healthy. Never blocks. */
   public Optional<String> stuck() {
     for (Thread worker : workers) {
       if (!closed && !worker.isAlive()) {
-        return Optional.of("worker " + worker.getName() + " has ended");
+        return Optional.of("worker " + worker.getName() + " has exited");
       }
     }
     return stuckAt(System.nanoTime());
@@ -116,7 +116,7 @@ public final class WorkLoop<K> implements AutoCloseable {
       Duration silence = Duration.ofNanos(nanos - each.getValue().lastNanos());
       if (silence.compareTo(HANGS_AFTER) >= 0) {
         return Optional.of(
-            "loop %s has been at %s without an answer for %d min"
+            "loop %s has been processing %s without an API response for %d min"
                 .formatted(name, each.getKey(), silence.toMinutes()));
       }
     }

@@ -16,16 +16,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys to be worked on, each at most once in the queue and with at most one worker: a key that is
- * added while it is worked on comes again when that worker is done. Failed keys come again after a
- * wait that doubles from {@link #FIRST_RETRY} to {@link #MOST_RETRY}. Thread-safe. It holds no more
- * than one entry a distinct key, so it is bounded by the number of objects.
+ * A deduplicating queue of keys, each processed by at most one worker at a time. A key that is
+ * added while it is being processed is requeued when that worker is done. Failed keys are retried
+ * with exponential backoff from {@link #FIRST_RETRY} to {@link #MOST_RETRY}. The queue holds one
+ * entry per distinct key, so its size is bounded by the number of objects. Thread-safe.
  */
 public final class WorkQueue<K> implements AutoCloseable {
   public static final Duration FIRST_RETRY = Duration.ofMillis(5);
   public static final Duration MOST_RETRY = Duration.ofSeconds(30);
 
-  /** Longer waits are cut to this. Workers decide by the state, so coming early does no harm. */
+  /** The cap on delays. Reconciling is level-triggered, so processing a key early is harmless. */
   public static final Duration MAX_WAIT = Duration.ofDays(1);
 
   private static final int MAX_DOUBLINGS = 20;
@@ -50,7 +50,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Adds a key now; nothing where it waits already. */
+  /** Adds a key, unless it is already queued. */
   public void add(K key) {
     lock.lock();
     try {
@@ -72,7 +72,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
   }
 
-  /** Adds a key after a wait; of several waits for one key the shortest counts. */
+  /** Adds a key after a delay. If the key is already scheduled, the earlier time wins. */
   public void addAfter(K key, Duration wait) {
     if (!wait.isPositive()) {
       add(key);
@@ -92,7 +92,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
   }
 
-  /** Adds a key that failed, after a wait that grows with its failures since {@link #forget}. */
+  /** Requeues a failed key after a delay that grows with its failures since {@link #forget}. */
   public void addRateLimited(K key) {
     int count;
     lock.lock();
@@ -105,7 +105,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     addAfter(key, Duration.ofNanos(Math.min(nanos, MOST_RETRY.toNanos())));
   }
 
-  /** The key succeeded: its next failure waits the shortest time again. */
+  /** Resets the key's backoff after a success. */
   public void forget(K key) {
     lock.lock();
     try {
@@ -115,7 +115,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
   }
 
-  /** How often the key failed since it was last forgotten. */
+  /** Returns how often the key has failed since its backoff was last reset. */
   public int failures(K key) {
     lock.lock();
     try {
@@ -125,7 +125,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
   }
 
-  /** Takes a key that is due, without waiting; the taker calls {@link #done} for it. */
+  /** Takes a key that is due, without blocking. The caller must call {@link #done} for it. */
   public Optional<K> poll() {
     lock.lock();
     try {
@@ -136,9 +136,9 @@ public final class WorkQueue<K> implements AutoCloseable {
   }
 
   /**
-   * Takes a key, waiting for one; the taker calls {@link #done} for it.
+   * Takes a key, blocking until one is due. The caller must call {@link #done} for it.
    *
-   * @return empty when the queue was closed
+   * @return empty if the queue is closed
    */
   public Optional<K> take() throws InterruptedException {
     lock.lockInterruptibly();
@@ -164,7 +164,9 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
   }
 
-  /** When the next waiting key becomes due; empty where none waits or one is due now. */
+  /**
+   * Returns when the next delayed key is due, or empty if there is none or a key is already ready.
+   */
   public Optional<Instant> nextDue() {
     lock.lock();
     try {
@@ -195,7 +197,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     return key;
   }
 
-  /** The worker of this key is done with it. */
+  /** Marks the key as processed. */
   public void done(K key) {
     lock.lock();
     try {
@@ -209,7 +211,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
   }
 
-  /** Keys that are due or worked on now. */
+  /** Returns the number of keys that are ready or being processed. */
   public int size() {
     lock.lock();
     try {

@@ -1,3 +1,6 @@
-/** The Kubernetes REST client of Kontiki's own components: requests, informers, queues, leases. */
+/**
+ * The Kubernetes client used by Kontiki's components: REST requests, informers, work queues and
+ * leader election.
+ */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.client;

@@ -19,7 +19,7 @@ import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
 
-/** The operations of a resource, against the API's contract. */
+/** Tests resource operations against the API contract. */
 class ApiClientTest {
   private final SteppingClock clock = new SteppingClock();
   private final MemoryApi api = new MemoryApi(clock, new Random(3));

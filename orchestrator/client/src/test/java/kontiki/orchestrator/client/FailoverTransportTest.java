@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With servers that run, refuse and die. */
+/** Tests failover with servers that are healthy, not ready or down. */
 @Timeout(60)
 class FailoverTransportTest {
   private static final CertificateSet SET = CertificateSet.API_SERVER;
@@ -41,7 +41,7 @@ class FailoverTransportTest {
     pki = PkiDirectory.create(folder.resolve("pki"), plan, InstantSource.system());
   }
 
-  /** A server that says its name, and on {@code /watch} never ends. */
+  /** A server that responds with its name, and never finishes a request for {@code /watch}. */
   private static final class Named implements AutoCloseable {
     final AtomicInteger readiness = new AtomicInteger(200);
     final CountDownLatch end = new CountDownLatch(1);
@@ -120,7 +120,7 @@ class FailoverTransportTest {
         assertThat(ask(transport)).isEqualTo("first");
       }
       try (transport) {
-        // What was under way to the dead one may fail once; what comes after does not.
+        // A request in flight to the stopped server may fail once; later requests must not.
         try {
           assertThat(ask(transport)).isEqualTo("second");
         } catch (IOException broken) {
@@ -137,7 +137,7 @@ class FailoverTransportTest {
     }
   }
 
-  /** It may not hear of changes any more: who watches there would see an old state for ever. */
+  /** The server may no longer receive changes, so its watchers would see stale state forever. */
   @Test
   void streamsOfAServerThatIsNotReadyAnyMoreEnd() throws Exception {
     try (Named first = new Named("first", 0);

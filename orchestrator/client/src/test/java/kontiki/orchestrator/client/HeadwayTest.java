@@ -12,7 +12,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import org.junit.jupiter.api.Test;
 
-/** A loop that is at one key for long hangs only if it gets no answers. */
+/**
+ * Tests that a worker with a long-running key is reported as stuck only if it gets no API
+ * responses.
+ */
 class HeadwayTest {
   private final ApiClient client =
       new ApiClient(new MemoryApi(InstantSource.system(), new Random(1)));
@@ -21,7 +24,7 @@ class HeadwayTest {
     assertThat(client.resource(Node.class).find("gone")).isEmpty();
   }
 
-  /** Just when what has happened up to now is too long ago. */
+  /** Returns the time at which all progress so far has become too old. */
   private static long tooLate() {
     return System.nanoTime() + WorkLoop.HANGS_AFTER.toNanos();
   }

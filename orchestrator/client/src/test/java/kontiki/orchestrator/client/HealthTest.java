@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** What a process answers when it is asked how it is. */
+/** Tests the responses of the health endpoints. */
 class HealthTest {
   private final AtomicReference<String> loop = new AtomicReference<>("");
   private final AtomicReference<String> sync = new AtomicReference<>("");

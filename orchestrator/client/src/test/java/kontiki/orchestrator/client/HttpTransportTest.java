@@ -44,7 +44,7 @@ class HttpTransportTest {
     pki = PkiDirectory.create(folder.resolve("pki"), plan, InstantSource.system());
   }
 
-  /** By that name the API server knows who manages a field. */
+  /** The API server derives the field manager from the User-Agent. */
   @Test
   void aComponentNamesItself() throws Exception {
     HttpHandler names =
@@ -55,7 +55,7 @@ class HttpTransportTest {
     }
   }
 
-  /** A thousand informers that come back to a server would cost it a thousand handshakes. */
+  /** Otherwise a thousand reconnecting informers would cause a thousand TLS handshakes. */
   @Test
   void whoBeginsTogetherSharesAConnection() throws Exception {
     Set<SocketAddress> connections = ConcurrentHashMap.newKeySet();

@@ -17,7 +17,7 @@ import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An informer against a server whose connections break: in the end both agree. */
+/** Tests that an informer converges to the server's state despite broken connections. */
 class InformerSimulationTest {
   private static final int STEPS = 400;
 
@@ -107,7 +107,7 @@ class InformerSimulationTest {
     return out;
   }
 
-  /** What somebody knows who only listens. */
+  /** Rebuilds the state from handler calls alone. */
   private static final class Mirror implements ResourceHandler<ConfigMap> {
     private final Map<String, String> seen = new TreeMap<>();
 

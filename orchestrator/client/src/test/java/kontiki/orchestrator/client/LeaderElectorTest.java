@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Of several processes at most one leads, and one does soon. */
+/** Tests that at most one process leads at a time, and that one is elected promptly. */
 class LeaderElectorTest {
   private static final LeaderElector.Timing TIMING =
       new LeaderElector.Timing(
@@ -162,7 +162,7 @@ class LeaderElectorTest {
     assertThat(led).isGreaterThan(1500);
   }
 
-  /** A way to the server on which requests may hang: nothing comes back, however long one waits. */
+  /** A transport on which requests can hang without ever getting a response. */
   private final class SlowWay implements ApiTransport {
     private boolean hangs;
     private Runnable meanwhile = () -> clock.advance(STEP);

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Large objects of one namespace cannot fill the heap of a process that follows them. */
+/**
+ * Tests that large objects in one namespace cannot fill the heap of a process that watches them.
+ */
 class ObjectBudgetTest {
   private static final int LARGE = ObjectBudget.FREE_BYTES + 100_000;
 

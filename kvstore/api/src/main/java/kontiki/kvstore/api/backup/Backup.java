@@ -13,27 +13,27 @@ import kontiki.kvstore.api.pb.BackupHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that {@link BackupWriter} fills, or one of the directories in it. It may be read
- * while it is written to.
+ * A backup directory written by {@link BackupWriter}, or a single chain directory inside one. It
+ * can be read while it is being written.
  */
 public record Backup(Path directory) {
-  /** Times are told apart to this. */
+  /** The resolution of point-in-time recovery. */
   public static final Duration PRECISION = Duration.ofSeconds(2);
 
   /**
-   * A state that can be restored: that of a revision.
+   * A restore point: the state at one revision.
    *
-   * @param untilMillis users and roles are those of this time, where they changed after the
-   *     revision
+   * @param untilMillis if users and roles changed after the revision, they are restored as of this
+   *     time
    */
   public record Point(Chain chain, long revision, long untilMillis) {
-    /** With the last users and roles before the next revision. */
+    /** Creates a restore point with the last users and roles recorded before the next revision. */
     public Point(Chain chain, long revision) {
       this(chain, revision, Long.MAX_VALUE);
     }
   }
 
-  /** By age. */
+  /** Returns the chains, oldest first. */
   public List<Chain> chains() throws IOException {
     if (Chain.isChain(directory)) {
       return List.of(new Chain(directory));
@@ -50,25 +50,25 @@ public record Backup(Path directory) {
   private List<Chain> some() throws IOException {
     List<Chain> chains = chains();
     if (chains.isEmpty()) {
-      throw new BackupException(directory + " holds no backup");
+      throw new BackupException(directory + " contains no backup");
     }
     return chains;
   }
 
-  /** The last state that was recorded. */
+  /** Returns the most recent restore point. */
   public Point newest() throws IOException {
     Chain chain = some().getLast();
     return new Point(chain, chain.end().tip().revision());
   }
 
   /**
-   * The state at a revision.
+   * Returns the restore point of a revision.
    *
-   * @throws BackupException it is not there, or means two states; says what to do
+   * @throws BackupException if the revision is missing or ambiguous; the message says what to do
    */
   public Point at(long revision) throws IOException {
     List<Chain> chains = some();
-    // Of each history the newest snapshot before the revision: the least to read.
+    // For each history, use the newest snapshot before the revision: it needs the least replay.
     TreeMap<Integer, Chain> found = new TreeMap<>();
     String damage = "";
     for (Chain chain : chains) {
@@ -85,7 +85,7 @@ public record Backup(Path directory) {
       throw new BackupException(
           "revision "
               + revision
-              + " means two states, because the store was restored in between: name one of the"
+              + " is ambiguous because the store was restored during the backup: specify one of the"
               + " directories "
               + String.join(
                   ", ",
@@ -98,13 +98,13 @@ public record Backup(Path directory) {
               + revision
               + " is not in "
               + directory
-              + ": see what is with 'list'"
+              + ": use 'list' to see the available revisions"
               + damage);
     }
     return new Point(chain, revision);
   }
 
-  /** A snapshot holds the revisions before it too, down to its store's last compaction. */
+  /** A snapshot also contains earlier revisions, back to the store's last compaction. */
   private static @Nullable Chain withHistory(List<Chain> chains, long revision) throws IOException {
     for (Chain chain : chains) {
       Base base = Base.read(chain.base());
@@ -116,9 +116,10 @@ public record Backup(Path directory) {
   }
 
   /**
-   * The state at a time, by the clock of the machine that took the backup.
+   * Returns the restore point of a time, by the clock of the host that took the backup.
    *
-   * @throws BackupException it is not known; says what is
+   * @throws BackupException if the state at that time is unknown; the message says what is
+   *     available
    */
   public Point at(Instant time) throws IOException {
     List<Chain> chains = some();
@@ -130,7 +131,7 @@ public record Backup(Path directory) {
     }
     if (before == null) {
       throw new BackupException(
-          "the oldest state in %s is of %s"
+          "the oldest state in %s is from %s"
               .formatted(
                   directory, Instant.ofEpochMilli(chains.getFirst().first().getTimeMillis())));
     }
@@ -162,13 +163,13 @@ public record Backup(Path directory) {
       if (end[0] <= time) {
         throw damage;
       }
-      // What comes later does not matter.
+      // Corruption after the requested time does not matter.
     }
     if (!doubt.isEmpty()) {
       Doubt last = doubt.getLast();
       throw new BackupException(
-          ("between %s and %s the backup did not hear from the store, and learnt of revisions %d to"
-                  + " %d afterwards: name one of them, or %d for the state before")
+          ("the backup lost contact with the store between %s and %s, and received revisions %d to"
+               + " %d afterwards: specify one of them, or %d for the state before the gap")
               .formatted(
                   Instant.ofEpochMilli(doubt.getFirst().since()),
                   Instant.ofEpochMilli(last.until()),
@@ -184,6 +185,6 @@ public record Backup(Path directory) {
     return reached[0];
   }
 
-  /** Changes of which it is not known when between two times they happened. */
+  /** A period without contact to the store, so the exact times of its changes are unknown. */
   private record Doubt(long since, long until, long revision) {}
 }

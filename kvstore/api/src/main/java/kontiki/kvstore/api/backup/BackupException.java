@@ -2,7 +2,10 @@ package kontiki.kvstore.api.backup;
 
 import java.io.IOException;
 
-/** A backup's files are damaged, or do not hold what is asked for; the message says which. */
+/**
+ * Thrown when backup files are corrupt or do not contain the requested state. The message says
+ * which.
+ */
 public final class BackupException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -14,18 +14,18 @@ import kontiki.kvstore.api.pb.BackupAuth;
 import kontiki.kvstore.api.pb.Role;
 import kontiki.kvstore.api.pb.User;
 
-/** Users and roles as etcd's database holds them, with the hashes of their passwords. */
+/** Reads users, with their password hashes, and roles from an etcd database. */
 public final class BackupUsers {
   private BackupUsers() {}
 
-  /** Of a saved snapshot, or a copied database. */
+  /** Reads them from a snapshot or from a copied database file. */
   public static BackupAuth read(Path database) throws IOException {
     try (FileChannel file = FileChannel.open(database, StandardOpenOption.READ)) {
       return read(new BoltReader(file));
     }
   }
 
-  /** Without any there is revision 1. */
+  /** Reads them from an open database. The auth revision is 1 if the database has none. */
   public static BackupAuth read(BoltReader reader) throws IOException {
     BackupAuth.Builder auth = BackupAuth.newBuilder().setRevision(1);
     if (reader.buckets().contains("auth")) {

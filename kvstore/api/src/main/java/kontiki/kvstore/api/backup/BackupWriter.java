@@ -20,8 +20,9 @@ import kontiki.kvstore.api.pb.Event;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds to a backup: one process at a time. What {@link #append} and {@link #begin} have taken
- * outlasts a crash, and a crash within them leaves what was there before. Used by one thread.
+ * Appends to a backup directory; only one process may do so at a time. Data is durable once {@link
+ * #append} or {@link #begin} returns, and a crash during either call leaves the earlier contents
+ * intact. Not thread-safe.
  */
 public final class BackupWriter implements AutoCloseable {
   private static final DateTimeFormatter NAME =
@@ -34,7 +35,7 @@ public final class BackupWriter implements AutoCloseable {
   private final long segmentBytes;
   private @Nullable Writing writing;
 
-  /** What is written to now. */
+  /** The chain that is currently being written. */
   private static final class Writing {
     private final Chain chain;
     private final BackupHeader first;
@@ -60,10 +61,10 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   /**
-   * Goes on with the newest snapshot's changes, if there are any.
+   * Opens a backup and resumes its newest chain, if there is one.
    *
-   * @param segmentBytes no file of changes grows far beyond it
-   * @throws BackupException another process writes here
+   * @param segmentBytes the approximate maximum size of a segment file
+   * @throws BackupException if another process is writing to the directory
    */
   public static BackupWriter open(Path directory, long segmentBytes) throws IOException {
     Files.createDirectories(directory, OwnerOnly.DIRECTORY);
@@ -91,7 +92,7 @@ public final class BackupWriter implements AutoCloseable {
     return directory.resolve(UNFINISHED);
   }
 
-  /** What a crash left half made or half deleted. */
+  /** Deletes files that a crash left partly written or partly deleted. */
   private void clean() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
@@ -114,7 +115,7 @@ public final class BackupWriter implements AutoCloseable {
       first = newest.first();
       end = newest.end();
     } catch (BackupException e) {
-      // It stays as it is, and a new snapshot is begun.
+      // Leave the corrupt chain alone; the caller starts a new one from a snapshot.
       return;
     }
     Writing resumed =
@@ -132,37 +133,39 @@ public final class BackupWriter implements AutoCloseable {
     writing = resumed;
   }
 
-  /** Where the changes must go on; null where only a new snapshot helps. */
+  /**
+   * Returns the revision after which changes must continue, or null if a new snapshot is needed.
+   */
   public Position.@Nullable Tip tip() {
     return writing == null ? null : writing.position.tip();
   }
 
-  /** Whether the newest revision that was begun is finished. */
+  /** Returns whether the most recently started revision is complete. */
   public boolean isWhole() {
     return writing().position.isWhole();
   }
 
-  /** Of the snapshot that is added to. */
+  /** Returns the first header of the current chain, which describes its snapshot. */
   public BackupHeader first() {
     return writing().first;
   }
 
-  /** The snapshot itself. */
+  /** Returns the snapshot file of the current chain. */
   public Path base() {
     return writing().chain.base();
   }
 
-  /** For a file that is needed for a moment; the next start deletes it. */
+  /** Returns the path of a temporary file, which is deleted the next time the backup is opened. */
   public Path scratch() {
     return directory.resolve(UNFINISHED + "-users");
   }
 
-  /** Of all changes since the snapshot. */
+  /** Returns the size of all changes recorded since the snapshot. */
   public long bytes() {
     return writing().earlierBytes + writing().segment.size();
   }
 
-  /** Unix milliseconds: what is known of the store until then is here. */
+  /** Returns the time, in Unix milliseconds, up to which the backup is current. */
   public long timeMillis() {
     return writing().timeMillis;
   }
@@ -174,7 +177,10 @@ public final class BackupWriter implements AutoCloseable {
     return writing;
   }
 
-  /** Where a new snapshot is to be written before {@link #begin}; what was there is gone. */
+  /**
+   * Returns the path to write a new snapshot to before calling {@link #begin}. Deletes any earlier
+   * file there.
+   */
   public Path newBase() throws IOException {
     delete(unfinished());
     Files.createDirectory(unfinished(), OwnerOnly.DIRECTORY);
@@ -182,11 +188,11 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   /**
-   * Goes on with the snapshot at {@link #newBase}. Changes after it that are there already are
-   * taken over.
+   * Starts a new chain from the snapshot at {@link #newBase}. Recorded changes that are newer than
+   * the snapshot are carried over.
    *
-   * @param timeMillis when it was asked for
-   * @param sameHistory whether its revisions mean what they meant before
+   * @param timeMillis when the snapshot was requested
+   * @param sameHistory whether its revisions continue those of the current chain
    */
   public void begin(Base base, long clusterId, long timeMillis, boolean sameHistory)
       throws IOException {
@@ -231,14 +237,14 @@ public final class BackupWriter implements AutoCloseable {
     writing.timeMillis = begun.timeMillis;
   }
 
-  /** The number of the newest history; 1 where there is none. */
+  /** Returns the number of the newest history, or 1 if there is none. */
   private int histories() throws IOException {
     int newest = 1;
     for (Chain chain : new Backup(directory).chains()) {
       try {
         newest = Math.max(newest, chain.first().getHistory());
       } catch (BackupException e) {
-        // A damaged one has nothing that a new one could be mistaken for.
+        // A corrupt chain has no revisions that could be confused with those of a new one.
         continue;
       }
     }
@@ -256,9 +262,9 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   /**
-   * On disk when this returns.
+   * Appends a record and syncs it to disk.
    *
-   * @throws BackupException its events do not follow
+   * @throws BackupException if its events do not continue from the last revision
    */
   public void append(BackupRecord record) throws IOException {
     append(writing(), record);
@@ -268,7 +274,7 @@ public final class BackupWriter implements AutoCloseable {
     if (to.segment.size() >= segmentBytes && to.position.isWhole()) {
       nextSegment(to, record.getSinceMillis());
     }
-    to.position.add(record, "what the store sent");
+    to.position.add(record, "the change stream from the store");
     to.segment.append(record);
     to.timeMillis = Math.max(to.timeMillis, record.getTimeMillis());
   }
@@ -288,11 +294,11 @@ public final class BackupWriter implements AutoCloseable {
     to.segments++;
   }
 
-  /** Deletes the oldest snapshots with their changes until so many are left. */
+  /** Deletes the oldest chains until {@code count} remain. */
   public void keep(int count) throws IOException {
     List<Chain> chains = new Backup(directory).chains();
     for (Chain chain : chains.subList(0, Math.max(0, chains.size() - count))) {
-      // Its name goes first: what is half deleted must not look like a snapshot.
+      // Rename first, so that a partly deleted chain is never mistaken for a valid one.
       Path doomed = directory.resolve(UNFINISHED + "-" + chain.number());
       Files.move(chain.directory(), doomed, StandardCopyOption.ATOMIC_MOVE);
       delete(doomed);

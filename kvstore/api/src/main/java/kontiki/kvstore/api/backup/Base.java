@@ -13,7 +13,7 @@ import kontiki.kvstore.api.bolt.SnapshotDigest;
 import kontiki.kvstore.api.pb.KeyValue;
 
 /**
- * What a snapshot that a backup begins with holds.
+ * Describes the base snapshot of a backup chain.
  *
  * @param tip its newest revision
  * @param compactRevision the oldest revision that can be read from it
@@ -22,9 +22,9 @@ public record Base(Position.Tip tip, long compactRevision) {
   private static final int PUT_NAME_BYTES = 17;
 
   /**
-   * Reads the whole file, and so checks it.
+   * Reads and verifies the whole snapshot file.
    *
-   * @throws BackupException it is damaged
+   * @throws BackupException if the file is corrupt
    */
   public static Base read(Path path) throws IOException {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {

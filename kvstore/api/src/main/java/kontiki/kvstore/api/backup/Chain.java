@@ -9,36 +9,38 @@ import kontiki.kvstore.api.pb.BackupHeader;
 import kontiki.kvstore.api.pb.BackupRecord;
 
 /**
- * A directory with a snapshot and the files of all changes since.
+ * A directory with a base snapshot and the segment files that record all later changes.
  *
- * @param directory its name begins with a number that counts up
+ * @param directory the directory, whose name starts with a sequence number
  */
 public record Chain(Path directory) {
   static final String SEGMENT = "changes-%06d";
   private static final String BASE = "base.db";
 
-  /** Is told of each record, in order. */
+  /** Receives each record, in order. */
   @FunctionalInterface
   public interface Visitor {
     /**
-     * @param revision the newest that is whole with this record
+     * Visits one record.
+     *
+     * @param revision the newest complete revision, including this record
      */
     void visit(BackupRecord record, long revision) throws IOException;
   }
 
   /**
-   * How far the changes reach.
+   * The range of changes that a chain covers.
    *
-   * @param first of the first file: revision and time of the snapshot
-   * @param revision the newest that is whole
-   * @param timeMillis until then nothing else had happened
-   * @param bytes of the files of changes
-   * @param cutOff whether the last one ends within a record
+   * @param first the header of the first segment, with the revision and time of the snapshot
+   * @param revision the newest complete revision
+   * @param timeMillis the time up to which the chain is current
+   * @param bytes the total size of the segment files
+   * @param cutOff whether the last segment ends in the middle of a record
    */
   public record Extent(
       BackupHeader first, long revision, long timeMillis, long bytes, boolean cutOff) {}
 
-  /** Where somebody may write on: after the last record that can be read. */
+  /** The position after the last readable record, where writing can resume. */
   record End(Path segment, long position, int checksum, Position.Tip tip, long timeMillis) {}
 
   public static boolean isChain(Path directory) {
@@ -53,7 +55,7 @@ public record Chain(Path directory) {
     return Integer.parseInt(directory.getFileName().toString().split("-", 2)[0]);
   }
 
-  /** In order; at least one in a sound chain. */
+  /** Returns the segment files in order. A valid chain has at least one. */
   List<Path> segments() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files
@@ -63,11 +65,11 @@ public record Chain(Path directory) {
     }
   }
 
-  /** Revision and time of the snapshot. */
+  /** Returns the header of the first segment, with the revision and time of the snapshot. */
   public BackupHeader first() throws IOException {
     List<Path> segments = segments();
     if (segments.isEmpty()) {
-      throw new BackupException(directory + " has no file of changes, not even the first");
+      throw new BackupException(directory + " has no changes files; even the first one is missing");
     }
     return header(segments.getFirst());
   }
@@ -79,15 +81,15 @@ public record Chain(Path directory) {
   }
 
   /**
-   * Reads every change, and so checks all files but the snapshot.
+   * Reads every change, which verifies all files except the snapshot.
    *
-   * @throws BackupException one is damaged or missing
+   * @throws BackupException if a file is corrupt or missing
    */
   public Extent read(Visitor visitor) throws IOException {
     return read(0, visitor);
   }
 
-  /** Reads from the file on that has what follows a revision. */
+  /** Reads changes starting at the segment that contains the revision following {@code after}. */
   Extent read(long after, Visitor visitor) throws IOException {
     BackupHeader first = first();
     List<Path> segments = segments();
@@ -115,7 +117,7 @@ public record Chain(Path directory) {
       } catch (BackupException e) {
         throw new BackupException(
             e.getMessage()
-                + "; what is before revision "
+                + "; revisions before "
                 + (position.tip().revision() + 1)
                 + " can be restored");
       }
@@ -126,22 +128,23 @@ public record Chain(Path directory) {
   private static BackupException missing(Path segment, long reached, long begins) {
     return new BackupException(
         segment
-            + " begins after revision "
+            + " starts after revision "
             + begins
-            + ", but what is before it ends with revision "
+            + ", but the preceding data ends at revision "
             + reached
-            + ": a file is missing or cut off");
+            + ": a file is missing or truncated");
   }
 
   /**
-   * Where the last file can be written on: what follows is cut off or damaged.
+   * Returns where writing can resume in the last segment. Any data after that is truncated or
+   * corrupt.
    *
-   * @throws BackupException nowhere
+   * @throws BackupException if the chain cannot be resumed
    */
   End end() throws IOException {
     List<Path> segments = segments();
     if (segments.isEmpty()) {
-      throw new BackupException(directory + " has no file of changes");
+      throw new BackupException(directory + " has no changes files");
     }
     Path segment = segments.getLast();
     try (SegmentReader reader = SegmentReader.open(segment)) {

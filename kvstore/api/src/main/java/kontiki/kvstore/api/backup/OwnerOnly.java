@@ -9,7 +9,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** A backup holds every secret of its store: nobody but its owner may read it. */
+/** Owner-only permissions for backup files, which contain every secret in the store. */
 public final class OwnerOnly {
   public static final FileAttribute<Set<PosixFilePermission>> FILE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -19,7 +19,7 @@ public final class OwnerOnly {
 
   private OwnerOnly() {}
 
-  /** Makes the names in a directory outlast a loss of power. */
+  /** Syncs a directory, so that its entries survive a power failure. */
   static void sync(Path directory) throws IOException {
     try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
       names.force(true);

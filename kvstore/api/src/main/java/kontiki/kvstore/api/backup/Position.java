@@ -5,8 +5,8 @@ import kontiki.kvstore.api.pb.BackupRecord;
 import kontiki.kvstore.api.pb.Event;
 
 /**
- * How far a history has come. Every revision holds at least one change, so each must follow the one
- * before: a gap is always seen. Used by one thread.
+ * Tracks the latest revision in a stream of changes. Every revision has at least one change, so
+ * revisions are consecutive and any gap is detected. Not thread-safe.
  */
 public final class Position {
   private final CRC32C puts = new CRC32C();
@@ -17,36 +17,38 @@ public final class Position {
   /**
    * The newest revision of a history.
    *
-   * @param fingerprint of what the revision wrote: two histories that agree in it are the same.
-   *     Deletions do not count, because a compaction may have taken them
+   * @param fingerprint a checksum of the revision's puts; two histories that agree on it are
+   *     treated as the same. Deletions are excluded, because a compaction may have removed them
    */
   public record Tip(long revision, int fingerprint) {
-    /** Of a revision that wrote nothing. */
+    /** The fingerprint of a revision without puts. */
     public static final int NOTHING = (int) new CRC32C().getValue();
   }
 
   /**
-   * @param tip what is there already
+   * Creates a position.
+   *
+   * @param tip the last revision already recorded
    */
   public Position(Tip tip) {
     this.tip = tip;
     this.current = tip.revision();
   }
 
-  /** The newest revision that is whole. */
+  /** Returns the newest complete revision. */
   public Tip tip() {
     return tip;
   }
 
-  /** Whether nothing of a newer revision is there. */
+  /** Returns whether no revision is partly recorded. */
   public boolean isWhole() {
     return whole;
   }
 
   /**
-   * One more change.
+   * Adds a change.
    *
-   * @return whether it follows; if not, nothing has changed
+   * @return false if the change is out of sequence, in which case the position is unchanged
    */
   public boolean add(Event event) {
     long at = event.getKv().getModRevision();
@@ -64,7 +66,7 @@ public final class Position {
     return true;
   }
 
-  /** The newest revision has no further change. */
+  /** Marks the current revision as complete. */
   public void finish() {
     if (!whole) {
       tip = new Tip(current, (int) puts.getValue());
@@ -72,7 +74,10 @@ public final class Position {
     }
   }
 
-  /** What a record says; throws where it does not follow, naming {@code source}. */
+  /**
+   * Adds a record's changes. Throws an exception that names {@code source} if they are out of
+   * sequence.
+   */
   void add(BackupRecord record, Object source) throws BackupException {
     for (Event event : record.getEventsList()) {
       if (!add(event)) {

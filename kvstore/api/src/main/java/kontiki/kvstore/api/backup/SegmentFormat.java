@@ -5,23 +5,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * A file of changes: eight letters, then records. A record is its length (4 bytes), the CRC32C of
- * these (4), the CRC32C of the record before and of its bytes (4), and its bytes, a protobuf
- * message. A record is on disk before the next is begun, so only the last can be cut off.
+ * The format of a segment file: an 8-byte magic string, then records. A record consists of its
+ * length (4 bytes), the CRC32C of the length (4), a CRC32C of the previous record's checksum and
+ * the payload (4), and the payload, a protobuf message. Each record is synced before the next is
+ * written, so only the last can be truncated.
  */
 final class SegmentFormat {
   static final byte[] MAGIC = "KTBACKUP".getBytes(StandardCharsets.US_ASCII);
   static final int PREFIX = 12;
 
-  /** Far more than a writer puts into one. */
+  /** Far larger than any record that the writer produces. */
   static final int MAX_RECORD_BYTES = 64 << 20;
 
   private SegmentFormat() {}
 
-  /** The record, ready to be written. */
+  /** Returns the framed record, ready to be written. */
   static ByteBuffer encode(byte[] content, int before) {
     if (content.length > MAX_RECORD_BYTES) {
-      throw new IllegalArgumentException("a record of " + content.length + " bytes");
+      throw new IllegalArgumentException("record is too large: " + content.length + " bytes");
     }
     return ByteBuffer.allocate(PREFIX + content.length)
         .putInt(content.length)

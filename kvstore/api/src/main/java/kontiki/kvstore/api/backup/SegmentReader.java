@@ -11,7 +11,7 @@ import kontiki.kvstore.api.pb.BackupHeader;
 import kontiki.kvstore.api.pb.BackupRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a file of changes. Memory is one record. Used by one thread. */
+/** Reads a backup segment file, holding one record in memory at a time. Not thread-safe. */
 public final class SegmentReader implements AutoCloseable {
   private final Path path;
   private final FileChannel file;
@@ -30,13 +30,15 @@ public final class SegmentReader implements AutoCloseable {
     position = magic.length;
     byte[] first = Arrays.equals(magic, SegmentFormat.MAGIC) ? content() : null;
     if (first == null) {
-      throw new BackupException(path + " is damaged: it has no beginning");
+      throw new BackupException(path + " is damaged: its header is missing");
     }
     header = BackupHeader.parseFrom(first);
   }
 
   /**
-   * @throws BackupException it does not begin as such a file does
+   * Opens a segment file.
+   *
+   * @throws BackupException if it does not start with a valid header
    */
   public static SegmentReader open(Path path) throws IOException {
     FileChannel file = FileChannel.open(path, StandardOpenOption.READ);
@@ -53,26 +55,29 @@ public final class SegmentReader implements AutoCloseable {
   }
 
   /**
-   * The next record; null at the end.
+   * Returns the next record, or null at the end of the file.
    *
-   * @throws BackupException the file is damaged here
+   * @throws BackupException if the file is corrupt at this position
    */
   public @Nullable BackupRecord next() throws IOException {
     byte[] content = content();
     return content == null ? null : BackupRecord.parseFrom(content);
   }
 
-  /** Where the records end that were read. */
+  /** Returns the file offset after the last record read. */
   public long position() {
     return position;
   }
 
-  /** Of the last record that was read: what the next is checked with. */
+  /** Returns the checksum of the last record read, which seeds that of the next. */
   int checksum() {
     return checksum;
   }
 
-  /** Whether the file ends within a record: its writer was stopped there. Known at the end. */
+  /**
+   * Returns whether the file ends in the middle of a record, as after a crash of the writer. Valid
+   * once the end is reached.
+   */
   public boolean isCutOff() {
     return cutOff;
   }
@@ -116,7 +121,7 @@ public final class SegmentReader implements AutoCloseable {
   private void read(ByteBuffer into) throws IOException {
     while (into.hasRemaining()) {
       if (file.read(into) < 0) {
-        throw new EOFException(path + " became shorter while it was read");
+        throw new EOFException(path + " was truncated while it was being read");
       }
     }
   }

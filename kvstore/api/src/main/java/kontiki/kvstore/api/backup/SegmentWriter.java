@@ -12,7 +12,9 @@ import java.util.Set;
 import kontiki.kvstore.api.pb.BackupHeader;
 import kontiki.kvstore.api.pb.BackupRecord;
 
-/** Writes a file of changes; what {@link #append} has taken is on disk. Used by one thread. */
+/**
+ * Writes a backup segment file. A record is on disk when {@link #append} returns. Not thread-safe.
+ */
 public final class SegmentWriter implements AutoCloseable {
   private final FileChannel file;
   private int checksum;
@@ -24,7 +26,7 @@ public final class SegmentWriter implements AutoCloseable {
     this.size = size;
   }
 
-  /** A new file, which is there with its header or not at all. */
+  /** Atomically creates a segment file with its header. */
   static SegmentWriter create(Path directory, int number, BackupHeader header) throws IOException {
     String name = Chain.SEGMENT.formatted(number);
     Path part = directory.resolve(name + ".part");
@@ -45,7 +47,7 @@ public final class SegmentWriter implements AutoCloseable {
     }
   }
 
-  /** Goes on after the last record that was read; what follows it is cut off. */
+  /** Resumes writing after the last valid record, truncating any data that follows it. */
   static SegmentWriter resume(Path path, long position, int checksum) throws IOException {
     FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE);
     try {
@@ -62,7 +64,7 @@ public final class SegmentWriter implements AutoCloseable {
     add(record);
   }
 
-  /** Bytes. */
+  /** Returns the file size in bytes. */
   long size() {
     return size;
   }

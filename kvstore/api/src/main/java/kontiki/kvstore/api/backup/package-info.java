@@ -1,6 +1,6 @@
 /**
- * The files of a backup: a snapshot, and every change since, so that each state in between can be
- * restored. docs/kv.md shows the directory.
+ * The backup file format: a snapshot plus every later change, which allows point-in-time recovery.
+ * See docs/kv.md for the directory layout.
  */
 @NullMarked
 package kontiki.kvstore.api.backup;

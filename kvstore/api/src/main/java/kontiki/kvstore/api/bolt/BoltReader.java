@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Reads a bbolt file that nobody writes to. What is no such file, or is damaged, gives an {@link
- * IOException} that names the page. Memory is the pages from the root to one leaf. Used by one
- * thread.
+ * Reads a bbolt file that is not being modified. An invalid or corrupt file causes an {@link
+ * IOException} that names the page. Only the pages on the path from the root to one leaf are held
+ * in memory. Not thread-safe.
  */
 public final class BoltReader {
   private static final int PAGE_SIZE_AT = BoltFormat.HEADER + 8;
@@ -20,10 +20,10 @@ public final class BoltReader {
   private static final int TRANSACTION_AT = BoltFormat.HEADER + 48;
   private static final int SMALLEST_PAGE = 512;
 
-  /** No machine that etcd runs on has larger ones. */
+  /** No platform that etcd runs on has larger pages. */
   private static final int LARGEST_PAGE = 1 << 16;
 
-  /** Requests are far smaller, so a page that goes on for longer is damaged. */
+  /** Requests are far smaller, so a page with more overflow than this is corrupt. */
   private static final long MAX_PAGE_BYTES = 1L << 30;
 
   private static final int MAX_DEPTH = 32;
@@ -34,7 +34,7 @@ public final class BoltReader {
   private final TreeMap<String, ByteBuffer> buckets = new TreeMap<>();
   private long visited;
 
-  /** Is told of each key, in order. */
+  /** Receives each key and value, in key order. */
   @FunctionalInterface
   public interface Visitor {
     void visit(byte[] key, byte[] value) throws IOException;
@@ -52,7 +52,7 @@ public final class BoltReader {
     this.pages = meta.getLong(PAGES_AT);
     if (pages < 0 || pages > file.size() / pageSize) {
       throw new IOException(
-          "the file is cut off: it has " + file.size() / pageSize + " of " + pages + " pages");
+          "the file is truncated: it has " + file.size() / pageSize + " of " + pages + " pages");
     }
     walk(
         page(meta.getLong(ROOT_AT)),
@@ -68,12 +68,12 @@ public final class BoltReader {
     return buckets.keySet();
   }
 
-  /** Bytes of the pages; what follows them in the file is not the database's. */
+  /** Returns the size of the database's pages. The file may have trailing data beyond that. */
   public long size() {
     return pages * pageSize;
   }
 
-  /** Tells every key of a bucket; nothing where there is no such bucket. */
+  /** Visits every key in a bucket. Does nothing if the bucket does not exist. */
   public void forEach(String bucket, Visitor visitor) throws IOException {
     ByteBuffer value = buckets.get(bucket);
     if (value == null) {
@@ -81,7 +81,7 @@ public final class BoltReader {
     }
     visited = 0;
     long root = value.getLong(0);
-    // A small bucket's only page lies in the value itself.
+    // A small bucket is stored inline: its only page is part of the value.
     ByteBuffer page =
         root == 0
             ? value
@@ -109,7 +109,7 @@ public final class BoltReader {
         return second;
       }
     }
-    throw new IOException("not an etcd database: neither of its two first pages is sound");
+    throw new IOException("not an etcd database: neither meta page is valid");
   }
 
   private static boolean isSound(ByteBuffer meta) {
@@ -124,12 +124,12 @@ public final class BoltReader {
     int kind = page.getShort(8);
     int count = page.getShort(10) & 0xffff;
     if (depth > MAX_DEPTH || (kind != BoltFormat.LEAF && kind != BoltFormat.BRANCH)) {
-      throw damaged(page.getLong(0), "it is no part of a tree");
+      throw damaged(page.getLong(0), "it is not a valid branch or leaf page");
     }
     for (int i = 0; i < count; i++) {
       int at = BoltFormat.HEADER + i * BoltFormat.ELEMENT;
       if (at + BoltFormat.ELEMENT > page.capacity()) {
-        throw damaged(page.getLong(0), "it has " + count + " elements");
+        throw damaged(page.getLong(0), "its count of " + count + " elements is too large");
       }
       if (kind == BoltFormat.BRANCH) {
         walk(page(page.getLong(at + 8)), depth + 1, elements);
@@ -145,25 +145,25 @@ public final class BoltReader {
 
   private static byte[] bytes(ByteBuffer page, long from, int length) throws IOException {
     if (length < 0 || from < 0 || from + length > page.capacity()) {
-      throw damaged(page.getLong(0), "an element reaches beyond its end");
+      throw damaged(page.getLong(0), "an element extends past the end of the page");
     }
     byte[] bytes = new byte[length];
     page.get((int) from, bytes);
     return bytes;
   }
 
-  /** The page with this number and those that it goes on over. */
+  /** Reads a page together with its overflow pages. */
   private ByteBuffer page(long number) throws IOException {
     if (number < 2 || number >= pages) {
-      throw damaged(number, "there is no such page");
+      throw damaged(number, "the page number is out of range");
     }
     if (++visited > pages) {
-      throw damaged(number, "the pages form a circle");
+      throw damaged(number, "the pages form a cycle");
     }
     ByteBuffer header = read(number * pageSize, BoltFormat.HEADER);
     long bytes = (1 + Integer.toUnsignedLong(header.getInt(12))) * pageSize;
     if (header.getLong(0) != number || bytes > MAX_PAGE_BYTES) {
-      throw damaged(number, "it says that it is page " + header.getLong(0));
+      throw damaged(number, "its header is invalid and has page number " + header.getLong(0));
     }
     return read(number * pageSize, (int) bytes);
   }
@@ -173,7 +173,7 @@ public final class BoltReader {
     while (buffer.hasRemaining()) {
       if (file.read(buffer, position + buffer.position()) < 0) {
         throw new IOException(
-            "not an etcd database, or cut off: it ends before byte " + (position + length));
+            "not an etcd database, or truncated: the file ends before byte " + (position + length));
       }
     }
     return buffer;

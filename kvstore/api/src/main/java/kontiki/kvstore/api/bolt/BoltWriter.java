@@ -10,9 +10,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a bbolt file in one pass. Buckets come in the order of their names, and the keys of a
- * bucket in order, each once. Memory is one page for each level of the trees. Used by one thread;
- * the file is whole once {@link #finish} has returned.
+ * Writes a bbolt file in a single pass. Buckets must be added in name order and their keys in key
+ * order, without duplicates. Holds one page per tree level in memory. The file is complete when
+ * {@link #finish} returns. Not thread-safe.
  */
 public final class BoltWriter {
   private static final int FREE_LIST_PAGE = 2;
@@ -27,14 +27,16 @@ public final class BoltWriter {
   private long nextPage = FIRST_PAGE;
 
   /**
-   * @param file empty
+   * Creates a writer.
+   *
+   * @param file an empty file
    */
   public BoltWriter(FileChannel file) throws IOException {
     this.file = file;
     file.position((long) FIRST_PAGE * BoltFormat.PAGE);
   }
 
-  /** Begins a bucket; ends the one before. */
+  /** Starts a bucket and finishes the previous one. */
   public void bucket(String name) throws IOException {
     endBucket();
     byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
@@ -47,7 +49,7 @@ public final class BoltWriter {
   public void add(byte[] key, byte[] value) throws IOException {
     Tree tree = keys;
     if (tree == null) {
-      throw new IllegalStateException("a key belongs into a bucket");
+      throw new IllegalStateException("a bucket must be started before keys are added");
     }
     if (lastKey != null) {
       requireOrder(lastKey, key);
@@ -56,7 +58,7 @@ public final class BoltWriter {
     tree.add(0, new Element(key, value, 0, 0));
   }
 
-  /** Writes what is left, and the two meta pages; does not sync. */
+  /** Writes the remaining pages and the two meta pages. Does not sync the file. */
   public void finish() throws IOException {
     endBucket();
     long root = buckets.finish();
@@ -82,13 +84,16 @@ public final class BoltWriter {
 
   private static void requireOrder(byte[] before, byte[] after) {
     if (Arrays.compareUnsigned(before, after) >= 0) {
-      throw new IllegalArgumentException("buckets and keys must come in order, each once");
+      throw new IllegalArgumentException(
+          "buckets and keys must be added in order, without duplicates");
     }
   }
 
   /**
-   * @param value empty in a branch
-   * @param child in a branch: the page that begins with this key
+   * An element of a leaf or branch page.
+   *
+   * @param value empty in a branch page
+   * @param child in a branch page, the number of the child page that starts with this key
    */
   private record Element(byte[] key, byte[] value, int flags, long child) {
     int bytes() {
@@ -96,7 +101,7 @@ public final class BoltWriter {
     }
   }
 
-  /** A tree that grows at its right edge: one unfinished page a level, leaves first. */
+  /** Builds a B+tree from left to right, with one open page per level. Level 0 holds the leaves. */
   private final class Tree {
     private final ArrayList<PageInWork> levels = new ArrayList<>();
 
@@ -114,7 +119,7 @@ public final class BoltWriter {
       }
     }
 
-    /** Writes the pages that are not full; gives the number of the root. */
+    /** Writes the open pages and returns the root page number. */
     long finish() throws IOException {
       if (levels.isEmpty()) {
         levels.add(new PageInWork(true));
@@ -147,7 +152,7 @@ public final class BoltWriter {
       bytes += element.bytes();
     }
 
-    /** Writes this page and empties it; gives what its parent says of it. */
+    /** Writes and resets this page, and returns the element that points to it from its parent. */
     Element write() throws IOException {
       int pages = (bytes + BoltFormat.PAGE - 1) / BoltFormat.PAGE;
       long number = nextPage;
@@ -179,7 +184,7 @@ public final class BoltWriter {
     }
   }
 
-  /** A buffer with the header of a page, positioned after it. */
+  /** Returns a buffer that holds a page header and is positioned after it. */
   private static ByteBuffer page(int bytes, long number, int kind, int count) {
     return little(bytes)
         .putLong(number)

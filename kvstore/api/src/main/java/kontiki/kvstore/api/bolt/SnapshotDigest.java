@@ -7,10 +7,10 @@ import java.nio.channels.FileChannel;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** What the SHA-256 says that a saved snapshot has after its last page. */
+/** The result of verifying the SHA-256 digest that follows the last page of a saved snapshot. */
 public enum SnapshotDigest {
   SOUND,
-  /** The file is cut off, or a copied database, which has none. */
+  /** The file has no digest: it is truncated, or is a copied database file. */
   MISSING,
   WRONG;
 
@@ -18,7 +18,7 @@ public enum SnapshotDigest {
   private static final int SECTOR_BYTES = 512;
   private static final int CHUNK_BYTES = 1 << 20;
 
-  /** Reads the whole file. */
+  /** Reads the whole file and verifies its digest. */
   public static SnapshotDigest check(FileChannel file) throws IOException {
     long size = file.size() - DIGEST_BYTES;
     if (size < 0 || size % SECTOR_BYTES != 0) {
@@ -40,7 +40,7 @@ public enum SnapshotDigest {
     while (into.hasRemaining()) {
       int read = file.read(into, at);
       if (read < 0) {
-        throw new EOFException("the file became shorter while it was read");
+        throw new EOFException("the file was truncated while it was being read");
       }
       at += read;
     }

@@ -1,4 +1,4 @@
-/** The file format of etcd's database, as its snapshots have it. */
+/** Reads and writes bbolt, the file format of etcd's database and snapshots. */
 @NullMarked
 package kontiki.kvstore.api.bolt;
 

@@ -2,7 +2,9 @@ package kontiki.kvstore.api.wal;
 
 import java.io.IOException;
 
-/** A file is not as etcd writes it; the message names the file and the place in it. */
+/**
+ * Thrown when an etcd WAL or snapshot file is corrupt. The message names the file and the offset.
+ */
 public final class DamagedLogException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -2,7 +2,10 @@ package kontiki.kvstore.api.wal;
 
 import java.util.Arrays;
 
-/** Where each entry of the log lies: 8 bytes an entry, so that its data need not be kept. */
+/**
+ * Maps each raft log index to its WAL file and offset, at 8 bytes per entry, so that entry data
+ * need not stay in memory.
+ */
 final class EntryPositions {
   private static final int OFFSET_BITS = 44;
 
@@ -11,9 +14,9 @@ final class EntryPositions {
   private int count;
 
   /**
-   * Notes an entry; it takes the place of those that had its index or a higher one before.
+   * Records an entry, replacing any with the same or a higher index.
    *
-   * @return false: entries before it are missing
+   * @return false if preceding entries are missing
    */
   boolean add(long index, int file, long offset) {
     if (index < 1 || (count > 0 && index > first + count)) {
@@ -31,7 +34,7 @@ final class EntryPositions {
     return true;
   }
 
-  /** What follows comes after a snapshot of another member. */
+  /** Drops all entries, because a snapshot from another member supersedes them. */
   void clear() {
     count = 0;
   }
@@ -40,7 +43,7 @@ final class EntryPositions {
     return first;
   }
 
-  /** {@code first() - 1} where there is none. */
+  /** Returns the last index, or {@code first() - 1} if there are no entries. */
   long last() {
     return first + count - 1;
   }

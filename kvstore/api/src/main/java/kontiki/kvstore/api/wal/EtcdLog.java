@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log that a stopped member of etcd has left, read whole and checked once; its files are never
- * written. Memory is 8 bytes an entry and one record. A last record that was only half written is
- * cut; anything else that is wrong is a {@link DamagedLogException}. Used by one thread.
+ * The write-ahead log (WAL) of a stopped etcd member, read and verified once in full. The files are
+ * never modified. Holds 8 bytes per entry and one record in memory. A torn final record is ignored;
+ * any other corruption causes a {@link DamagedLogException}. Not thread-safe.
  */
 public final class EtcdLog {
   private final List<Path> files;
@@ -27,7 +27,9 @@ public final class EtcdLog {
   }
 
   /**
-   * @param files of {@link WalDirectory#files}, at least one
+   * Reads and verifies a WAL.
+   *
+   * @param files the result of {@link WalDirectory#files}; must not be empty
    */
   public static EtcdLog read(List<Path> files) throws IOException {
     EtcdLog log = new EtcdLog(files);
@@ -38,12 +40,12 @@ public final class EtcdLog {
     }
     if (log.metadata == null) {
       throw new DamagedLogException(
-          files.getLast() + " is damaged at byte 0: it does not say whose log it is");
+          files.getLast() + " is damaged at byte 0: it has no metadata record");
     }
     return log;
   }
 
-  /** Is told of each entry. */
+  /** Receives each entry. */
   @FunctionalInterface
   public interface Visitor {
     void visit(RaftEntry entry) throws IOException;
@@ -65,7 +67,7 @@ public final class EtcdLog {
       }
     }
     if (at == 0) {
-      throw file.damaged(0, "it does not begin as etcd's log does");
+      throw file.damaged(0, "it does not start with an etcd WAL record");
     }
     end = at;
   }
@@ -76,12 +78,12 @@ public final class EtcdLog {
 
   private void take(WalRecord record, WalFile file, int number, long at) throws IOException {
     if (at == 0 != (record.type() == WalRecord.CHECKSUM)) {
-      throw file.damaged(at, "a log of etcd has another record there");
+      throw file.damaged(at, "a CRC record must come first in the file, and only there");
     }
     if (at == 0) {
-      // The first one tells where the files that are gone had arrived.
+      // The first file's CRC record carries over the checksum of files that were purged.
       if (number > 0 && record.checksum() != checksum.value()) {
-        throw file.damaged(at, "the file before it has another end than this one says");
+        throw file.damaged(at, "its initial checksum does not match the end of the previous file");
       }
       checksum.restart(record.checksum());
       return;
@@ -93,25 +95,26 @@ public final class EtcdLog {
     try {
       take(record.type(), record.data(), file, number, at);
     } catch (InvalidProtocolBufferException e) {
-      throw file.damaged(at, "a record of type " + record.type() + " cannot be read");
+      throw file.damaged(at, "a record of type " + record.type() + " cannot be parsed");
     }
   }
 
   private void take(long type, ByteString data, WalFile file, int number, long at)
       throws IOException {
-    // A record's type is not under its checksum: what cannot be of this type is damage, too.
+    // The checksum does not cover the record type, so data that does not fit the type is corruption
+    // too.
     switch (Math.clamp(type, 0, Integer.MAX_VALUE)) {
       case WalRecord.METADATA -> {
         Numbers said = Numbers.parse(data);
         if (metadata != null && !metadata.equals(said)) {
-          throw file.damaged(at, "it is the log of another member than before");
+          throw file.damaged(at, "the member or cluster ID differs from that of earlier records");
         }
         metadata = said;
       }
       case WalRecord.STATE -> {
         Numbers state = Numbers.parse(data);
         if (state.first() == 0) {
-          throw file.damaged(at, "raft's state has no term");
+          throw file.damaged(at, "the raft hard state has no term");
         }
         committed = state.third();
       }
@@ -126,7 +129,8 @@ public final class EtcdLog {
         RaftEntry entry = RaftEntry.parse(data);
         if (entry.type() > RaftEntry.CHANGE_OF_MEMBERS
             || (entry.type() == RaftEntry.CHANGE_OF_MEMBERS && entry.data().isEmpty())) {
-          throw file.damaged(at, "entry " + entry.index() + " has type " + entry.type());
+          throw file.damaged(
+              at, "entry " + entry.index() + " is invalid or has unsupported type " + entry.type());
         }
         if (!entries.add(entry.index(), number, at)) {
           throw file.damaged(at, "entry " + entry.index() + " does not follow " + entries.last());
@@ -148,37 +152,37 @@ public final class EtcdLog {
   private Numbers metadata() {
     Numbers read = metadata;
     if (read == null) {
-      throw new IllegalStateException("the log is not read");
+      throw new IllegalStateException("the log has not been read");
     }
     return read;
   }
 
-  /** Up to here the member knew entries to be committed; there may be more. */
+  /** Returns the commit index known to the member. Later entries may be committed too. */
   public long committed() {
     return committed;
   }
 
-  /** Index of the first entry that the log still has. */
+  /** Returns the index of the first entry still in the log. */
   public long first() {
     return entries.first();
   }
 
-  /** Index of the last entry; {@code first() - 1} where there is none. */
+  /** Returns the index of the last entry, or {@code first() - 1} if the log is empty. */
   public long last() {
     return entries.last();
   }
 
-  /** Where snapshots were taken, oldest first; the first one stands for the beginning. */
+  /** Returns the snapshot positions, oldest first. The first marks the start of the log. */
   public List<RaftPosition> snapshots() {
     return List.copyOf(snapshots);
   }
 
-  /** Where the next record would go in the last file. */
+  /** Returns the offset in the last file at which the next record would be written. */
   public long end() {
     return end;
   }
 
-  /** Tells the entries from {@code from} to {@code to}, both included, in order. */
+  /** Visits the entries from {@code from} to {@code to} inclusive, in order. */
   public void forEach(long from, long to, Visitor visitor) throws IOException {
     long index = from;
     while (index <= to) {
@@ -187,7 +191,7 @@ public final class EtcdLog {
         for (; index <= to && entries.file(index) == number; index++) {
           WalFile.Framed framed = file.read(entries.offset(index));
           if (framed == null) {
-            throw file.damaged(entries.offset(index), "the file has changed");
+            throw file.damaged(entries.offset(index), "the file changed while it was being read");
           }
           visitor.visit(RaftEntry.parse(framed.record().data()));
         }

@@ -5,7 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
-/** The numbers among a message's first fields; 0 where it has none. */
+/** The values of the varint fields 1 to 3 of a protobuf message. An absent field is 0. */
 record Numbers(long first, long second, long third) {
   static Numbers parse(ByteString bytes) throws IOException {
     CodedInputStream fields = bytes.newCodedInput();

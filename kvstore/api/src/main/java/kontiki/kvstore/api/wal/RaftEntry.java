@@ -6,9 +6,9 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /**
- * An entry of raft's log, a raftpb.Entry: type is field 1, term 2, index 3, data 4.
+ * A raft log entry (raftpb.Entry): field 1 is the type, 2 the term, 3 the index and 4 the data.
  *
- * @param type {@link #NORMAL}, {@link #CHANGE_OF_MEMBERS}, or of a later version
+ * @param type {@link #NORMAL}, {@link #CHANGE_OF_MEMBERS}, or a type added by a later etcd version
  */
 public record RaftEntry(int type, long term, long index, ByteString data) {
   public static final int NORMAL = 0;

@@ -1,4 +1,4 @@
 package kontiki.kvstore.api.wal;
 
-/** A place in raft's log. */
+/** A position in the raft log. */
 public record RaftPosition(long term, long index) {}

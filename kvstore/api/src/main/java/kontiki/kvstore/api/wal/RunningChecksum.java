@@ -5,12 +5,15 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
-/** CRC-32C over everything since the first record, which may be in a file that is long gone. */
+/**
+ * The rolling CRC-32C of all WAL records since the first, which may be in a file that has been
+ * purged.
+ */
 final class RunningChecksum {
   private static final int POLYNOMIAL = 0x82F63B78;
   private static final int[] STEPS = new int[256];
 
-  /** The byte whose step has this highest byte: each has another one. */
+  /** Maps the top byte of each CRC table entry, which is unique, to the entry's index. */
   private static final int[] BYTES = new int[256];
 
   static {
@@ -34,13 +37,15 @@ final class RunningChecksum {
     data.asReadOnlyByteBufferList().forEach(checksum::update);
   }
 
-  /** Goes on as if {@code value} had been reached. The JDK's class can only begin at 0. */
+  /** Continues from the checksum {@code value}. The JDK's CRC32C cannot be seeded directly. */
   void restart(int value) {
     checksum.reset();
     checksum.update(bytesThatGive(value));
   }
 
-  /** Those four bytes whose checksum is {@code value}: its four steps, taken back. */
+  /**
+   * Returns the four bytes whose checksum is {@code value}, by running four CRC steps backwards.
+   */
   private static ByteBuffer bytesThatGive(int value) {
     int register = ~value;
     for (int i = 0; i < Integer.BYTES; i++) {

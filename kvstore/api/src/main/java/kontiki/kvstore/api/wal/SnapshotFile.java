@@ -9,19 +9,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The content of a {@code TERM-INDEX.snap}: checksum is field 1, a raftpb.Snapshot field 2, and of
- * that the data field 1. The data are etcd's store of version 2, as JSON: since version 3 only the
- * members lie there, and the keys in the database.
+ * Reads a {@code TERM-INDEX.snap} file: field 1 is a checksum and field 2 a raftpb.Snapshot, whose
+ * field 1 is the data. The data is etcd's v2 store as JSON. Since etcd v3 it holds only the
+ * membership; keys are in the database.
  */
 public final class SnapshotFile {
   private SnapshotFile() {}
 
-  /** Its name in the folder of snapshots. */
+  /** Returns the file name in the snapshot directory. */
   public static String name(RaftPosition position) {
     return "%016x-%016x.snap".formatted(position.term(), position.index());
   }
 
-  /** The JSON. */
+  /** Verifies the file and returns the v2 store JSON. */
   public static ByteString read(Path file) throws IOException {
     try {
       CodedInputStream fields = CodedInputStream.newInstance(Files.readAllBytes(file));
@@ -43,7 +43,7 @@ public final class SnapshotFile {
       }
       return data(snapshot);
     } catch (InvalidProtocolBufferException e) {
-      throw new DamagedLogException(file + " is damaged: it is no snapshot of etcd");
+      throw new DamagedLogException(file + " is damaged: it is not an etcd snapshot");
     }
   }
 

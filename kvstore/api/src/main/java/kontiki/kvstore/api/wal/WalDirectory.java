@@ -10,16 +10,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The files of a log: {@code SEQUENCE-FIRSTINDEX.wal}, both 16 hexadecimal digits. */
+/**
+ * Lists WAL files, which are named {@code SEQUENCE-FIRSTINDEX.wal} with 16 hexadecimal digits each.
+ */
 public final class WalDirectory {
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-[0-9a-f]{16}\\.wal");
 
   private WalDirectory() {}
 
   /**
-   * In their order; none where there is no such directory.
+   * Returns the WAL files in order, or an empty list if the directory does not exist.
    *
-   * @throws DamagedLogException one between two others is missing
+   * @throws DamagedLogException if the sequence has a gap
    */
   public static List<Path> files(Path directory) throws IOException {
     List<Path> files = all(directory);
@@ -27,7 +29,7 @@ public final class WalDirectory {
       if (sequence(files.get(i)) != sequence(files.get(i - 1)) + 1) {
         throw new DamagedLogException(
             directory
-                + " lacks the file between "
+                + " is missing a WAL file between "
                 + name(files.get(i - 1))
                 + " and "
                 + name(files.get(i)));
@@ -36,7 +38,10 @@ public final class WalDirectory {
     return files;
   }
 
-  /** The file that etcd writes to; none where the directory has none, or does not exist. */
+  /**
+   * Returns the file that etcd appends to, or empty if the directory has no WAL files or does not
+   * exist.
+   */
   public static Optional<Path> last(Path directory) throws IOException {
     return all(directory).reversed().stream().findFirst();
   }
@@ -60,7 +65,7 @@ public final class WalDirectory {
   private static long sequence(Path file) {
     Matcher name = NAME.matcher(name(file));
     if (!name.matches()) {
-      throw new IllegalArgumentException(file + " is no file of a log");
+      throw new IllegalArgumentException(file + " is not a WAL file");
     }
     return Long.parseUnsignedLong(name.group(1), 16);
   }

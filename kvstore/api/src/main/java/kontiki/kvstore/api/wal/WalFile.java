@@ -11,14 +11,14 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the log: records in frames, then zeros up to its size, which etcd reserves ahead. A
- * frame begins with 8 bytes, little endian: the record's length in the lower 56 bits, and in the
- * highest byte 0x80 plus the number of zeros that follow it. Used by one thread.
+ * Reads one WAL file: framed records, followed by zeros up to the size that etcd preallocates. A
+ * frame starts with 8 little-endian bytes: the lower 56 bits hold the record length, and the top
+ * byte holds 0x80 plus the number of padding bytes after the record. Not thread-safe.
  */
 final class WalFile implements AutoCloseable {
   static final int FRAME = Long.BYTES;
 
-  /** Disks write whole ones, and so does a process that is killed. */
+  /** A write cut short by a power failure or a killed process stops at a sector boundary. */
   private static final int SECTOR = 512;
 
   private static final int WINDOW = 1 << 16;
@@ -37,13 +37,13 @@ final class WalFile implements AutoCloseable {
     this.size = channel.size();
   }
 
-  /** A record, and where the next one begins. */
+  /** A record and the offset of the next one. */
   record Framed(WalRecord record, long end) {}
 
   /**
-   * The record at {@code at}; null where the file ends.
+   * Returns the record at {@code at}, or null at the end of the records.
    *
-   * @throws DamagedLogException there is something else
+   * @throws DamagedLogException if the bytes there are not a record
    */
   @Nullable Framed read(long at) throws IOException {
     long frame = size - at < FRAME ? 0 : bytes(at, FRAME).getLong();
@@ -53,14 +53,14 @@ final class WalFile implements AutoCloseable {
     long length = length(frame);
     long end = at + FRAME + length;
     if (length > Integer.MAX_VALUE - FRAME || end > size) {
-      throw damaged(at, "a record of " + length + " bytes goes beyond the end");
+      throw damaged(at, "a record of " + length + " bytes extends past the end of the file");
     }
     ByteString bytes = UnsafeByteOperations.unsafeWrap(bytes(at + FRAME, (int) length));
     try {
       long padding = frame < 0 ? frame >>> LENGTH_BITS & MAX_PADDING : 0;
       return new Framed(WalRecord.parse(bytes), Math.min(size, end + padding));
     } catch (IOException e) {
-      throw damaged(at, "there is no record");
+      throw damaged(at, "the data is not a valid record");
     }
   }
 
@@ -69,9 +69,8 @@ final class WalFile implements AutoCloseable {
   }
 
   /**
-   * Whether the member ended while it wrote the record at {@code at}: its bytes stop at the end of
-   * a sector, or of the file, before it is whole, and nothing is behind them. May read the file to
-   * its end.
+   * Returns whether the record at {@code at} is a torn write: it is incomplete, stops at a sector
+   * boundary or the end of the file, and no data follows. May read the rest of the file.
    */
   boolean isTorn(long at) throws IOException {
     long length = length(bytes(at, FRAME).getLong());
@@ -80,22 +79,24 @@ final class WalFile implements AutoCloseable {
     if (present >= length) {
       return false;
     }
-    // Where its length is wrong, what stands behind it is not to be thrown away.
+    // If the length field is corrupt, the data after it must not be discarded.
     return present < WalRecord.MAX_HEADER
         || WalRecord.begins(
             UnsafeByteOperations.unsafeWrap(bytes(at + FRAME, WalRecord.MAX_HEADER)), length);
   }
 
   /**
-   * @throws DamagedLogException something is behind the place where the records end
+   * Checks that only zeros follow the last record.
+   *
+   * @throws DamagedLogException if other data follows
    */
   void requireEnd(long at) throws IOException {
     if (size - at >= FRAME && written(at) > at) {
-      throw damaged(at, "there is no record, and something behind it");
+      throw damaged(at, "unexpected data follows the last record");
     }
   }
 
-  /** Where the last byte behind {@code from} ends that is not 0. */
+  /** Returns the offset after the last non-zero byte, or {@code from} if only zeros follow it. */
   private long written(long from) throws IOException {
     long last = from;
     for (long at = from; at < size; at += WINDOW) {
@@ -110,7 +111,7 @@ final class WalFile implements AutoCloseable {
     return last;
   }
 
-  /** A buffer of its own, little endian. */
+  /** Returns a copy of the bytes as a little-endian buffer. */
   ByteBuffer bytes(long at, int length) throws IOException {
     byte[] bytes = new byte[length];
     if (length > WINDOW) {
@@ -132,7 +133,7 @@ final class WalFile implements AutoCloseable {
     while (buffer.hasRemaining()) {
       int read = channel.read(buffer, at);
       if (read < 0) {
-        throw damaged(position, "the file has become shorter");
+        throw damaged(position, "the file was truncated while it was being read");
       }
       at += read;
     }

@@ -6,10 +6,11 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /**
- * One record of the log: type is field 1, checksum field 2, data field 3.
+ * A WAL record: field 1 is the type, 2 the checksum and 3 the data.
  *
- * @param type one of the constants here, or of a later version
- * @param checksum of all data up to this record's; of a {@link #CHECKSUM} up to the file before
+ * @param type one of the constants here, or a type added by a later etcd version
+ * @param checksum the rolling CRC including this record's data; for a {@link #CHECKSUM} record, the
+ *     CRC at the end of the previous file
  */
 record WalRecord(long type, int checksum, ByteString data) {
   static final int METADATA = 1;
@@ -18,11 +19,15 @@ record WalRecord(long type, int checksum, ByteString data) {
   static final int CHECKSUM = 4;
   static final int SNAPSHOT = 5;
 
-  /** Bytes before the data, at most: three tags, type, checksum and length. */
+  /**
+   * The maximum number of bytes before the data: three tags, the type, the checksum and the length.
+   */
   static final int MAX_HEADER = 23;
 
   /**
-   * @throws IOException it is no such message
+   * Parses a record.
+   *
+   * @throws IOException if the bytes are not a valid message
    */
   static WalRecord parse(ByteString bytes) throws IOException {
     CodedInputStream fields = bytes.newCodedInput();
@@ -43,10 +48,10 @@ record WalRecord(long type, int checksum, ByteString data) {
   }
 
   /**
-   * Whether a record of {@code length} bytes can begin like this: it says itself how long its data
-   * is, and that comes last.
+   * Returns whether a record of {@code length} bytes can start with the given bytes. The data is
+   * the last field and has its own length prefix, so the two lengths must agree.
    *
-   * @param start its first bytes
+   * @param start the first bytes of the record
    */
   static boolean begins(ByteString start, long length) {
     try {

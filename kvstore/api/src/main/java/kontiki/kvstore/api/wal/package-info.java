@@ -1,4 +1,4 @@
-/** The formats of etcd's log and of the files beside it, as a stopped member has left them. */
+/** Reads the WAL and snapshot files in the data directory of a stopped etcd member. */
 @NullMarked
 package kontiki.kvstore.api.wal;
 

@@ -26,14 +26,14 @@ import kontiki.kvstore.api.pb.KeyValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup's files after crashes, damage and time. */
+/** Tests backup files against crashes and corruption, and the lookup of restore points by time. */
 class BackupFilesTest {
   private static final long START = Instant.parse("2026-05-04T03:00:00Z").toEpochMilli();
   private static final long CLUSTER = 7;
 
   @TempDir Path directory;
 
-  /** A snapshot whose newest revision is this one. */
+  /** Writes a snapshot whose newest revision is the given one. */
   private static Base snapshot(Path file, long revision) throws Exception {
     try (FileChannel out =
         FileChannel.open(
@@ -64,7 +64,7 @@ class BackupFilesTest {
         .build();
   }
 
-  /** One change, a second after the revision before. */
+  /** Returns a record with one change, one second after the previous revision. */
   private static BackupRecord change(long revision) {
     return BackupRecord.newBuilder()
         .addEvents(put(revision))
@@ -236,7 +236,7 @@ class BackupFilesTest {
     }
   }
 
-  /** The snapshot itself was written by this test. */
+  /** The snapshot file is exempt, because this test wrote it. */
   private static boolean isForOwner(Path file) {
     try {
       return file.endsWith("base.db")
@@ -266,7 +266,7 @@ class BackupFilesTest {
   void timesAreThoseOfTheChanges() throws Exception {
     try (BackupWriter writer = begun(200)) {
       changes(writer, 11, 20);
-      // Nobody listened for a minute.
+      // The backup lost contact with the store for a minute.
       for (long revision : new long[] {21, 22}) {
         writer.append(
             change(revision).toBuilder()

@@ -95,7 +95,7 @@ class BoltTest {
     assertThat(found).isPositive();
   }
 
-  /** etcd writes them by turns. */
+  /** etcd alternates between the two meta pages. */
   @Test
   void theNewerOfTheTwoFirstPagesCounts() throws IOException {
     try (FileChannel file = written(content(10, 40))) {
@@ -104,7 +104,7 @@ class BoltTest {
       assertThat(read(file, "key")).hasSize(10);
       file.write(ByteBuffer.allocate(BoltFormat.PAGE), 0);
       assertThat(read(file, "key")).as("the first is damaged").hasSize(10);
-      // The root of the newer one lies beyond the file.
+      // The newer meta page points to a root beyond the end of the file.
       second.order(ByteOrder.LITTLE_ENDIAN).putLong(BoltFormat.HEADER + 16, 1L << 40);
       second.putLong(
           BoltFormat.HEADER + BoltFormat.META_BYTES,

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EtcdLogTest {
-  /** As much as etcd reserves, and less. */
+  /** Like etcd's preallocated space, but smaller. */
   private static final int RESERVED = 1 << 16;
 
   private static final int SECTOR = 512;
@@ -47,7 +47,7 @@ class EtcdLogTest {
     assertThat(read.committed()).isEqualTo(99);
     assertThat(read.snapshots()).containsExactly(new RaftPosition(0, 0), new RaftPosition(2, 50));
 
-    // etcd deletes old files: the rest still proves that it is whole.
+    // etcd purges old files; the remaining ones must still pass verification.
     Files.delete(file(1));
     Files.delete(file(2));
     EtcdLog rest = read();
@@ -76,7 +76,7 @@ class EtcdLogTest {
     log.entry(1, 2, ByteString.copyFrom(new byte[3 * SECTOR]).concat(data(9)));
     byte[] whole = log.cut();
     for (int reached = before; reached < whole.length - Long.BYTES; reached += 7) {
-      // A file that ends there, or one that goes on with zeros behind a sector.
+      // The file either ends there, or continues with zeros after a sector boundary.
       write(0, Arrays.copyOf(whole, reached));
       assertThat(entries(read())).hasSize(1);
     }
@@ -100,7 +100,7 @@ class EtcdLogTest {
         .hasMessageContaining("lacks the file between");
   }
 
-  /** One bit is wrong anywhere: nothing is lost in silence. */
+  /** A single flipped bit anywhere must never cause silent data loss. */
   @Test
   void aChangedBitIsFound() throws IOException {
     WalBytes log = new WalBytes();

@@ -41,7 +41,7 @@ class SnapshotFileTest {
       byte[] changed = whole.clone();
       changed[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
       try {
-        // Some bits of a number stand for nothing.
+        // Some bits of a varint do not affect its value.
         assertThat(SnapshotFile.read(written(changed))).as("bit %d", bit).isEqualTo(JSON);
       } catch (DamagedLogException damage) {
         assertThat(damage).hasMessageContaining("1.snap is damaged");

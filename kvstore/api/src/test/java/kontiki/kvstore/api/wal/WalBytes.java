@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
-/** Writes a log as etcd does: a twin of the reader, which knows nothing of it. */
+/** Writes a WAL in etcd's format. It shares no code with the reader under test. */
 final class WalBytes {
   private final CRC32C checksum = new CRC32C();
   private ByteArrayOutputStream file = new ByteArrayOutputStream();
@@ -39,7 +39,7 @@ final class WalBytes {
     return file.size();
   }
 
-  /** What was written since the last call; the next file begins. */
+  /** Returns the bytes written since the last call and starts the next file. */
   byte[] cut() {
     byte[] written = file.toByteArray();
     file = new ByteArrayOutputStream();
@@ -69,7 +69,7 @@ final class WalBytes {
     }
   }
 
-  /** A message whose first fields are these. */
+  /** Returns a message with these values in its first fields. */
   private static ByteString numbers(long... numbers) {
     try {
       ByteString.Output out = ByteString.newOutput();

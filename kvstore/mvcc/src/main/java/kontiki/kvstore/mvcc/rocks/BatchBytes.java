@@ -6,9 +6,9 @@ import kontiki.kvstore.mvcc.WriteSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A RocksDB write batch in its serialized form, so that a whole batch crosses into native code
- * once: sequence (8 bytes, 0), count (4, little endian), then for each record its tag, the column
- * family (varint), and key and value with their lengths (varint) before them.
+ * Serializes a RocksDB write batch, so that the whole batch takes a single JNI call. Format:
+ * sequence (8 bytes, zero), count (4, little endian), then for each record its tag, the column
+ * family ID (varint), and the key and value, each prefixed with its length (varint).
  */
 final class BatchBytes {
   private static final int COUNT_AT = 8;
@@ -22,7 +22,7 @@ final class BatchBytes {
   private int count;
 
   /**
-   * @param familyIds by {@link Table#ordinal}
+   * @param familyIds the column family IDs, indexed by {@link Table#ordinal}
    */
   static byte[] of(WriteSet writes, int[] familyIds) {
     BatchBytes batch = new BatchBytes();

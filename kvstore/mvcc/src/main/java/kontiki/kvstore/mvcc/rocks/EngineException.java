@@ -3,7 +3,7 @@ package kontiki.kvstore.mvcc.rocks;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** The disk failed, or its content is not what it should be: the process cannot go on. */
+/** Thrown on a disk failure or corrupt data. The process cannot continue. */
 public final class EngineException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -15,7 +15,7 @@ public final class EngineException extends RuntimeException {
     this.damage = status != null && status.getCode() == Status.Code.Corruption;
   }
 
-  /** Files are missing, or hold something else than what was written. */
+  /** Returns whether files are missing or corrupt. */
   public boolean isDamage() {
     return damage;
   }

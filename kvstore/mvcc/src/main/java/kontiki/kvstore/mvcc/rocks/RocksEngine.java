@@ -38,17 +38,17 @@ import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
 /**
- * An {@link Engine} on RocksDB, one column family a table, without RocksDB's own write-ahead log:
- * the raft log is that. All column families are flushed together, so what a crash leaves is the
- * state after some earlier write, whole. Safe for many threads; a view that is still open when the
- * engine is closed stays good, and native memory is freed after the last one.
+ * An {@link Engine} backed by RocksDB, with one column family per table. RocksDB's write-ahead log
+ * is disabled, because the raft log serves that purpose. All column families are flushed
+ * atomically, so a crash leaves the consistent state of some earlier write. Thread-safe. Open views
+ * stay valid after the engine is closed, and native memory is freed when the last one closes.
  */
 public final class RocksEngine implements Engine {
   private static final double BLOOM_BITS = 10;
   private static final long LOG_FILE_BYTES = 4 << 20;
   private static final int LOG_FILES = 2;
 
-  /** Nobody's keys begin so; what one that does takes is counted when it is flushed. */
+  /** Sorts after all realistic keys. A larger key is included in the size once it is flushed. */
   private static final byte[] BEHIND_ALL_KEYS = {-1, -1, -1, -1, -1, -1, -1, -1, -1};
 
   static {
@@ -103,15 +103,16 @@ public final class RocksEngine implements Engine {
     this.writeOptions = own(new WriteOptions().setDisableWAL(true));
   }
 
-  /** Opens the engine in {@code directory}, making it where it is missing. */
+  /** Opens the engine in {@code directory}, creating it if necessary. */
   public static RocksEngine open(Path directory, RocksSettings settings) {
     return open(directory, settings, _ -> {});
   }
 
   /**
-   * Opens the engine in {@code directory}, making it where it is missing.
+   * Opens the engine in {@code directory}, creating it if necessary.
    *
-   * @param onDamage told of damaged files, on the thread that finds them, before it is thrown there
+   * @param onDamage called when corruption is detected, on the detecting thread and before the
+   *     exception is thrown
    */
   public static RocksEngine open(
       Path directory, RocksSettings settings, Consumer<EngineException> onDamage) {
@@ -197,7 +198,10 @@ public final class RocksEngine implements Engine {
     return property("rocksdb.estimate-live-data-size") + unflushedBytes();
   }
 
-  /** Of what is written, not of the buffers: a new one has a megabyte and holds nothing. */
+  /**
+   * Returns the size of the data in the memtables, not their capacity: an empty memtable allocates
+   * a megabyte.
+   */
   private long unflushedBytes() {
     hold();
     try (Slice first = new Slice(new byte[0]);
@@ -213,7 +217,7 @@ public final class RocksEngine implements Engine {
     }
   }
 
-  /** Flushes, then frees everything once no view is open any more. */
+  /** Flushes the engine. Resources are freed once all views are closed. */
   @Override
   public void close() {
     synchronized (this) {
@@ -231,7 +235,10 @@ public final class RocksEngine implements Engine {
     }
   }
 
-  /** Completes when it is closed and its last view too: from then on the files are nobody's. */
+  /**
+   * Returns a future that completes when the engine and all its views are closed, so that its files
+   * are no longer in use.
+   */
   public CompletableFuture<Void> freed() {
     return freed;
   }

@@ -1,13 +1,13 @@
 package kontiki.kvstore.mvcc.rocks;
 
 /**
- * What one engine may use.
+ * The resource limits of a RocksDB engine.
  *
- * @param blockCacheBytes for blocks read from disk; write buffers are charged to it too
- * @param writeBufferBytes of one table before it is flushed
- * @param totalWriteBufferBytes of all tables together
- * @param backgroundJobs threads for flushes and compactions
- * @param maxOpenFiles open table files
+ * @param blockCacheBytes the size of the block cache; write buffers are charged to it too
+ * @param writeBufferBytes the write buffer size at which a table is flushed
+ * @param totalWriteBufferBytes the limit for the write buffers of all tables together
+ * @param backgroundJobs the number of flush and compaction threads
+ * @param maxOpenFiles the maximum number of open SST files
  */
 public record RocksSettings(
     long blockCacheBytes,
@@ -20,6 +20,6 @@ public record RocksSettings(
   public static final RocksSettings DEFAULT =
       new RocksSettings(64 * MIB, 16 * MIB, 32 * MIB, 2, 512);
 
-  /** For tests: flushes and compacts after little data. */
+  /** Small limits for tests, so that little data triggers flushes and compactions. */
   public static final RocksSettings TINY = new RocksSettings(MIB, 64 << 10, 256 << 10, 1, 64);
 }

@@ -108,7 +108,7 @@ final class RocksView implements EngineView {
       }
     }
 
-    /** An iterator ends both at the end and at an error. */
+    /** An iterator becomes invalid both at the end and on an error. */
     private void check() {
       valid = iterator.isValid();
       if (!valid) {

@@ -5,16 +5,16 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
-/** One of RocksDB's data files, outside of an engine. */
+/** Verifies a RocksDB SST file without opening an engine. */
 public final class TableFile {
   private static final String SUFFIX = ".sst";
 
   private TableFile() {}
 
   /**
-   * Reads the whole file where it is a data file, and does nothing with any other.
+   * Verifies all checksums of an SST file. Other files are ignored.
    *
-   * @throws EngineException a block does not match its checksum
+   * @throws EngineException if a block does not match its checksum
    */
   public static void verify(Path file) {
     if (!file.toString().endsWith(SUFFIX)) {

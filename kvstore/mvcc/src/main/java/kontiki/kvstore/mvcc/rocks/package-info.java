@@ -1,4 +1,4 @@
-/** The engine on RocksDB: the only package that knows it. */
+/** The RocksDB storage engine. No other package depends on RocksDB. */
 @NullMarked
 package kontiki.kvstore.mvcc.rocks;
 

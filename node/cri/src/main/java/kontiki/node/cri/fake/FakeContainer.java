@@ -15,7 +15,7 @@ import kontiki.node.cri.pb.ContainerState;
 import kontiki.node.cri.pb.ContainerStatus;
 import kontiki.node.cri.pb.LinuxContainerResources;
 
-/** A container in memory. Guarded by the engine. */
+/** An in-memory container. Guarded by the fake runtime's lock. */
 final class FakeContainer {
   private static final Pattern EXIT = Pattern.compile("exit (\\d+)$");
 
@@ -24,7 +24,7 @@ final class FakeContainer {
   private final ContainerStatus.Builder status;
 
   /**
-   * @param status with its id, the image and times of its beginning
+   * @param status the initial status, with the ID, image and creation time
    */
   FakeContainer(String sandboxId, ContainerConfig config, ContainerStatus.Builder status) {
     this.sandboxId = sandboxId;
@@ -49,7 +49,7 @@ final class FakeContainer {
   }
 
   /**
-   * @param nanos of the epoch
+   * @param nanos the start time, in Unix nanoseconds
    */
   void start(long nanos) {
     if (status.getState() != ContainerState.CONTAINER_CREATED) {
@@ -59,7 +59,7 @@ final class FakeContainer {
     exitOfCommand().ifPresent(code -> end(code, nanos));
   }
 
-  /** Empty where the command goes on until it is stopped. */
+  /** Returns the command's exit code, or empty if it runs until stopped. */
   private OptionalInt exitOfCommand() {
     List<String> line = new ArrayList<>(config.getCommandList());
     line.addAll(config.getArgsList());
@@ -67,7 +67,7 @@ final class FakeContainer {
     return exit.find() ? OptionalInt.of(Integer.parseInt(exit.group(1))) : OptionalInt.empty();
   }
 
-  /** Does nothing where it has ended before. */
+  /** Marks the container as exited. Does nothing if it has already exited. */
   void end(int code, long nanos) {
     if (status.getState() == ContainerState.CONTAINER_EXITED) {
       return;

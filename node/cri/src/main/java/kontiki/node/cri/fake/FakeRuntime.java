@@ -44,12 +44,11 @@ import kontiki.node.cri.pb.VersionResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A container engine in memory. It keeps the contract that the suite checks on a real one. A
- * container whose command ends in {@code exit N} ends at once with that code; every other runs
- * until it is stopped (137) or {@link #exit} is called. Safe for use from any thread.
+ * An in-memory container runtime that passes the same contract tests as a real one. A container
+ * whose command ends in {@code exit N} exits immediately with that code. Any other runs until it is
+ * stopped (exit code 137) or {@link #exit} is called. Thread-safe.
  */
 public final class FakeRuntime implements CriRuntime {
-  /** The code of a process that was killed. */
   private static final int KILLED = 137;
 
   private final InstantSource clock;
@@ -67,43 +66,45 @@ public final class FakeRuntime implements CriRuntime {
     this.clock = clock;
   }
 
-  /** Makes an image present without a pull. */
+  /** Adds an image without pulling it. */
   public synchronized void addImage(String name) {
     images.put(
         name, Image.newBuilder().setId("sha256:" + name).addRepoTags(name).setSize(1).build());
   }
 
-  /** Makes an image present under its first tag. */
+  /** Adds an image under its first tag. */
   public synchronized void addImage(Image image) {
     images.put(image.getRepoTags(0), image);
   }
 
-  /** Ends a running container as if its process had ended by itself. */
+  /** Simulates the exit of a running container's process. */
   public synchronized void exit(String containerId, int code) {
     container(containerId).end(code, nanos());
   }
 
-  /** Kills a sandbox and all that runs in it, as a crash of its shim would. */
+  /** Kills a sandbox and all its containers, as a crash of its shim would. */
   public synchronized void killSandbox(String sandboxId) {
     stopPodSandbox(sandboxId);
   }
 
-  /** What status says of the network from now on. */
+  /** Sets the NetworkReady condition of the runtime status. */
   public synchronized void networkReady(boolean ready) {
     networkReady = ready;
   }
 
-  /** Lets the next sandbox fail after its name was reserved, as a network plugin's failure does. */
+  /**
+   * Makes the next sandbox creation fail after its name is reserved, as a CNI plugin failure does.
+   */
   public synchronized void failNextSandbox(String message) {
     nextSandboxFailure = new CriException(Reason.FAILED, message);
   }
 
-  /** The code that commands run in containers end with from now on. */
+  /** Sets the exit code of subsequent exec commands. */
   public synchronized void exitCodeOfCommands(int code) {
     exitCodeOfCommands = code;
   }
 
-  /** What each sandbox was created with. */
+  /** Returns the config of each sandbox. */
   public synchronized List<PodSandboxConfig> sandboxConfigs() {
     return sandboxes.values().stream().map(sandbox -> sandbox.config).toList();
   }
@@ -245,7 +246,7 @@ public final class FakeRuntime implements CriRuntime {
     containers.remove(containerId);
   }
 
-  /** Each time in another order, as containerd does. */
+  /** Returns the containers in a different order each time, as containerd does. */
   @Override
   public synchronized List<Container> listContainers(ContainerFilter filter) {
     List<FakeContainer> all = new ArrayList<>(containers.values());
@@ -310,7 +311,7 @@ public final class FakeRuntime implements CriRuntime {
     return List.of();
   }
 
-  /** Each time in another order, as containerd does. */
+  /** Returns the images in a different order each time, as containerd does. */
   @Override
   public synchronized List<Image> listImages() {
     List<Image> all = new ArrayList<>(images.values());
@@ -371,7 +372,7 @@ public final class FakeRuntime implements CriRuntime {
   }
 
   private static CriException noStreaming() {
-    return new CriException(Reason.UNIMPLEMENTED, "this engine has no streaming server");
+    return new CriException(Reason.UNIMPLEMENTED, "the fake runtime has no streaming server");
   }
 
   private static String name(PodSandboxMetadata metadata) {

@@ -8,7 +8,7 @@ import kontiki.node.cri.pb.PodSandboxNetworkStatus;
 import kontiki.node.cri.pb.PodSandboxState;
 import kontiki.node.cri.pb.PodSandboxStatus;
 
-/** A pod's sandbox in memory. Guarded by the engine. */
+/** An in-memory pod sandbox. Guarded by the fake runtime's lock. */
 final class FakeSandbox {
   final PodSandboxConfig config;
   PodSandboxState state = PodSandboxState.SANDBOX_READY;
@@ -17,8 +17,8 @@ final class FakeSandbox {
   private final String ip;
 
   /**
-   * @param createdAt nanoseconds of the epoch
-   * @param ip empty in the node's network
+   * @param createdAt the creation time, in Unix nanoseconds
+   * @param ip the pod IP, or empty for host networking
    */
   FakeSandbox(String id, PodSandboxConfig config, long createdAt, String ip) {
     this.id = id;

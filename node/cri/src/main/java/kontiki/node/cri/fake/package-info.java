@@ -1,4 +1,4 @@
-/** A container engine in memory that keeps the contract of a real one. */
+/** An in-memory container runtime that follows the contract of a real one. */
 @NullMarked
 package kontiki.node.cri.fake;
 

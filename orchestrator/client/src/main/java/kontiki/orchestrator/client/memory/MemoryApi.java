@@ -20,30 +20,31 @@ import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An API server in memory that keeps the contract clients rely on: one revision for all objects,
- * conflicts on old resource versions, uid and version preconditions, generateName, generation,
- * finalizers, graceful deletion of pods, status and binding subresources, chunked lists, selectors,
- * and watches that start after a revision or are refused with 410. It knows any kind, and validates
- * none. Thread-safe; with a fixed random source and one thread it is deterministic.
+ * An in-memory API server that implements the behavior that clients rely on: a single revision
+ * counter, conflicts on stale resource versions, UID and version preconditions, generateName,
+ * generation, finalizers, graceful pod deletion, the status and binding subresources, paginated
+ * lists, selectors, and watches that start after a revision or fail with 410. It accepts any kind
+ * and does no validation. Thread-safe, and deterministic with a seeded random source and one
+ * thread.
  */
 public final class MemoryApi implements ApiTransport {
-  /** Decides what goes wrong with a request; called before it is carried out. */
+  /** Chooses the fault to inject into a request, before the request is executed. */
   public interface Faults {
     Faults NONE = (method, path) -> Fault.NONE;
 
     Fault next(String method, String path);
   }
 
-  /** What goes wrong. */
+  /** A fault to inject. */
   public enum Fault {
     NONE,
-    /** The request never arrives. */
+    /** The request never reaches the server. */
     LOST_REQUEST,
-    /** The request is carried out, its answer never arrives. */
+    /** The request is executed, but the response is lost. */
     LOST_ANSWER,
-    /** The server answers 500. */
+    /** The server responds with 500. */
     SERVER_ERROR,
-    /** The server answers 403, as one does that has not read its roles yet. */
+    /** The server responds with 403, as it does before its RBAC caches have synced. */
     FORBIDDEN
   }
 
@@ -57,17 +58,17 @@ public final class MemoryApi implements ApiTransport {
     this.writes = new MemoryWrites(store, () -> Timestamps.format(clock.instant()), random);
   }
 
-  /** From now on requests fail as this says. */
+  /** Sets the faults to inject into subsequent requests. */
   public synchronized void faults(Faults plan) {
     this.faults = plan;
   }
 
-  /** From now on reviews of access (SubjectAccessReview) let these users do everything. */
+  /** Sets the users for which every SubjectAccessReview is allowed. */
   public synchronized void permit(String... users) {
     this.permitted = Set.of(users);
   }
 
-  /** What was passed on to nodes, pods and services, which all say yes. */
+  /** Returns the requests proxied to nodes, pods and services. They always succeed. */
   public synchronized List<String> proxied() {
     return List.copyOf(proxied);
   }
@@ -77,17 +78,17 @@ public final class MemoryApi implements ApiTransport {
     store.watches().forEach(MemoryWatch::tear);
   }
 
-  /** Ends every open watch in order, as a server does after a while. */
+  /** Closes every open watch normally, as a server does when the watch times out. */
   public synchronized void endWatches() {
     store.watches().forEach(MemoryWatch::end);
   }
 
-  /** Sends bookmarks. */
+  /** Sends a bookmark to every watch. */
   public synchronized void bookmark() {
     store.bookmark();
   }
 
-  /** Forgets all history, so that a watch from an older revision is refused. */
+  /** Discards all history, so that a watch from an older revision fails with 410. */
   public synchronized void compact() {
     store.compact(store.revision());
   }
@@ -107,8 +108,8 @@ public final class MemoryApi implements ApiTransport {
     Fault fault = faults.next(request.method(), request.path());
     return switch (fault) {
       case LOST_REQUEST -> throw new IOException("connection refused");
-      case SERVER_ERROR -> failure(new ApiException(500, "InternalError", "a fault by plan"));
-      case FORBIDDEN -> failure(new ApiException(403, "Forbidden", "a fault by plan"));
+      case SERVER_ERROR -> failure(new ApiException(500, "InternalError", "injected fault"));
+      case FORBIDDEN -> failure(new ApiException(403, "Forbidden", "injected fault"));
       case NONE -> carryOut(request);
       case LOST_ANSWER -> {
         carryOut(request).close();
@@ -241,7 +242,7 @@ public final class MemoryApi implements ApiTransport {
     }
   }
 
-  /** A uid from the given random source. */
+  /** Generates a UID from the given random source. */
   static String uid(RandomGenerator random) {
     return new UUID(random.nextLong(), random.nextLong()).toString();
   }

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The discovery documents of {@link MemoryApi}: the kinds that control loops use. */
+/** The discovery documents of {@link MemoryApi}, which list the kinds that controllers use. */
 final class MemoryDiscovery {
   private static final List<String> VERBS =
       List.of("create", "delete", "deletecollection", "get", "list", "patch", "update", "watch");

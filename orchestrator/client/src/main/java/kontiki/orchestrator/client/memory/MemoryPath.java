@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of an API path: {@code /apis/GROUP/VERSION/namespaces/NS/PLURAL/NAME/SUB?query}. */
+/** A parsed API path: {@code /apis/GROUP/VERSION/namespaces/NS/PLURAL/NAME/SUB?query}. */
 record MemoryPath(
     String group,
     String version,

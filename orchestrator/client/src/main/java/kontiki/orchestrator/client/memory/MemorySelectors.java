@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Label and field selectors in their text form: {@code a=b,c!=d,e in (f,g),h,!i}. */
+/**
+ * Evaluates label and field selectors in their string form, such as {@code a=b,c!=d,e in
+ * (f,g),h,!i}.
+ */
 final class MemorySelectors {
   private MemorySelectors() {}
 

@@ -11,11 +11,13 @@ import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects with one revision counter and a history for watches, as a real store has them. Used under
- * the lock of {@link MemoryApi}.
+ * Stores objects with a single revision counter and a history for watches, like the real datastore.
+ * Guarded by the lock of {@link MemoryApi}.
  */
 final class MemoryStore {
-  /** Events kept for watches that start in the past; older starts get 410. */
+  /**
+   * The number of events kept for watches that start in the past. Older start revisions get 410.
+   */
   static final int MAX_HISTORY = 20_000;
 
   private record Change(
@@ -76,7 +78,7 @@ final class MemoryStore {
     return collections.computeIfAbsent(collection, name -> new TreeMap<>());
   }
 
-  /** Stores an object under the next revision and tells the watches. */
+  /** Stores an object at the next revision and notifies the watches. */
   Map<String, Object> put(String collection, Map<String, Object> object) {
     revision++;
     Map<String, Object> stored = Trees.withMeta(object, "resourceVersion", Long.toString(revision));
@@ -85,7 +87,7 @@ final class MemoryStore {
     return stored;
   }
 
-  /** Removes an object; what watches hear carries the revision of the removal. */
+  /** Removes an object. The watch event carries the revision of the removal. */
   Map<String, Object> remove(String collection, Map<String, Object> object) {
     revision++;
     objects(collection).remove(keyOf(object));
@@ -131,7 +133,7 @@ final class MemoryStore {
     out.put(line);
   }
 
-  /** Forgets the history up to a revision. */
+  /** Discards the history up to a revision. */
   void compact(long upTo) {
     history.removeIf(change -> change.revision() <= upTo);
     compacted = Math.max(compacted, upTo);
@@ -164,7 +166,7 @@ final class MemoryStore {
     return out;
   }
 
-  /** Sends every watch the current revision, as a server does now and then. */
+  /** Sends a bookmark with the current revision to every watch, as a server does periodically. */
   void bookmark() {
     for (Watcher watcher : watchers) {
       Map<String, Object> meta = new LinkedHashMap<>();

@@ -5,7 +5,10 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The body of a watch: lines put in by the server's writers, read by one reader. */
+/**
+ * The response body of an in-memory watch. The server appends lines, and a single reader consumes
+ * them.
+ */
 final class MemoryWatch extends InputStream {
   private final Deque<byte[]> lines = new ArrayDeque<>();
   private int position;
@@ -19,13 +22,13 @@ final class MemoryWatch extends InputStream {
     }
   }
 
-  /** No more lines; what is there can still be read. */
+  /** Closes the stream normally. Buffered lines can still be read. */
   synchronized void end() {
     ended = true;
     notifyAll();
   }
 
-  /** The connection breaks: what is there is lost. */
+  /** Simulates a broken connection. Buffered lines are lost. */
   synchronized void tear() {
     lines.clear();
     position = 0;
@@ -71,7 +74,7 @@ final class MemoryWatch extends InputStream {
     return count;
   }
 
-  /** Also positive at the end, so that a reader that only reads when it need not wait sees it. */
+  /** Also positive at the end of the stream, so that a non-blocking reader notices the end. */
   @Override
   public synchronized int available() {
     byte[] line = lines.peek();

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
-/** The writing verbs of {@link MemoryApi}; used under its lock. */
+/** Handles the write verbs of {@link MemoryApi}. Guarded by its lock. */
 final class MemoryWrites {
   private static final String LETTERS = "bcdfghjklmnpqrstvwxz2456789";
   private static final int SUFFIX = 5;
@@ -65,7 +65,7 @@ final class MemoryWrites {
     return store.put(path.collection(), object);
   }
 
-  /** A job without a selector selects its pods by its uid. */
+  /** Gives a Job without a selector one that matches its UID. */
   private static Map<String, Object> selectByUid(Map<String, Object> job) {
     if (Trees.at(job, "spec", "selector") != null) {
       return job;
@@ -86,7 +86,8 @@ final class MemoryWrites {
   private void refuseInEndingNamespace(String namespace) {
     Map<String, Object> found = store.get("namespaces", namespace);
     if (found != null && Trees.at(found, "metadata", "deletionTimestamp") != null) {
-      throw new ApiException(403, "Forbidden", "the namespace " + namespace + " is ending");
+      throw new ApiException(
+          403, "Forbidden", "the namespace " + namespace + " is being terminated");
     }
   }
 
@@ -109,13 +110,14 @@ final class MemoryWrites {
   Map<String, Object> patch(
       MemoryPath path, Map<String, Object> patch, @Nullable String contentType) {
     if (contentType == null || !contentType.contains("merge-patch")) {
-      throw new ApiException(415, "UnsupportedMediaType", "only merge patches: " + contentType);
+      throw new ApiException(
+          415, "UnsupportedMediaType", "only merge patches are supported, not " + contentType);
     }
     Map<String, Object> old = require(path, Objects.requireNonNull(path.name()));
     checkVersion(old, Trees.text(patch, "metadata", "resourceVersion"), path);
     String uid = Trees.text(patch, "metadata", "uid");
     if (!uid.isEmpty() && !uid.equals(Trees.text(old, "metadata", "uid"))) {
-      throw new ApiException(409, "Conflict", "the uid is another");
+      throw new ApiException(409, "Conflict", "the UID does not match");
     }
     return write(path, old, Trees.merge(old, patch));
   }
@@ -169,7 +171,9 @@ final class MemoryWrites {
         : store.put(path.collection(), object);
   }
 
-  /** Whether nothing holds an object that is being deleted. */
+  /**
+   * Returns whether an object is being deleted and no finalizer or grace period blocks its removal.
+   */
   private static boolean isReadyToGo(MemoryPath path, Map<String, Object> object) {
     if (Trees.at(object, "metadata", "deletionTimestamp") == null) {
       return false;
@@ -187,12 +191,12 @@ final class MemoryWrites {
   Map<String, Object> postSubresource(MemoryPath path, Map<String, Object> body) {
     String name = Objects.requireNonNull(path.name());
     if (!"binding".equals(path.subresource())) {
-      throw new ApiException(404, "NotFound", "no subresource " + path.subresource());
+      throw new ApiException(404, "NotFound", "unknown subresource " + path.subresource());
     }
     Map<String, Object> pod = require(path, name);
     String uid = Trees.text(body, "metadata", "uid");
     if (!uid.isEmpty() && !uid.equals(Trees.text(pod, "metadata", "uid"))) {
-      throw new ApiException(409, "Conflict", "the pod is another");
+      throw new ApiException(409, "Conflict", "the pod's UID does not match");
     }
     if (!Trees.text(pod, "spec", "nodeName").isEmpty()) {
       throw new ApiException(409, "Conflict", "pod " + name + " is already assigned to a node");
@@ -206,7 +210,7 @@ final class MemoryWrites {
     Map<String, Object> object = require(path, name);
     String uid = Trees.text(options, "preconditions", "uid");
     if (!uid.isEmpty() && !uid.equals(Trees.text(object, "metadata", "uid"))) {
-      throw new ApiException(409, "Conflict", "the uid is another");
+      throw new ApiException(409, "Conflict", "the UID does not match");
     }
     checkVersion(object, Trees.text(options, "preconditions", "resourceVersion"), path);
     object = propagate(object, Trees.text(options, "propagationPolicy"));

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** A clock that moves only when told to. Thread-safe. */
+/** A fake clock that advances only on request. Thread-safe. */
 public final class SteppingClock implements InstantSource {
   private volatile Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -13,12 +13,12 @@ public final class SteppingClock implements InstantSource {
     return now;
   }
 
-  /** Moves on by a duration. */
+  /** Advances the clock by a duration. */
   public synchronized void advance(Duration by) {
     now = now.plus(by);
   }
 
-  /** Moves on to a time; never back. */
+  /** Advances the clock to a time. Never moves it backwards. */
   public synchronized void advanceTo(Instant time) {
     if (time.isAfter(now)) {
       now = time;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Objects as nested maps and lists. */
+/** Reads and updates objects represented as nested maps and lists. */
 final class Trees {
   private Trees() {}
 
@@ -42,7 +42,7 @@ final class Trees {
     return out;
   }
 
-  /** A tree of its own with one field of its metadata set, or removed where the value is null. */
+  /** Returns a copy with one metadata field set, or removed if the value is null. */
   static Map<String, Object> withMeta(
       Map<String, Object> tree, String field, @Nullable Object value) {
     Map<String, Object> meta = object(tree.get("metadata"));
@@ -56,7 +56,10 @@ final class Trees {
     return out;
   }
 
-  /** JSON merge patch (RFC 7386). Of strategic ones it knows the lists that say "replace". */
+  /**
+   * Applies a JSON merge patch (RFC 7386). Of strategic merge patch, it supports only lists with
+   * {@code $patch: replace}.
+   */
   static Map<String, Object> merge(Map<String, Object> target, Map<?, ?> patch) {
     Map<String, Object> out = new LinkedHashMap<>(target);
     patch.forEach((k, value) -> {

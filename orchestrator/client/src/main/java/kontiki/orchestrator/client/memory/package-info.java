@@ -1,3 +1,6 @@
-/** An API server in memory, for tests and simulations of clients: same contract, no sockets. */
+/**
+ * An in-memory API server for tests and simulations of clients. It follows the real API contract
+ * and uses no sockets.
+ */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.client.memory;

@@ -9,23 +9,23 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The names under which a volume is attached to a node: who attaches it and who mounts it have to
- * make the same ones, which are Kubernetes'.
+ * Computes the names used to attach a volume to a node. The attach/detach controller and the
+ * kubelet must agree on them, and they match Kubernetes'.
  */
 public final class Attaching {
   private Attaching() {}
 
-  /** What the status of a node calls a volume. */
+  /** Returns the unique volume name used in a node's status. */
   public static String volume(String driver, String handle) {
     return "kubernetes.io/csi/" + driver + "^" + handle;
   }
 
-  /** The VolumeAttachment of a volume and a node. */
+  /** Returns the name of the VolumeAttachment for a volume and a node. */
   public static String name(String driver, String handle, String node) {
     return "csi-" + sha256(handle + driver + node);
   }
 
-  /** In hexadecimal digits. */
+  /** Returns the SHA-256 hash in hexadecimal. */
   public static String sha256(String text) {
     try {
       return HexFormat.of()
@@ -37,9 +37,9 @@ public final class Attaching {
   }
 
   /**
-   * Whether a volume has to be attached to a node before it is mounted there.
+   * Returns whether a volume must be attached to a node before it is mounted.
    *
-   * @param driver as the cluster describes the volume's; most need it that are not described
+   * @param driver the volume's CSIDriver object; without one, attaching is required by default
    */
   public static boolean isNeeded(PersistentVolume volume, Optional<CSIDriver> driver) {
     var csi = volume.getSpec().getCsi();

@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a claim asks for, and which claims a pod has. */
+/** Accessors for PersistentVolumeClaims (PVCs), and for the PVCs that a pod uses. */
 public final class Claims {
-  /** On a claim whose binding is complete. */
+  /** The annotation on a PVC whose binding is complete. */
   public static final String COMPLETED = "pv.kubernetes.io/bind-completed";
 
-  /** On a claim or volume whose other half was chosen by a controller, not by its author. */
+  /** The annotation on a PVC or PV that was bound by the controller, not pre-bound by the user. */
   public static final String CHOSEN = "pv.kubernetes.io/bound-by-controller";
 
-  /** On a claim: the node for which a volume is to be made. */
+  /** The annotation on a PVC that names the node to provision its volume for. */
   public static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
 
   private static final String OLD_CLASS = "volume.beta.kubernetes.io/storage-class";
@@ -27,12 +27,12 @@ public final class Claims {
 
   private Claims() {}
 
-  /** The claims of a pod: those that it names, and those made for its ephemeral volumes. */
+  /** Returns the names of a pod's PVCs, including those created for its ephemeral volumes. */
   public static List<String> of(Pod pod) {
     return volumes(pod).flatMap(volume -> name(pod, volume).stream()).toList();
   }
 
-  /** The claim that a pod's volume stands for; empty for a volume of another kind. */
+  /** Returns the name of the PVC behind a pod's volume, or empty for other volume types. */
   public static Optional<String> name(Pod pod, Volume volume) {
     if (volume.getPersistentVolumeClaim() != null) {
       return Optional.of(volume.getPersistentVolumeClaim().getClaimName());
@@ -48,7 +48,7 @@ public final class Claims {
         : pod.getSpec().getVolumes().stream();
   }
 
-  /** The storage class that it asks for; empty for none. */
+  /** Returns the requested storage class, or an empty string. */
   public static String storageClass(PersistentVolumeClaim claim) {
     return storageClass(claim.getMetadata(), claim.getSpec().getStorageClassName());
   }
@@ -58,37 +58,37 @@ public final class Claims {
     return !old.isEmpty() || field == null ? old : field;
   }
 
-  /** An annotation; empty where it is absent. */
+  /** Returns an annotation, or an empty string if it is absent. */
   public static String annotation(ObjectMeta metadata, String name) {
     Map<String, String> annotations = metadata.getAnnotations();
     String value = annotations == null ? null : annotations.get(name);
     return value == null ? "" : value;
   }
 
-  /** The volume that it names; empty for none. */
+  /** Returns the name of the PVC's volume, or an empty string. */
   public static String volumeName(PersistentVolumeClaim claim) {
     String name = claim.getSpec().getVolumeName();
     return name == null ? "" : name;
   }
 
-  /** Whether it has its volume, or had it. */
+  /** Returns whether the PVC has been bound, even if its PV has since been lost. */
   public static boolean isBound(PersistentVolumeClaim claim) {
     return !volumeName(claim).isEmpty() && !annotation(claim.getMetadata(), COMPLETED).isEmpty();
   }
 
-  /** The bytes that it asks for. */
+  /** Returns the requested storage in bytes. */
   public static long bytes(PersistentVolumeClaim claim) {
     var resources = claim.getSpec().getResources();
     return resources == null ? 0 : storage(resources.getRequests());
   }
 
-  /** The bytes of storage in an amount; none where it says nothing of them. */
+  /** Returns the storage quantity of a resource list in bytes, or 0 if it is absent. */
   public static long storage(@Nullable Map<String, Quantity> amounts) {
     Quantity amount = amounts == null ? null : amounts.get(STORAGE);
     return amount == null ? 0 : Quantity.getAmountInBytes(amount).longValue();
   }
 
-  /** Filesystem, or Block for a raw device. */
+  /** Returns the volume mode: Filesystem (the default), or Block for a raw device. */
   static String mode(@Nullable String field) {
     return field == null ? "Filesystem" : field;
   }

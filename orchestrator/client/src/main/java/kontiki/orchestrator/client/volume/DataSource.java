@@ -5,12 +5,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a new volume is to be filled from.
+ * The source from which a new volume is populated.
  *
- * @param group of the kind; empty for the core group
+ * @param group the API group of the kind; empty for the core group
  */
 public record DataSource(String group, String kind, String namespace, String name) {
-  /** What a claim says in {@code dataSourceRef}, else in {@code dataSource}. */
+  /** Returns a PVC's {@code dataSourceRef}, or else its {@code dataSource}. */
   public static Optional<DataSource> of(PersistentVolumeClaim claim) {
     String own = claim.getMetadata().getNamespace();
     var wide = claim.getSpec().getDataSourceRef();
@@ -27,7 +27,10 @@ public record DataSource(String group, String kind, String namespace, String nam
             new DataSource(or(near.getApiGroup(), ""), near.getKind(), own, near.getName()));
   }
 
-  /** Whether it is a claim in the namespace of this one, which is then its clone. */
+  /**
+   * Returns whether this source is a PVC in the same namespace as the given one, which is then a
+   * clone of it.
+   */
   public boolean isClaimBeside(PersistentVolumeClaim claim) {
     return group.isEmpty()
         && kind.equals("PersistentVolumeClaim")

@@ -6,16 +6,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Volumes that are directories on a node's own disk, made for claims and deleted after them. What
- * makes them and what mounts them know each other by this driver's name and a volume's handle.
+ * The built-in driver for volumes that are directories on a node's local disk, provisioned for PVCs
+ * and deleted after them. The provisioner and the kubelet identify such a volume by the driver name
+ * and the volume handle.
  */
 public final class NodeDisk {
   public static final String DRIVER = "node-disk.kontiki.io";
 
-  /** The parameter of a class, and attribute of a volume, with the mode of a new directory. */
+  /** The StorageClass parameter and volume attribute that sets the file mode of a new directory. */
   public static final String MODE = "mode";
 
-  /** The annotation of a volume whose directory may hold data, and so is never created again. */
+  /** The annotation on a PV whose directory may contain data, and so must never be recreated. */
   public static final String HAS_DATA = DRIVER + "/has-data";
 
   private static final Pattern OCTAL = Pattern.compile("0?[0-7]{3,4}");
@@ -23,12 +24,12 @@ public final class NodeDisk {
 
   private NodeDisk() {}
 
-  /** The name of a claim's volume, and of its directory. */
+  /** Returns the name of a PVC's volume, which is also its directory name. */
   public static String handle(PersistentVolumeClaim claim) {
     return "pvc-" + claim.getMetadata().getUid();
   }
 
-  /** The handle of a volume; empty where it is of another driver. */
+  /** Returns the handle of a PV, or empty if it belongs to another driver. */
   public static Optional<String> handle(PersistentVolume volume) {
     var csi = volume.getSpec().getCsi();
     return csi == null || !DRIVER.equals(csi.getDriver())
@@ -40,12 +41,12 @@ public final class NodeDisk {
     return !Claims.annotation(volume.getMetadata(), HAS_DATA).isEmpty();
   }
 
-  /** Whether a text is a handle, and so a safe name for a directory. */
+  /** Returns whether the string is a valid handle, and therefore a safe directory name. */
   public static boolean isHandle(String text) {
     return HANDLE.matcher(text).matches();
   }
 
-  /** Whether a text is a mode, as {@code 0770}. */
+  /** Returns whether the string is an octal file mode, such as {@code 0770}. */
   public static boolean isMode(String text) {
     return OCTAL.matcher(text).matches();
   }

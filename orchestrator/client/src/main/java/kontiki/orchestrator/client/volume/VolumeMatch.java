@@ -15,11 +15,14 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.NodeSelectors;
 import org.jspecify.annotations.Nullable;
 
-/** Which volume is for which claim, by Kubernetes' rules. */
+/** Matches PVs to PVCs by Kubernetes' rules. */
 public final class VolumeMatch {
   private VolumeMatch() {}
 
-  /** The volume that is reserved for a claim, or bound to it, whatever else could be said of it. */
+  /**
+   * Returns the PV that is pre-bound or bound to a PVC. Its storage class and access modes are not
+   * checked.
+   */
   public static Optional<PersistentVolume> reserved(
       PersistentVolumeClaim claim, Collection<PersistentVolume> volumes) {
     return volumes.stream()
@@ -29,9 +32,9 @@ public final class VolumeMatch {
   }
 
   /**
-   * The smallest free volume that has what a claim asks for.
+   * Returns the smallest available PV that satisfies a PVC.
    *
-   * @param node that must reach it; null for any
+   * @param node the node that must be able to access it, or null for any
    */
   public static Optional<PersistentVolume> free(
       PersistentVolumeClaim claim, Collection<PersistentVolume> volumes, @Nullable Node node) {
@@ -47,7 +50,7 @@ public final class VolumeMatch {
                 .thenComparing(volume -> volume.getMetadata().getName()));
   }
 
-  /** Why a volume is not what a claim asks for, in Kubernetes' words; empty where it is. */
+  /** Returns Kubernetes' message for why a PV does not satisfy a PVC, or empty if it does. */
   public static Optional<String> problem(PersistentVolume volume, PersistentVolumeClaim claim) {
     if (isBeingDeleted(volume)) {
       return Optional.of(
@@ -73,7 +76,10 @@ public final class VolumeMatch {
         : Optional.of("incompatible accessMode");
   }
 
-  /** Whether a volume names this claim, and no earlier one of its name. */
+  /**
+   * Returns whether a PV's claimRef refers to this PVC, and not to an earlier one with the same
+   * name.
+   */
   public static boolean isFor(PersistentVolume volume, PersistentVolumeClaim claim) {
     ObjectReference wanted = volume.getSpec().getClaimRef();
     return wanted != null
@@ -82,7 +88,7 @@ public final class VolumeMatch {
         && (isEmpty(wanted.getUid()) || wanted.getUid().equals(claim.getMetadata().getUid()));
   }
 
-  /** Whether a node is among those that can reach a volume. */
+  /** Returns whether a node satisfies a PV's node affinity. */
   public static boolean isReachedFrom(PersistentVolume volume, Node node) {
     VolumeNodeAffinity affinity = volume.getSpec().getNodeAffinity();
     return affinity == null
@@ -99,7 +105,10 @@ public final class VolumeMatch {
     return Claims.storageClass(volume.getMetadata(), volume.getSpec().getStorageClassName());
   }
 
-  /** Available, Bound, Released or Failed; Pending where nobody has looked at it yet. */
+  /**
+   * Returns Available, Bound, Released or Failed, or Pending if the controller has not synced the
+   * PV yet.
+   */
   public static String phase(PersistentVolume volume) {
     String phase = volume.getStatus() == null ? null : volume.getStatus().getPhase();
     return phase == null ? "Pending" : phase;
@@ -121,7 +130,7 @@ public final class VolumeMatch {
     return text == null || text.isEmpty();
   }
 
-  /** The reference by which a volume names a claim. */
+  /** Returns the claimRef for a PVC. */
   public static ObjectReference reference(PersistentVolumeClaim claim) {
     ObjectReference reference = new ObjectReference();
     reference.setApiVersion("v1");
@@ -133,7 +142,7 @@ public final class VolumeMatch {
     return reference;
   }
 
-  /** Those of one storage class. */
+  /** Returns the PVs of one storage class. */
   public static List<PersistentVolume> ofClass(
       Collection<PersistentVolume> volumes, String storageClass) {
     return volumes.stream().filter(volume -> storageClass(volume).equals(storageClass)).toList();

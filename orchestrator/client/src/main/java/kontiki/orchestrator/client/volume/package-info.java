@@ -1,3 +1,6 @@
-/** What claims and persistent volumes mean to those who bind, place and mount them. Pure. */
+/**
+ * Side-effect-free logic for PVCs and PVs, shared by the controllers, the scheduler and the
+ * kubelet.
+ */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.client.volume;
