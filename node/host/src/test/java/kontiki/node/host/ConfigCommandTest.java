@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Configuration files and phases, as far as they go without a machine to change. */
+/** Tests configuration files and phases, as far as possible without changing the host. */
 class ConfigCommandTest {
   private final StringWriter out = new StringWriter();
 
@@ -55,7 +55,7 @@ class ConfigCommandTest {
     assertThat(out.toString()).contains("may be mistyped: InitConfiguration.nodeName");
   }
 
-  /** As 'kubeadm config print join-defaults' prints it: it trusts whoever answers. */
+  /** The output of 'kubeadm config print join-defaults', which skips CA verification. */
   @Test
   void whatAFileLacksIsNamed() throws IOException {
     Path file =
@@ -75,7 +75,7 @@ class ConfigCommandTest {
         .endsWith(": good for './kontiki join --discovery-token-ca-cert-hash'\n");
   }
 
-  /** Flags of the file and of the command line come together, and the latter count. */
+  /** Flags from the file and the command line are merged, and the command line wins. */
   @Test
   void aCommandReadsItsFile() throws IOException {
     Path file =

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** What {@code kontiki ctl} prints and reads, against a real API server. */
+/** Tests the output and input handling of {@code kontiki ctl} against a real API server. */
 class CtlSafetyTest {
   private static final String SECRET = "correct-horse";
   private static final String ENCODED = Base64.getEncoder().encodeToString(SECRET.getBytes(UTF_8));

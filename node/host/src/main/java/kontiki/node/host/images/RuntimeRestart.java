@@ -18,7 +18,9 @@ public final class RuntimeRestart {
 
   private RuntimeRestart() {}
 
-  /** Returns when every containerd of this machine responds, with its current configuration. */
+  /**
+   * Blocks until every containerd on this host responds and runs with its current configuration.
+   */
   public static void await(ClusterSpec spec) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     for (NodePlace place : spec.places()) {

@@ -22,7 +22,10 @@ import kontiki.node.host.supervise.Topology;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The supervisor's background work for the container runtimes of its machine. */
+/**
+ * The supervisor's background tasks that keep the configuration and built-in images of this host's
+ * container runtimes up to date.
+ */
 public final class RuntimeWatch {
   private static final Logger LOG = LoggerFactory.getLogger(RuntimeWatch.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
@@ -30,8 +33,8 @@ public final class RuntimeWatch {
   private RuntimeWatch() {}
 
   /**
-   * Brings containerd's configuration up to date, then keeps it so and keeps the built-in images
-   * imported, on threads of its own. Call it before containerd is started.
+   * Updates containerd's configuration, then starts background threads that keep it current and
+   * keep the built-in images imported. Call this before containerd starts.
    */
   public static void start(ClusterSpec spec) {
     keepInheritedProxy(spec);
@@ -43,7 +46,10 @@ public final class RuntimeWatch {
     }
   }
 
-  /** A containerd of an earlier release got its proxy from the environment of its supervisor. */
+  /**
+   * Saves the proxy settings that a containerd started by an older release inherited from its
+   * supervisor's environment.
+   */
   private static void keepInheritedProxy(ClusterSpec spec) {
     Optional<ProcessIdentity> earlier =
         new ClusterProcesses(spec.id())
@@ -63,7 +69,7 @@ public final class RuntimeWatch {
         files.changeMachine(proxy);
       }
     } catch (IOException | IllegalArgumentException unusable) {
-      LOG.warn("containerd's proxy is not kept: reason={}", unusable.getMessage());
+      LOG.warn("cannot preserve containerd's proxy settings: reason={}", unusable.getMessage());
     }
   }
 

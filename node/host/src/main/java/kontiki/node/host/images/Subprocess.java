@@ -12,14 +12,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import kontiki.node.host.cluster.ClusterSpec;
 
-/** A program that streams its input or output, with no time limit. Closing kills it. */
+/** A child process that streams its input or output, with no timeout. Closing kills it. */
 final class Subprocess implements AutoCloseable {
   private final Process process;
   private final FutureTask<String> lastError = new FutureTask<>(this::readErrors);
 
   Subprocess(List<String> command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);
-    // It would be mistaken for the component that started it.
+    // Otherwise the child would be mistaken for the component that started it.
     builder.environment().remove(ClusterSpec.COMPONENT_VARIABLE);
     process = builder.start();
     Thread.ofVirtual().start(lastError);
@@ -43,7 +43,7 @@ final class Subprocess implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Waits for it to exit. If it failed, returns the last line of its standard error. */
+  /** Waits for the process to exit. If it failed, returns the last line of its standard error. */
   Optional<String> failure() throws IOException {
     try {
       output().transferTo(OutputStream.nullOutputStream());
@@ -51,10 +51,10 @@ final class Subprocess implements AutoCloseable {
       String line = ImageName.printable(lastError.get());
       return code == 0 ? Optional.empty() : Optional.of(line.isEmpty() ? "exit " + code : line);
     } catch (ExecutionException unreadable) {
-      throw new IOException("cannot read the errors of a program", unreadable);
+      throw new IOException("cannot read the standard error of a child process", unreadable);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for a program");
+      throw new InterruptedIOException("interrupted while waiting for a child process");
     }
   }
 

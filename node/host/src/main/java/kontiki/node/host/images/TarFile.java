@@ -28,7 +28,7 @@ final class TarFile {
   private static final int BUFFER_BYTES = 1 << 18;
   private static final Pattern PAX = Pattern.compile("(?md)^[0-9]+ (path|linkpath|size)=(.*)$");
 
-  /** Where a file's content is in the archive. */
+  /** The location of a file's content in the archive. */
   record Entry(long offset, long size) {}
 
   private final FileChannel channel;
@@ -93,7 +93,9 @@ final class TarFile {
     return offset + size + padding(size);
   }
 
-  /** A file by its name. {@code docker save} stores a repeated layer as a link. */
+  /**
+   * Finds a file by name, following links: {@code docker save} stores a repeated layer as a link.
+   */
   Optional<Entry> find(String name) {
     String current = clean(name);
     for (int i = 0; i < MAX_LINKS; i++) {
@@ -102,7 +104,7 @@ final class TarFile {
     return Optional.ofNullable(files.get(current));
   }
 
-  /** The content of a small file. */
+  /** Reads the content of a small file. */
   byte[] read(Entry entry, int maxBytes) throws IOException {
     if (entry.size() > maxBytes) {
       throw new IOException("it has metadata larger than " + Progress.size(maxBytes));
@@ -124,12 +126,12 @@ final class TarFile {
     }
   }
 
-  /** The header of a regular file with a short name, for writing an archive. */
+  /** Builds the header of a regular file with a short name, for writing an archive. */
   static byte[] header(String name, long size) {
     ByteBuffer header = ByteBuffer.allocate(BLOCK);
     header.put(0, name.getBytes(StandardCharsets.US_ASCII));
     header.put(100, "0000644".getBytes(StandardCharsets.US_ASCII));
-    // The binary form, because the octal one ends at 8 GiB.
+    // Use the binary size format, because the octal format is limited to 8 GiB.
     header.put(124, (byte) 0x80).putLong(128, size).put(156, (byte) '0');
     header.put(257, "ustar  ".getBytes(StandardCharsets.US_ASCII));
     String sum = "%06o".formatted(checksum(header.array()));
@@ -148,7 +150,7 @@ final class TarFile {
     return sum;
   }
 
-  /** Negative if the field is not a number. */
+  /** Parses a numeric header field. Returns a negative value if the field is not a number. */
   private static long number(byte[] header, int at, int length) {
     if (header[at] == (byte) 0x80) {
       return ByteBuffer.wrap(header).getLong(at + length - Long.BYTES);

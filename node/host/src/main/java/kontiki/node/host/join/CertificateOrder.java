@@ -20,15 +20,18 @@ import kontiki.pki.ca.KeyRequest;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Asks a cluster for the certificates of a node, and waits until it has decided. Keys are made here
- * and stay here; a request that is given up is forgotten by the cluster, and the next one has a new
- * key.
+ * Requests a node's certificates through CertificateSigningRequests and waits for the result.
+ * Private keys are generated locally and never leave the host. The cluster garbage-collects an
+ * abandoned CSR, and the next attempt uses a new key.
  */
 public final class CertificateOrder {
   private static final String GROUP = "system:nodes";
   private static final String USER = "system:node:";
 
-  /** What is not approved by rule may be by somebody, who is told how after a while. */
+  /**
+   * Long enough for an administrator to approve a CSR that is not auto-approved. Instructions are
+   * printed after {@link #TOLD_AFTER}.
+   */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   private static final Duration TOLD_AFTER = Duration.ofSeconds(5);
@@ -39,10 +42,10 @@ public final class CertificateOrder {
   private final Consumer<String> progress;
 
   /**
-   * Orders for a node.
+   * Creates a requester for one node.
    *
-   * @param pki gets the certificates
-   * @param progress is told when somebody has to act
+   * @param pki the directory in which the certificates are installed
+   * @param progress receives a message when an administrator has to act
    */
   public CertificateOrder(PkiDirectory pki, String node, Consumer<String> progress) {
     this.pki = pki;
@@ -50,12 +53,12 @@ public final class CertificateOrder {
     this.progress = progress;
   }
 
-  /** The file name of the certificate by which the API server knows the node. */
+  /** Returns the file name of the client certificate that identifies the node to the API server. */
   public static String client(String node) {
     return node + "-client";
   }
 
-  /** Gets the certificate by which the API server knows the node. */
+  /** Requests and installs the kubelet's client certificate. */
   public void orderClient(ApiClient api) throws IOException, InterruptedException {
     KeyRequest made = KeyRequest.of(USER + node, GROUP, List.of());
     String signed = order(api, made, "kubernetes.io/kube-apiserver-client-kubelet", "client auth");
@@ -63,9 +66,9 @@ public final class CertificateOrder {
   }
 
   /**
-   * Gets the certificate of the node's own servers.
+   * Requests and installs the node's serving certificate.
    *
-   * @param api as the node itself
+   * @param api a client that authenticates as the node
    */
   public void orderServing(ApiClient api, List<String> addresses)
       throws IOException, InterruptedException {
@@ -75,9 +78,9 @@ public final class CertificateOrder {
   }
 
   /**
-   * Gets the certificate of the node towards other nodes.
+   * Requests and installs the certificate for node-to-node connections.
    *
-   * @param api as the node itself
+   * @param api a client that authenticates as the node
    */
   public void orderBetweenNodes(ApiClient api, List<String> addresses)
       throws IOException, InterruptedException {
@@ -122,24 +125,24 @@ public final class CertificateOrder {
       if (!isTold && System.nanoTime() - begin > TOLD_AFTER.toNanos()) {
         isTold = true;
         progress.accept(
-            "waiting for a certificate: if a node "
+            "waiting for the CSR to be approved: if an old node "
                 + node
-                + " is still there, 'kubectl delete node "
+                + " still exists, run 'kubectl delete node "
                 + node
-                + "'; else 'kubectl certificate approve "
+                + "'; otherwise run 'kubectl certificate approve "
                 + name
                 + "'");
       }
       TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
     }
     throw new IOException(
-        "nobody has approved the request "
+        "CSR "
             + name
-            + " for a certificate within "
+            + " was not approved within "
             + LIMIT.toMinutes()
-            + " minutes: 'kubectl describe csr "
+            + " minutes: inspect it with 'kubectl describe csr "
             + name
-            + "' shows who asked for what; then try again");
+            + "', then try again");
   }
 
   private static Optional<String> certificate(CertificateSigningRequest request)
@@ -150,7 +153,7 @@ public final class CertificateOrder {
     for (CertificateSigningRequestCondition one : request.getStatus().getConditions()) {
       if (!one.getType().equals("Approved")) {
         throw new IOException(
-            "the cluster gives this machine no certificate: "
+            "the cluster did not issue a certificate for this node: "
                 + one.getType()
                 + ", "
                 + one.getMessage());

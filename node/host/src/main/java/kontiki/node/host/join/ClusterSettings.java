@@ -14,13 +14,17 @@ import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.client.ApiClient;
 
 /**
- * What a node must know of its cluster: the ConfigMap {@code kubeadm-config} in {@code
- * kube-system}, as kubeadm has it, with one key more.
+ * The cluster settings that a node needs, stored in the ConfigMap {@code kubeadm-config} in {@code
+ * kube-system}. The format is kubeadm's, with extra keys for the CAs.
  *
- * @param kubeletClients PEM, of who signs for those who may ask a kubelet: the API servers
- * @param nodes PEM, of who signs for nodes towards each other; empty in a cluster that says nothing
- * @param endpoint host and port of what an operator has put before the API servers; empty for none
- * @param balancerPool addresses that the controllers give to services; empty for none
+ * @param kubeletClients the PEM of the CA that signs the kubelets' clients, which are the API
+ *     servers
+ * @param nodes the PEM of the CA for node-to-node certificates; empty if the cluster does not
+ *     publish one
+ * @param endpoint the host and port of the load balancer in front of the API servers; empty if
+ *     there is none
+ * @param balancerPool the addresses that the controllers assign to LoadBalancer services; empty if
+ *     there are none
  */
 public record ClusterSettings(
     String podRange,
@@ -61,7 +65,7 @@ public record ClusterSettings(
         .orElse("");
   }
 
-  /** The data of the ConfigMap. */
+  /** Returns the {@code data} of the ConfigMap. */
   JsonObject data() {
     JsonObject configuration =
         JsonObject.of(
@@ -86,9 +90,10 @@ public record ClusterSettings(
   }
 
   /**
-   * Reads them of a cluster.
+   * Reads the settings from a cluster.
    *
-   * @throws IOException if it has none, because no {@code kontiki init} has made it
+   * @throws IOException if they are missing because the cluster was not created by {@code kontiki
+   *     init}
    */
   public static ClusterSettings read(ApiClient api) throws IOException {
     return of(api.resource(ConfigMap.class).inNamespace(NAMESPACE).get(NAME));
@@ -118,12 +123,12 @@ public record ClusterSettings(
       }
     } catch (TreeSyntaxException unreadable) {
       throw new IOException(
-          "the ConfigMap " + NAME + " cannot be read: " + unreadable.getMessage(), unreadable);
+          "cannot parse the ConfigMap " + NAME + ": " + unreadable.getMessage(), unreadable);
     }
     throw new IOException(
         "the ConfigMap "
             + NAME
-            + " of this cluster does not say what a node needs: run 'kontiki init' again on its"
-            + " control plane");
+            + " lacks the pod CIDR, service CIDR or kubelet client CA: run 'kontiki init' again on"
+            + " the control plane");
   }
 }

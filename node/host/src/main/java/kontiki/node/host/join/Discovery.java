@@ -20,33 +20,33 @@ import kontiki.pki.ca.PkiException;
 import kontiki.pki.transport.UnprovenClient;
 
 /**
- * Learns where a cluster is and who signs its certificates, from a server that nobody vouches for
- * yet. What it says counts only with the signature of the token, and with an authority whose key is
- * one of those that are expected. No token leaves the machine before that.
+ * Discovers a cluster's API server address and CA from a server that is not trusted yet, like
+ * kubeadm's token discovery. The response is accepted only if it is signed with the bootstrap token
+ * and the CA's public key matches one of the pins. The token is not sent before then.
  */
 public final class Discovery {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** The signature comes a moment after the token. */
+  /** The bootstrap signer adds the signature shortly after the token is created. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static final long INTERVAL_MILLIS = 500;
   private static final String PATH =
       "/api/v1/namespaces/" + ClusterInfo.NAMESPACE + "/configmaps/" + ClusterInfo.NAME;
   private static final String NEW_TOKEN =
-      "'"
+      "create a new token with '"
           + Called.NAME
-          + " token create --print-join-command' on the control plane makes a new one";
+          + " token create --print-join-command' on the control plane";
 
   private final String endpoint;
   private final BootstrapToken token;
   private final List<String> pins;
 
   /**
-   * A search.
+   * Creates a discovery client.
    *
-   * @param endpoint host and port of the API server
-   * @param pins of keys of the authority, one of which is to be the right one
+   * @param endpoint the host and port of the API server
+   * @param pins hashes of CA public keys, one of which must match
    */
   public Discovery(String endpoint, BootstrapToken token, List<String> pins) {
     this.endpoint = endpoint;
@@ -55,9 +55,9 @@ public final class Discovery {
   }
 
   /**
-   * Asks and checks.
+   * Fetches and verifies {@code cluster-info}.
    *
-   * @throws IOException if the server cannot be reached, or does not prove what it says
+   * @throws IOException if the server is unreachable or its response cannot be verified
    */
   public JoinTarget find() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -68,7 +68,7 @@ public final class Discovery {
             endpoint
                 + " does not know the token "
                 + token.id()
-                + ", or it has ended: "
+                + ", or it has expired: "
                 + NEW_TOKEN);
       }
       TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
@@ -86,11 +86,11 @@ public final class Discovery {
         if (response.statusCode() != 200) {
           throw new IOException(
               endpoint
-                  + " answers "
+                  + " returned status "
                   + response.statusCode()
-                  + " to the question for "
+                  + " for "
                   + ClusterInfo.NAME
-                  + ": is this the control plane of '"
+                  + ": is it a control plane created by '"
                   + Called.NAME
                   + " init'?");
         }
@@ -98,20 +98,23 @@ public final class Discovery {
         return Json.parseObject(bytes, JsonLimits.REQUEST).ensureObject("data");
       }
     } catch (TreeSyntaxException | IllegalArgumentException strange) {
-      throw new IOException(endpoint + " is no API server: " + strange.getMessage(), strange);
+      throw new IOException(endpoint + " is not an API server: " + strange.getMessage(), strange);
     }
   }
 
-  /** The answer, if token and pins vouch for it. */
+  /**
+   * Returns the cluster that {@code data} describes, after checking the token signature and the CA
+   * pins.
+   */
   JoinTarget check(JsonObject data) throws IOException {
     String content = data.string(ClusterInfo.KUBECONFIG, "");
     String signature = data.string(ClusterInfo.SIGNATURE + token.id(), "");
     if (!DetachedSignature.isGood(signature, content, token)) {
       throw new IOException(
-          "what "
+          "the cluster-info from "
               + endpoint
-              + " says is not signed with this token: it is mistyped, or somebody else answers"
-              + " there; "
+              + " is not signed with this token: the token is mistyped, or this is a different"
+              + " server; "
               + NEW_TOKEN);
     }
     JoinTarget target;
@@ -119,19 +122,14 @@ public final class Discovery {
       target = JoinTarget.of(content);
     } catch (TreeSyntaxException | IllegalArgumentException | PkiException unreadable) {
       throw new IOException(
-          endpoint
-              + " has a "
-              + ClusterInfo.NAME
-              + " that cannot be used: "
-              + unreadable.getMessage(),
+          endpoint + " returned an invalid " + ClusterInfo.NAME + ": " + unreadable.getMessage(),
           unreadable);
     }
     if (target.pins().stream().noneMatch(pin -> pins.stream().anyMatch(pin::equalsIgnoreCase))) {
       throw new IOException(
-          "the authority of "
+          "the CA of "
               + endpoint
-              + " has another key than --discovery-token-ca-cert-hash says: nothing was sent to"
-              + " it");
+              + " does not match --discovery-token-ca-cert-hash: no credentials were sent");
     }
     return target;
   }

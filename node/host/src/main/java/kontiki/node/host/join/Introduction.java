@@ -22,15 +22,15 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Writes into a cluster what lets further machines join it, as {@code kubeadm init phase
- * bootstrap-token} does: what they may read before they are known, and what they may ask for. Any
- * number of times.
+ * Creates the ConfigMaps and RBAC objects that let nodes join, like {@code kubeadm init phase
+ * bootstrap-token}. They define what a joining node may read and which certificates it may request.
+ * Idempotent.
  */
 public final class Introduction {
-  /** The group of those who come with a token, unless the token says otherwise. */
+  /** The default group of clients that authenticate with a bootstrap token. */
   public static final String NEWCOMERS = "system:bootstrappers:kubeadm:default-node-token";
 
-  /** The Secret with what further control planes need. */
+  /** The Secret with the certificates and keys that additional control planes need. */
   public static final String CERTIFICATES = "kubeadm-certs";
 
   private static final String NODES = "system:nodes";
@@ -43,7 +43,7 @@ public final class Introduction {
     this.api = api;
   }
 
-  /** Writes everything. */
+  /** Creates or updates all the objects. */
   public void write(Site site, WaysIn ways, PkiDirectory pki) throws IOException {
     String clients = Files.readString(pki.authority(CertificateSet.API_SERVER_NODE));
     String nodes = Files.readString(pki.authority(CertificateSet.NODE));
@@ -63,7 +63,8 @@ public final class Introduction {
         "kubeadm:kubelet-config",
         KubeletConfigMap.NAME,
         List.of(group(NEWCOMERS), group(NODES)));
-    // Newcomers ask for a certificate, nodes renew theirs and ask for that of their servers.
+    // Joining nodes request a client certificate. Existing nodes renew it and request a serving
+    // certificate.
     bind("kubeadm:kubelet-bootstrap", "system:node-bootstrapper", group(NEWCOMERS));
     bind("kubeadm:node-autoapprove-bootstrap", REQUESTS + "nodeclient", group(NEWCOMERS));
     bind(
@@ -78,7 +79,7 @@ public final class Introduction {
         "kontiki:kubelet-serving-approver",
         "system:certificates.k8s.io:kubelet-serving-approver",
         subject("User", "system:kube-controller-manager"));
-    // A node's proxy has the node's identity. It keeps the network policies, too.
+    // A node's proxy uses the node's identity, and also enforces NetworkPolicies.
     bind("kontiki:node-proxier", "system:node-proxier", group(NODES));
     bind("kontiki:node-network-policies", "kontiki:network-policies", group(NODES));
 
@@ -94,10 +95,11 @@ public final class Introduction {
   }
 
   /**
-   * Lets those who come with a token read what further control planes need. It is sealed, so that
-   * nobody can do anything with it who has not got its key from a person.
+   * Uploads the certificates for additional control planes and lets bootstrap tokens read them. The
+   * data is encrypted, so it is useless without the certificate key, which the administrator passes
+   * out of band.
    *
-   * @param owner the Secret of a token: this one goes with it
+   * @param owner the Secret of a bootstrap token; the uploaded Secret is garbage-collected with it
    */
   public void share(Map<String, String> sealed, Secret owner) {
     JsonObject data = JsonObject.of();
@@ -143,7 +145,7 @@ public final class Introduction {
     readable(ClusterSettings.NAMESPACE, "kontiki:" + name, name, List.of(group(NODES)));
   }
 
-  /** Lets all nodes read one Secret of kube-system, which need not exist yet. */
+  /** Allows all nodes to read one Secret in kube-system, which need not exist yet. */
   public void letNodesReadSecret(String name) {
     String namespace = ClusterSettings.NAMESPACE;
     String role = "kontiki:" + name;
@@ -151,7 +153,7 @@ public final class Introduction {
     binding("RoleBinding", namespace, role, "Role", role, List.of(group(NODES)));
   }
 
-  /** A kubeconfig without a user: where the API server is, and who signs for it. */
+  /** Returns a kubeconfig that has the API server's address and CA, but no user. */
   private static String info(Site site, PkiDirectory pki) throws IOException {
     String authority =
         Base64.getEncoder()
@@ -202,7 +204,7 @@ public final class Introduction {
             data));
   }
 
-  /** Lets these read one ConfigMap. */
+  /** Allows the subjects to read one ConfigMap. */
   private void readable(String namespace, String role, String map, List<JsonObject> subjects) {
     role("Role", namespace, role, rule("", "configmaps", map, "get"));
     binding("RoleBinding", namespace, role, "Role", role, subjects);
@@ -247,7 +249,7 @@ public final class Introduction {
         object);
   }
 
-  /** By server-side apply: what somebody has added stays, and what is ours comes back. */
+  /** Uses server-side apply, which restores our fields and keeps fields added by others. */
   private void apply(String folder, JsonObject object) {
     String path =
         folder

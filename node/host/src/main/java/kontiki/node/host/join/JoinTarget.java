@@ -16,18 +16,18 @@ import kontiki.pki.ca.KeyPin;
 import kontiki.pki.ca.Pem;
 
 /**
- * A cluster as those see it who want to join it.
+ * The address and CA of a cluster that a node wants to join.
  *
- * @param server host and port of its API server
- * @param authority PEM, of who signs the API server's certificate
+ * @param server the host and port of the API server
+ * @param authority the PEM of the CA that signs the API server's certificate
  */
 public record JoinTarget(String server, String authority) {
   private static final String SCHEME = "https://";
 
   /**
-   * Reads the kubeconfig without a user of the ConfigMap {@code cluster-info}.
+   * Parses the kubeconfig in the ConfigMap {@code cluster-info}.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the kubeconfig is invalid
    */
   public static JoinTarget of(String kubeconfig) {
     List<JsonObject> clusters =
@@ -37,7 +37,7 @@ public record JoinTarget(String server, String authority) {
     JsonObject cluster = clusters.isEmpty() ? null : clusters.getFirst().object("cluster");
     String server = cluster == null ? "" : cluster.string("server", "");
     if (cluster == null || !server.matches(SCHEME + "[^/]+:[0-9]+")) {
-      throw new IllegalArgumentException("it names no server");
+      throw new IllegalArgumentException("the kubeconfig has no server address");
     }
     String authority =
         new String(
@@ -46,15 +46,15 @@ public record JoinTarget(String server, String authority) {
     return new JoinTarget(server.substring(SCHEME.length()), authority);
   }
 
-  /** The pins of the authority's keys: more than one while it is changed. */
+  /** Returns the hashes of the CA's public keys. There are several during a CA rotation. */
   public List<String> pins() {
-    return Pem.certificates(authority, "the authority").stream().map(KeyPin::of).toList();
+    return Pem.certificates(authority, "the cluster CA").stream().map(KeyPin::of).toList();
   }
 
   /**
-   * How the API server is reached with a token.
+   * Returns a kubeconfig that authenticates with a bootstrap token.
    *
-   * @param asked host and port of the server that has told all this, and may answer alone
+   * @param asked the host and port used for discovery, which may be the only reachable API server
    */
   public KubeConfig asNewcomer(BootstrapToken token, String asked) {
     String encoded =
@@ -71,7 +71,7 @@ public record JoinTarget(String server, String authority) {
         .withServers(Stream.of(asked, server).distinct().map(one -> SCHEME + one).toList());
   }
 
-  /** What to run on a machine that is to join. */
+  /** Returns the command that joins a worker node. */
   public String command(BootstrapToken token) {
     return Called.NAME
         + " join "
@@ -84,9 +84,9 @@ public record JoinTarget(String server, String authority) {
   }
 
   /**
-   * What to run on a machine that is to be a control plane, too.
+   * Returns the command that joins an additional control plane.
    *
-   * @param key that opens what the first one has handed on
+   * @param key the key that decrypts the uploaded certificates
    */
   public String command(BootstrapToken token, String key) {
     return command(token) + " --control-plane --certificate-key " + key;

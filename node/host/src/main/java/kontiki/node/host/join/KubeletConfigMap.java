@@ -11,8 +11,9 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
 
 /**
- * The ConfigMap {@code kubelet-config}: under kubeadm's key what Kubernetes' own kubelet needs in
- * this cluster, and beside it what {@code init} was told for all kubelets.
+ * The ConfigMap {@code kubelet-config}. kubeadm's key holds the configuration that an upstream
+ * kubelet needs in this cluster. A second key holds the settings given to {@code init} for all
+ * kubelets.
  */
 public final class KubeletConfigMap {
   static final String NAME = "kubelet-config";
@@ -21,8 +22,8 @@ public final class KubeletConfigMap {
   private KubeletConfigMap() {}
 
   /**
-   * The authority of a kubelet's clients is a file of its own. In {@code cluster-info}, where
-   * kubeadm has it, it would let a node pass for an API server.
+   * Builds the ConfigMap data. The kubelet's client CA is a separate file: using the CA in {@code
+   * cluster-info}, as kubeadm does, would let a node impersonate an API server.
    */
   static JsonObject data(Site site) {
     JsonObject clients = JsonObject.of("clientCAFile", "/var/lib/kubelet/client-ca.crt");
@@ -35,18 +36,20 @@ public final class KubeletConfigMap {
     return JsonObject.of("kubelet", KubeletFolder.document(fields));
   }
 
-  /** Leaves a KubeletConfiguration for the machines that join from now on. */
+  /** Stores a KubeletConfiguration for nodes that join later. */
   public static void share(ApiClient api, String document) {
     ConfigMap unused = maps(api).mergePatch(NAME, Map.of("data", Map.of(COMMON, document)));
   }
 
-  /** That one; empty if there is none. */
+  /**
+   * Returns the KubeletConfiguration stored by {@link #share}, or an empty string if there is none.
+   */
   public static String shared(ApiClient api) {
     try {
       return maps(api).find(NAME).map(ConfigMap::getData).map(data -> data.get(COMMON)).orElse("");
     } catch (ApiException refused) {
       if (refused.isForbidden()) {
-        // A cluster of an earlier release has neither the map nor the role.
+        // A cluster created by an older release has neither the ConfigMap nor the Role.
         return "";
       }
       throw refused;

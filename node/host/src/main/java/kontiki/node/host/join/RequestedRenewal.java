@@ -21,16 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the cluster for new certificates of a machine that has joined it, when two thirds of their
- * time are over or their authority is replaced. The answer is awaited on a thread of its own; who
- * uses the files reads them again.
+ * Renews the certificates of a joined node through CSRs, when two thirds of their lifetime have
+ * passed or their CA has been rotated. Renewal runs on a separate thread. Components reload the
+ * files themselves.
  */
 public final class RequestedRenewal implements CertificateKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(RequestedRenewal.class);
 
   static final Duration LOOK = Duration.ofHours(1);
 
-  /** The machine has just got its certificates, or starts. */
+  /**
+   * Delays the first check, because the node has just received its certificates or is still
+   * starting.
+   */
   private static final Duration FIRST_LOOK = Duration.ofSeconds(10);
 
   private final Path kubeconfig;
@@ -42,10 +45,10 @@ public final class RequestedRenewal implements CertificateKeeper {
   private volatile Instant next;
 
   /**
-   * For a node.
+   * Creates a renewer for one node.
    *
-   * @param kubeconfig of the node itself
-   * @param addresses of the node, in the certificate of its servers
+   * @param kubeconfig the node's own kubeconfig
+   * @param addresses the node's addresses, used as SANs in its serving certificate
    */
   public RequestedRenewal(
       Path kubeconfig, PkiDirectory pki, String node, List<String> addresses, InstantSource clock) {
@@ -70,7 +73,9 @@ public final class RequestedRenewal implements CertificateKeeper {
     }
   }
 
-  /** Whether new certificates are on their way; their files may change until this ends. */
+  /**
+   * Returns whether a renewal is in progress. The certificate files may change until it finishes.
+   */
   public boolean isAsking() {
     return isAsking.get();
   }
@@ -85,7 +90,7 @@ public final class RequestedRenewal implements CertificateKeeper {
         | ApiException
         | PkiException
         | IllegalArgumentException failed) {
-      LOG.error("cannot renew: node={} reason={}", node, failed.getMessage());
+      LOG.error("cannot renew certificates: node={} reason={}", node, failed.getMessage());
     } catch (InterruptedException ended) {
       Thread.currentThread().interrupt();
     } finally {
@@ -111,7 +116,7 @@ public final class RequestedRenewal implements CertificateKeeper {
     }
   }
 
-  /** Unless somebody has asked for it meanwhile. */
+  /** Schedules the next check, unless an immediate check was requested in the meantime. */
   private void lookAgain() {
     try {
       if (!next.equals(Instant.EPOCH)) {
@@ -122,7 +127,7 @@ public final class RequestedRenewal implements CertificateKeeper {
     }
   }
 
-  /** One that joined before nodes had such certificates has none yet. */
+  /** A node that joined with an older release has no node-to-node certificate yet. */
   private boolean isDueBetweenNodes() {
     return !hasOneBetweenNodes() || renewal.isDue(new Renewal.Leaf(CertificateSet.NODE, node));
   }

@@ -10,8 +10,9 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Resource;
 
 /**
- * The control plane's component flags from {@code init}, in the ConfigMap {@code kubeadm-config}.
- * Control planes that join start with them, so that all API servers audit and authenticate alike.
+ * Stores the control-plane component flags from {@code init} in the ConfigMap {@code
+ * kubeadm-config}. Control planes that join start with these flags, so that all API servers use the
+ * same audit and authentication settings.
  */
 public final class SharedArguments {
   private static final String KEY = "componentArguments";
@@ -30,7 +31,7 @@ public final class SharedArguments {
         maps(api).mergePatch(ClusterSettings.NAME, Map.of("data", Map.of(KEY, text)));
   }
 
-  /** The flags that a joining machine inherits: none for a worker. */
+  /** Returns the flags that a joining node inherits. A worker inherits none. */
   public static ComponentArguments read(ApiClient api, boolean isControlPlane) {
     if (!isControlPlane) {
       return ComponentArguments.NONE;

@@ -1,6 +1,6 @@
 /**
- * How machines come into a cluster: what they read of it without trust, how that is proved, and the
- * certificates that they ask for. In the words and objects of kubeadm, where it has any.
+ * Joining nodes to a cluster: token-based discovery, verification of the cluster's CA, and
+ * certificate requests. Uses kubeadm's terms and objects where they exist.
  */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.host.join;

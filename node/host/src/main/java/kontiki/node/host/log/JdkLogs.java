@@ -6,13 +6,13 @@ import java.util.ResourceBundle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the JDK itself logs: warnings and errors, one line each on standard error. Found by the JDK
- * through {@link java.util.ServiceLoader}; without it the JDK sets up java.util.logging for the
- * first certificate that a command reads, which takes longer than reading it. Any thread.
+ * Writes the JDK's own warnings and errors to standard error, one line each. The JDK finds this
+ * class through {@link java.util.ServiceLoader}. Without it, the JDK initializes java.util.logging
+ * when a command first reads a certificate, which takes longer than the read itself. Thread-safe.
  */
 public final class JdkLogs extends System.LoggerFinder {
 
-  /** Made by {@link java.util.ServiceLoader}. */
+  /** Called by {@link java.util.ServiceLoader}. */
   public JdkLogs() {}
 
   @Override

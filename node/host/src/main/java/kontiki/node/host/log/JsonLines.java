@@ -12,10 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One JSON object a line: {@code time}, {@code level}, {@code logger}, {@code message} as people
- * read it, and below {@code fields} each {@code key=value} of the message, as a string. An
- * exception is in {@code exception}, with its stack. Used by one thread at a time, as logback
- * promises.
+ * Encodes each log event as one line of JSON with {@code time}, {@code level}, {@code logger} and
+ * the formatted {@code message}. Each {@code key=value} pair of the message also appears as a
+ * string under {@code fields}, and a stack trace goes in {@code exception}. Logback calls the
+ * encoder from one thread at a time.
  */
 final class JsonLines extends EncoderBase<ILoggingEvent> {
   private static final Pattern FIELD =
@@ -62,7 +62,7 @@ final class JsonLines extends EncoderBase<ILoggingEvent> {
     return line.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** In their order; of two with one name the first counts. */
+  /** Returns the message's fields in order. If a key repeats, the first value wins. */
   private static Map<String, String> fields(String message) {
     Map<String, String> fields = new LinkedHashMap<>();
     Matcher field = FIELD.matcher(message);

@@ -12,18 +12,18 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.Map;
 
 /**
- * Where logs go and what they look like: one line an event on standard error, so that standard
- * output stays the answer of a command. Found by logback through {@link java.util.ServiceLoader};
- * written in code because reading an XML file costs a short command a tenth of a second.
+ * Configures logging: one line per event on standard error, so that standard output holds only a
+ * command's result. Logback finds this class through {@link java.util.ServiceLoader}. The
+ * configuration is in code because parsing an XML file would add 100 ms to every command.
  *
  * <p>{@code KONTIKI_LOG} sets levels, for example {@code info} or {@code
- * warn,kontiki.kvstore=debug}; {@code KONTIKI_LOG_FORMAT=json} writes JSON lines.
+ * warn,kontiki.kvstore=debug}. {@code KONTIKI_LOG_FORMAT=json} writes JSON lines.
  */
 public final class LogConfiguration extends ContextAwareBase implements Configurator {
   /** System property that holds the default level of this process; {@code warn} if absent. */
   public static final String LEVEL_PROPERTY = "kontiki.log";
 
-  /** Libraries whose information is noise to an operator. */
+  /** Levels for libraries whose info logs are noise to an operator. */
   private static final Map<String, Level> LIBRARIES =
       Map.of(
           "org.apache.ratis", Level.ERROR,
@@ -33,7 +33,7 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
           "org.testcontainers", Level.OFF,
           "com.github.dockerjava", Level.OFF);
 
-  /** Made by {@link java.util.ServiceLoader}. */
+  /** Called by {@link java.util.ServiceLoader}. */
   public LogConfiguration() {}
 
   @Override
@@ -56,7 +56,8 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
   }
 
   /**
-   * Sets levels from a list such as {@code info,org.apache.ratis=debug}; a bare word is the root's.
+   * Sets levels from a list such as {@code info,org.apache.ratis=debug}. An entry without a logger
+   * name sets the root level.
    */
   static void apply(LoggerContext context, String levels) {
     for (String entry : levels.split(",", -1)) {

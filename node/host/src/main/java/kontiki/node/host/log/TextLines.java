@@ -6,8 +6,8 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import java.util.HexFormat;
 
 /**
- * One line of text for each event. Control characters are escaped and the lines of a stack trace
- * are indented, so text from users can neither start a log line nor reach a terminal as a command.
+ * Formats each log event as one line of text. Control characters are escaped and stack trace lines
+ * are indented, so user input can neither forge a log line nor send escape sequences to a terminal.
  */
 final class TextLines extends PatternLayout {
   TextLines() {

@@ -9,17 +9,17 @@ import kontiki.node.host.cluster.Layout;
 import kontiki.node.proxy.program.Program;
 
 /**
- * The package's service of systemd, by which a machine comes back into its cluster when it boots. A
- * drop-in binds it to the data directory: without the cluster there it starts none.
+ * The packaged systemd unit, which restarts the node's components at boot. A drop-in binds the unit
+ * to the data directory, so it does not start unless a cluster exists there.
  *
- * @param root of the machine's files
+ * @param root the root of the host's file system
  */
 public record BootService(Path root) {
   public static final BootService HERE = new BootService(Path.of("/"));
 
   private static final String UNIT = "kontiki.service";
 
-  /** Whether systemd runs the machine, and the package is installed. */
+  /** Returns whether the host runs systemd and the package is installed. */
   public boolean isAvailable() {
     return Files.isDirectory(root.resolve("run/systemd/system"))
         && Files.exists(root.resolve("usr/lib/systemd/system").resolve(UNIT));
@@ -33,13 +33,18 @@ public record BootService(Path root) {
     return folder().resolve("machine.conf");
   }
 
-  /** Whether {@code init} or {@code join} has set the unit up for this data directory. */
+  /**
+   * Returns whether {@code init} or {@code join} has configured the unit for this data directory.
+   */
   public boolean isBoundTo(Layout layout) throws IOException {
     return Files.exists(dropIn())
         && Files.readAllLines(dropIn()).contains("ConditionPathExists=" + layout.spec());
   }
 
-  /** Whether the user has enabled the unit as the package has it, which starts this directory. */
+  /**
+   * Returns whether the user has enabled the unit without a drop-in, and this is the default data
+   * directory that it starts.
+   */
   public boolean isEnabledFor(Layout layout) {
     return layout.root().equals(Layout.DEFAULT_ROOT)
         && !Files.exists(dropIn())
@@ -47,7 +52,10 @@ public record BootService(Path root) {
             root.resolve("etc/systemd/system/multi-user.target.wants").resolve(UNIT));
   }
 
-  /** Enables it once: it stays off for who disables it later. Gives whether it did. */
+  /**
+   * Enables the unit the first time only, so it stays disabled if the user disables it later.
+   * Returns whether this call enabled it.
+   */
   public boolean enable(Layout layout) throws IOException {
     String text =
 """
@@ -75,7 +83,7 @@ ExecStart=/usr/bin/kontiki up --yes --data-dir %1$s
     return true;
   }
 
-  /** Disables it, whoever has enabled it. */
+  /** Disables the unit, even if the user enabled it. */
   public void disable() throws IOException {
     systemctl("disable");
     removeDropIn();
@@ -94,7 +102,7 @@ ExecStart=/usr/bin/kontiki up --yes --data-dir %1$s
     }
   }
 
-  /** With {@code --root} it changes files, and tells no systemd. */
+  /** Runs systemctl. With {@code --root} it only changes files and does not contact systemd. */
   private void systemctl(String verb) throws IOException {
     Program.run("systemctl", equals(HERE) ? "--system" : "--root=" + root, verb, UNIT);
   }

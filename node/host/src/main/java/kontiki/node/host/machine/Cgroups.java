@@ -11,22 +11,22 @@ import java.util.stream.Stream;
 import kontiki.node.kubelet.runtime.PodResources.PodLimits;
 
 /**
- * The control groups of a cluster's pods, in every hierarchy: those of version 1, of version 2, and
- * the one called unified of a machine that has both.
+ * The cgroups of a cluster's pods in every hierarchy: cgroup v1, cgroup v2, and the {@code unified}
+ * hierarchy of a hybrid host.
  */
 public final class Cgroups {
 
-  /** The group above all pods of all nodes. */
+  /** The parent cgroup of all pods on all nodes. */
   public static final String ROOT = "kontiki";
 
   private static final Path MOUNT = Path.of("/sys/fs/cgroup");
 
-  /** Without these, pods cannot be limited or counted. */
+  /** The controllers needed to limit and measure pods. */
   private static final List<String> NEEDED_OF_V2 = List.of("cpu", "memory", "pids");
 
   private Cgroups() {}
 
-  /** How control groups are set up on this machine. */
+  /** The cgroup version of this host. */
   public enum Version {
     V1,
     V2,
@@ -54,7 +54,10 @@ public final class Cgroups {
         .make("/" + ROOT, new PodLimits(shares, null, null));
   }
 
-  /** What version 2 lacks here: a controller that version 1 has taken is not in version 2. */
+  /**
+   * Returns the required controllers that cgroup v2 lacks. A controller bound to v1 is not
+   * available in v2.
+   */
   static List<String> missingOfV2() throws IOException {
     return missing(Files.readString(MOUNT.resolve("cgroup.controllers")));
   }
@@ -64,7 +67,7 @@ public final class Cgroups {
     return NEEDED_OF_V2.stream().filter(one -> !present.contains(one)).toList();
   }
 
-  /** The cluster's groups, one a hierarchy, as far as they are there. */
+  /** Returns the cluster's root cgroup in each hierarchy where it exists. */
   static List<Path> roots() throws IOException {
     List<Path> roots = new ArrayList<>();
     if (Files.isDirectory(MOUNT.resolve(ROOT))) {
@@ -82,7 +85,7 @@ public final class Cgroups {
     return roots;
   }
 
-  /** The processes in the cluster's groups. */
+  /** Returns the processes in the cluster's cgroups. */
   public static List<ProcessIdentity> processes() throws IOException {
     List<ProcessIdentity> processes = new ArrayList<>();
     for (Path group : groups()) {
@@ -91,19 +94,19 @@ public final class Cgroups {
           ProcessIdentity.of(Long.parseLong(line.strip())).ifPresent(processes::add);
         }
       } catch (IOException threaded) {
-        // A group whose threads are counted, or one that is gone by now, lists no process.
+        // A threaded cgroup, or one that has just been removed, lists no processes.
       }
     }
     return processes.stream().distinct().toList();
   }
 
-  /** Removes the groups, the deepest first; those that still have a process stay. */
+  /** Removes the cgroups, deepest first. Fails at a cgroup that still has a process. */
   public static void remove() throws IOException {
     for (Path group : groups()) {
       try {
         Files.deleteIfExists(group);
       } catch (IOException busy) {
-        throw new IOException("control group " + group + " still has a process", busy);
+        throw new IOException("cannot remove cgroup " + group + ": it still has a process", busy);
       }
     }
   }

@@ -5,8 +5,8 @@ import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
 
 /**
- * Finds the processes of a cluster by the mark in their environment: what bears it was started by
- * this cluster, whoever started it and whatever files were lost.
+ * Finds a cluster's processes by the cluster ID in their environment. This works regardless of
+ * which process started them, and even if the cluster's files are lost.
  */
 public final class ClusterProcesses {
 
@@ -18,7 +18,7 @@ public final class ClusterProcesses {
     this.cluster = cluster;
   }
 
-  /** Every process that bears the cluster's mark, engines' helpers too. */
+  /** Returns every process with the cluster's ID, including containerd shims. */
   public List<ProcessIdentity> all() {
     return ProcessHandle.allProcesses()
         .map(ProcessHandle::pid)
@@ -28,14 +28,17 @@ public final class ClusterProcesses {
         .toList();
   }
 
-  /** The name of the component that a process is; empty for a helper of one. */
+  /**
+   * Returns the name of the component that a process runs, or empty for a component's child
+   * process.
+   */
   public static Optional<String> component(ProcessIdentity process) {
     return process.leadsSession() && !process.name().startsWith(SHIM)
         ? process.variable(ClusterSpec.COMPONENT_VARIABLE)
         : Optional.empty();
   }
 
-  /** The process of one component. */
+  /** Finds the process of one component. */
   public Optional<ProcessIdentity> component(String name) {
     return all().stream()
         .filter(process -> component(process).filter(name::equals).isPresent())

@@ -5,37 +5,39 @@ import java.time.Duration;
 import kontiki.node.proxy.program.Program;
 
 /**
- * Lets those who connect to a port of this machine wait while its server restarts, by rules of the
- * kernel: a client that hears nothing asks again by itself, and one that is refused gives up. The
- * rules end by themselves in time, so that the port is not left shut by somebody who dies. For one
- * thread.
+ * Uses nftables rules to make clients of a local port wait while its server restarts. A client
+ * whose SYN is dropped retransmits it, whereas a refused client gives up. The rules expire, so the
+ * port does not stay blocked if the caller crashes. Not thread-safe.
  */
 public final class ConnectionHold implements AutoCloseable {
   private static final String TABLE = "inet kontiki-hold";
   private static final String NONE = "table %1$s\ndelete table %1$s\n".formatted(TABLE);
 
-  /** Keeps a new connection from a server that is about to end. */
+  /** Keeps new connections from reaching a server that is about to stop. */
   private static final String ARRIVALS =
       "type filter hook input priority raw; tcp dport @held tcp flags & (syn | ack) == syn drop";
 
-  /** What the kernel answers where nobody listens; other resets have a sequence number. */
+  /**
+   * Drops the RST that the kernel sends for a closed port. Other resets have a nonzero sequence
+   * number.
+   */
   private static final String REFUSALS =
       "type filter hook output priority raw; tcp sport @held tcp flags & rst == rst"
           + " tcp sequence 0 drop";
 
   private final int port;
 
-  /** No rule yet. */
+  /** Creates a hold without installing any rule. */
   public ConnectionHold(int port) {
     this.port = port;
   }
 
-  /** New connections wait, though somebody listens. */
+  /** Makes new connections wait even if a server is listening. */
   public void holdAll(Duration atMost) throws IOException {
     lay(ARRIVALS, atMost);
   }
 
-  /** New connections wait until somebody listens. */
+  /** Makes new connections wait until a server is listening. */
   public void holdUntilListening(Duration atMost) throws IOException {
     lay(REFUSALS, atMost);
   }
@@ -57,7 +59,7 @@ public final class ConnectionHold implements AutoCloseable {
     remove();
   }
 
-  /** Takes the rules away, if there are any. */
+  /** Removes the rules, if there are any. */
   public static void remove() throws IOException {
     Program.runWith(NONE, "nft", "-f", "-");
   }

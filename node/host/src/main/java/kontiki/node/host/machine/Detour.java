@@ -8,9 +8,9 @@ import kontiki.node.proxy.program.Program;
 import kontiki.node.proxy.rules.NftFamily;
 
 /**
- * Leads what this machine sends to its own API server to another one, by a rule of the kernel, so
- * that kubectl and every other tool go on with the kubeconfig that they have. What comes from
- * elsewhere is not led on. For one thread.
+ * Redirects this host's connections to its local API server to another one with an nftables rule,
+ * so that kubectl and other tools keep working with their kubeconfig. Connections from other hosts
+ * are not redirected. Not thread-safe.
  */
 public final class Detour {
   private static final String TABLE = "kontiki-detour";
@@ -21,9 +21,9 @@ public final class Detour {
   private boolean isKnown;
 
   /**
-   * No rule yet.
+   * Creates a redirect without installing any rule.
    *
-   * @param address of this machine's API server
+   * @param address the address of this host's API server
    */
   public Detour(String address, int port) {
     this.address = address;
@@ -31,9 +31,9 @@ public final class Detour {
   }
 
   /**
-   * Leads there from now on.
+   * Sets the target of the redirect.
    *
-   * @param host of another API server, on the same port; empty for the straight way
+   * @param host another API server that listens on the same port, or empty to stop redirecting
    */
   public void lead(Optional<String> host) throws IOException {
     if (isKnown && present.equals(host)) {
@@ -48,7 +48,10 @@ public final class Detour {
     isKnown = true;
   }
 
-  /** Before the rules for services, which leave alone what has its way already. */
+  /**
+   * Returns the rules. They run before the Service rules, which skip connections that already have
+   * a DNAT.
+   */
   static String rules(String address, int port, String host) {
     return """
     table %5$s %1$s
@@ -63,12 +66,15 @@ public final class Detour {
         .formatted(TABLE, address, port, host, NftFamily.of(address).word());
   }
 
-  /** Whether requests are led elsewhere now. */
+  /** Returns whether requests are currently redirected. */
   public static boolean isLaid() throws IOException {
     return !families().isEmpty();
   }
 
-  /** In which it is laid: one at most, that in which machines reach each other. */
+  /**
+   * Returns the nft families that have the table. There is at most one: the family of the node
+   * addresses.
+   */
   private static List<String> families() throws IOException {
     List<String> families = new ArrayList<>();
     for (NftFamily family : NftFamily.values()) {
@@ -80,7 +86,7 @@ public final class Detour {
     return families;
   }
 
-  /** Takes the rule away, if there is one. */
+  /** Removes the rule, if there is one. */
   public static void remove() throws IOException {
     for (String family : families()) {
       Program.run("nft", "delete", "table", family, TABLE);

@@ -14,19 +14,19 @@ import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NodePlace;
 
-/** Says that a disk of the cluster will soon be full, before nodes end pods because of it. */
+/** Warns that a disk of the cluster is nearly full, before kubelets start to evict pods. */
 public final class DiskRoom {
-  /** What must be left for nodes that share a disk with all else on the machine. */
+  /** The eviction threshold for nodes that share a disk with the rest of the host. */
   static final long SHARED_LEAST = 1L << 30;
 
-  /** Percent of a disk that is a node's own (Kubernetes' threshold). */
+  /** The eviction threshold for a node's own disk, which is the Kubernetes default. */
   static final int OWN_LEAST_PERCENT = 10;
 
   private static final double GIBIBYTE = 1L << 30;
 
   private DiskRoom() {}
 
-  /** One for each disk on which data of the cluster lies, and too little room. */
+  /** Returns a warning for each disk that holds cluster data and is low on space. */
   public static List<String> warnings(ClusterSpec cluster) throws IOException {
     List<Path> folders = new ArrayList<>(List.of(cluster.layout().root()));
     for (NodePlace place : cluster.places()) {
@@ -47,15 +47,15 @@ public final class DiskRoom {
     return warnings;
   }
 
-  /** Comes while there is still half as much room again as nodes need. */
+  /** Returns a warning if the free space is below 1.5 times the eviction threshold. */
   static Optional<String> warning(Path folder, long left, long least) {
     return left >= least + least / 2
         ? Optional.empty()
         : Optional.of(
             String.format(
                 Locale.ROOT,
-                "the disk with %s has %.1f GiB left, and nodes end pods where it has less than"
-                    + " %.1f: make room, or look with '%s ctl claims -A' who has volumes",
+                "the disk with %s has %.1f GiB left, and pods are evicted when it has less than"
+                    + " %.1f: free some space, or list the PVCs with '%s ctl claims -A'",
                 folder,
                 left / GIBIBYTE,
                 least / GIBIBYTE,

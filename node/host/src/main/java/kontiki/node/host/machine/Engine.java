@@ -32,10 +32,10 @@ import kontiki.orchestrator.api.value.Sha256;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfMade;
 
-/** The container engine of a node: its configuration, and the images that a start needs. */
+/** Prepares a node's containerd: its configuration and the images needed at startup. */
 public final class Engine {
 
-  /** The variable that identifies the configuration with which a containerd was started. */
+  /** The environment variable that identifies the configuration a containerd was started with. */
   public static final String CONFIGURATION_HASH = "KONTIKI_CONTAINERD_CONFIGURATION";
 
   private static final String HEADER =
@@ -44,8 +44,9 @@ public final class Engine {
   private Engine() {}
 
   /**
-   * Makes the certificate of a node's streams if there is none. The engine reads it only when it
-   * starts, and pods' streams end with the engine: so it is none of those that renew.
+   * Generates the certificate of the runtime's streaming server if it is missing. The certificate
+   * is long-lived and never renewed, because containerd reads it only at startup and a restart
+   * would break open streams.
    */
   public static void certify(Layout layout, String node) throws IOException {
     SelfMade.makeLasting(
@@ -56,7 +57,10 @@ public final class Engine {
         InstantSource.system().instant());
   }
 
-  /** The engine knows one folder of CNI programs: this one has links to those of several. */
+  /**
+   * Returns the CNI binary directory. containerd accepts only one, so it holds links to the plugins
+   * of several directories.
+   */
   public static Path cniPrograms(Layout layout, String node) {
     return layout.node(node).resolve("cni-bin");
   }
@@ -75,7 +79,7 @@ public final class Engine {
     refresh(layout, site, node);
   }
 
-  /** Rewrites those configuration files of a node's containerd that are out of date. */
+  /** Rewrites the configuration files of a node's containerd that are out of date. */
   public static void refresh(ClusterSpec spec, String node) throws IOException {
     refresh(spec.layout(), spec.site(), node);
   }
@@ -91,7 +95,7 @@ public final class Engine {
       String configuration = Toml.write(new DropIns(layout, node).applyTo(own));
       SortedMap<String, String> variables = ProxyVariables.forRuntime(settings, site);
       variables.put(CONFIGURATION_HASH, Sha256.hex(configuration + variables));
-      // The environment last: a change of it restarts containerd.
+      // Write the environment file last, because changing it restarts containerd.
       PrivateFiles.write(layout.node(node).resolve("containerd.toml"), HEADER + configuration);
       PrivateFiles.write(
           environmentFile(layout, node),
@@ -102,9 +106,9 @@ public final class Engine {
   }
 
   /**
-   * The variables to add to the environment of a node's containerd: the proxy, whose URL may
-   * contain a password, and {@link #CONFIGURATION_HASH}. They change exactly when containerd needs
-   * a restart. Reads one small file.
+   * Returns the variables to add to the environment of a node's containerd: the proxy, whose URL
+   * may contain a password, and {@link #CONFIGURATION_HASH}. They change exactly when containerd
+   * needs a restart. Reads one small file.
    */
   public static SortedMap<String, String> environment(Layout layout, String node) {
     SortedMap<String, String> variables = new TreeMap<>();
@@ -120,7 +124,7 @@ public final class Engine {
     return variables;
   }
 
-  /** Settings of the nodes on this machine that have no effect, each with the reason. */
+  /** Returns a warning for each setting of this host's nodes that has no effect. */
   public static List<String> warnings(ClusterSpec spec) throws IOException {
     Layout layout = spec.layout();
     RegistrySettings settings = new RegistryFiles(layout).effective();
@@ -142,7 +146,7 @@ public final class Engine {
     return layout.node(node).resolve("containerd.env");
   }
 
-  /** Makes the archives of the images that Kontiki brings, and returns their files. */
+  /** Builds the archives of Kontiki's built-in images and returns their paths. */
   public static List<Path> makeImages(Layout layout) throws IOException {
     Files.createDirectories(layout.images());
     Path pause = layout.images().resolve("pause.tar");
@@ -152,7 +156,7 @@ public final class Engine {
     return List.of(pause, kubia);
   }
 
-  /** Gives images to a node's engine. */
+  /** Imports image archives into a node's containerd. */
   public static void importImages(Layout layout, String node, List<Path> archives)
       throws IOException {
     for (Path archive : archives) {

@@ -13,9 +13,10 @@ import kontiki.node.proxy.program.Program;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * The network between the nodes: a bridge in a namespace of its own, a namespace a node, and one
- * link from the machine to the bridge. The bridge is not in the machine's own namespace, where the
- * rules of other software could drop its packets. Routes out of the machine are not made here.
+ * The virtual network between the nodes of {@code up}: a bridge in its own network namespace, one
+ * namespace per node, and a veth pair from the host to the bridge. The bridge is outside the host's
+ * namespace so that other software's firewall rules cannot drop its packets. Outbound routes are
+ * set up elsewhere.
  */
 public final class Fabric {
 
@@ -28,7 +29,7 @@ public final class Fabric {
     return NAMESPACES.resolve(name);
   }
 
-  /** Whether the whole network of the cluster is there. */
+  /** Returns whether all parts of the cluster's network exist. */
   public static boolean isComplete(ClusterSpec spec) {
     if (spec.site().isMachine()) {
       return MachineNetwork.isPrepared();
@@ -37,12 +38,15 @@ public final class Fabric {
         && Files.exists(LINKS.resolve(Addresses.MACHINE_LINK));
   }
 
-  /** Whether anything of the cluster's network is there. */
+  /** Returns whether any part of the cluster's network exists. */
   public static boolean isPresent(ClusterSpec spec) {
     return spec.site().isMachine() ? MachineNetwork.isPrepared() : !present(spec.nodes()).isEmpty();
   }
 
-  /** What is there of a network that a cluster would make, in words. */
+  /**
+   * Describes the namespaces and links that a cluster of this size would create and that already
+   * exist.
+   */
   public static List<String> present(int nodes) {
     List<String> present = new ArrayList<>();
     List<String> names = new ArrayList<>(List.of(Addresses.BRIDGE_NAMESPACE));
@@ -66,12 +70,12 @@ public final class Fabric {
     return names;
   }
 
-  /** Says that the folder of namespaces became a mount point because of this cluster. */
+  /** Returns the marker file that records that this cluster made /run/netns a mount point. */
   private static Path madeMark(ClusterSpec spec) {
     return spec.layout().run().resolve("made-netns");
   }
 
-  /** Makes the network; what is there of a machine's own stays. */
+  /** Creates the network. A host that is itself the node keeps its existing network. */
   public static void build(ClusterSpec spec) throws IOException {
     if (spec.site().isMachine()) {
       MachineNetwork.build(spec.site());
@@ -117,14 +121,17 @@ public final class Fabric {
     }
   }
 
-  /** With the length of the network's prefix. Nobody else has it, so nobody is asked. */
+  /**
+   * Appends the prefix length. The address is known to be unique, so IPv6 duplicate address
+   * detection is skipped.
+   */
   private static String onBridge(String address) {
     return IpFamily.of(address) == IpFamily.IPV4 ? address + "/24" : address + "/64 nodad";
   }
 
   /**
-   * The API server calls webhooks and proxies pods at addresses that the first node knows. Without
-   * these routes such calls would leave the machine.
+   * Routes the pod and service CIDRs through the first node, so that the API server can call
+   * webhooks and proxy to pods. Without these routes that traffic would leave the host.
    */
   private static List<String> routes(ClusterSpec spec) {
     List<String> routes = new ArrayList<>();
@@ -147,7 +154,7 @@ public final class Fabric {
       IpFamily family = IpFamily.of(range);
       String address = Addresses.of(family, place.address());
       if (family == IpFamily.IPV6) {
-        // What the machine's own settings say counts for new namespaces too.
+        // New namespaces can inherit the host's settings, which may disable IPv6.
         settings.addAll(
             List.of(
                 "net/ipv6/conf/all/disable_ipv6=0",
@@ -156,7 +163,7 @@ public final class Fabric {
       }
       settings.addAll(NodeSettings.of(family, "eth0"));
       addresses.add("addr add " + onBridge(address) + " dev eth0");
-      // Without a route of its own, a connection of the node to a service fails at once.
+      // Without this route, connections from the node to a Service fail immediately.
       routes.add("route add " + range + " dev eth0 src " + address);
     }
     set(place.name(), settings);
@@ -178,7 +185,10 @@ public final class Fabric {
     Program.runWith(String.join("\n", lines) + "\n", command.toArray(String[]::new));
   }
 
-  /** Whether {@code kfab} is a bridge namespace as this class makes it, and not somebody else's. */
+  /**
+   * Returns whether {@code kfab} is a bridge namespace created by this class, rather than by other
+   * software.
+   */
   public static boolean isOurs() throws IOException {
     return Files.exists(namespace(Addresses.BRIDGE_NAMESPACE))
         && Program.attempt(
@@ -187,7 +197,10 @@ public final class Fabric {
             .isSuccess();
   }
 
-  /** Removes what there is of the network; the rules and routes in the namespaces go with them. */
+  /**
+   * Removes the existing parts of the network. Deleting a namespace also deletes its rules and
+   * routes.
+   */
   public static void remove(ClusterSpec spec) throws IOException {
     if (spec.site().isMachine()) {
       MachineNetwork.remove(spec);

@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import kontiki.node.proxy.program.Program;
 
 /**
- * What the CNI plug-in portmap leaves in the kernel's tables {@code nat} when the last pod with a
- * port of its node is gone: empty chains, the ways to them, and tables that were not there before.
+ * Removes what the CNI portmap plugin leaves in the {@code nat} tables after the last pod with a
+ * host port is gone: empty chains, the jumps to them, and the tables it created.
  */
 final class HostPorts {
 
@@ -15,7 +15,7 @@ final class HostPorts {
 
   private HostPorts() {}
 
-  /** Takes them away; what has rules belongs to somebody who still uses it, and stays. */
+  /** Removes the leftovers. Chains and tables that still have rules are in use, and stay. */
   static void remove() throws IOException {
     remove("iptables", "ip");
     remove("ip6tables", "ip6");
@@ -34,20 +34,20 @@ final class HostPorts {
             && lines.stream()
                 .filter(line -> line.startsWith(":"))
                 .allMatch(line -> line.contains(" ACCEPT "));
-    // An older iptables has tables of its own, which are always there.
+    // Legacy iptables has its own tables, which always exist and are not visible to nft.
     if (isEmpty
         && Program.attempt("", List.of("nft", "list", "table", family, "nat")).isSuccess()) {
       Program.run("nft", "delete", "table", family, "nat");
     }
   }
 
-  /** The table as the program has it; nothing where it has none. */
+  /** Returns the lines of the saved nat table, or none if the table cannot be read. */
   private static List<String> lines(String program) throws IOException {
     Program.Result all = Program.attempt("", List.of(program + "-save", "-t", "nat"));
     return all.isSuccess() ? all.output().lines().toList() : List.of();
   }
 
-  /** Deletes the ways to the chains, and then the chains. */
+  /** Returns iptables-restore input that deletes the jumps to the chains, and then the chains. */
   private static String change(List<String> lines) {
     StringBuilder change = new StringBuilder("*nat\n");
     lines.stream()

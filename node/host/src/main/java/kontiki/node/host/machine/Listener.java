@@ -8,17 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A TCP port that somebody listens on, as proc_net(5) shows it.
+ * A listening TCP socket, as listed in proc_net(5).
  *
- * @param address hexadecimal, in the kernel's byte order
- * @param inode of the socket
+ * @param address the local address in hexadecimal, in the kernel's byte order
+ * @param inode the socket's inode
  */
 record Listener(String address, int port, String inode) {
 
   private static final String LISTENS = "0A";
   private static final String LOOPBACK = "0100007F";
 
-  /** Every listener of this network namespace. */
+  /** Returns all listening sockets in this network namespace. */
   static List<Listener> all() throws IOException {
     List<Listener> listeners = new ArrayList<>();
     for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
@@ -40,14 +40,14 @@ record Listener(String address, int port, String inode) {
     return listeners;
   }
 
-  /** Whether it stands in the way of a listener on 127.0.0.1 or on any address. */
+  /** Returns whether this socket listens on 127.0.0.1 or on the wildcard address. */
   boolean takesLoopback() {
     return address.equals(LOOPBACK)
         || address.chars().allMatch(digit -> digit == '0')
         || address.endsWith(LOOPBACK);
   }
 
-  /** Who listens: name and number of the process, as far as it can be seen. */
+  /** Returns the name and PID of the process that owns the socket, if they can be determined. */
   String holder() throws IOException {
     String socket = "socket:[" + inode + "]";
     for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
@@ -60,7 +60,7 @@ record Listener(String address, int port, String inode) {
           }
         }
       } catch (IOException gone) {
-        // It has ended, or closed the file, in the meantime.
+        // The process has exited or closed the file in the meantime.
       }
     }
     return "another program";

@@ -13,12 +13,12 @@ import kontiki.node.proxy.program.Program;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** Under which name and address others know this machine. Asks the kernel alone. */
+/** Detects this host's name and node addresses. Queries only the kernel, not DNS. */
 public final class MachineAddress {
 
   private MachineAddress() {}
 
-  /** The host name, as a node may have it. */
+  /** Returns the host name in lower case, as required for a node name. */
   public static String hostName() throws IOException {
     return Files.readAllLines(Path.of("/proc/sys/kernel/hostname"))
         .getFirst()
@@ -27,9 +27,9 @@ public final class MachineAddress {
   }
 
   /**
-   * The addresses by which this machine is known as a node: one of each family, in their order.
+   * Returns the node's addresses: one for each IP family, in the order of the families.
    *
-   * @param chosen by people, of any family; others are found
+   * @param chosen addresses given by the user, of any family; missing ones are detected
    */
   public static List<String> ofFamilies(List<IpFamily> families, List<String> chosen)
       throws IOException {
@@ -47,7 +47,7 @@ public final class MachineAddress {
     return List.copyOf(all);
   }
 
-  /** The address with which this machine speaks to the rest of the world. */
+  /** Returns the source address of the default route. */
   private static String ofDefaultRoute(IpFamily family) throws IOException {
     String route = Program.run("ip", flag(family), "-o", "route", "show", "default");
     Optional<String> source = after("src", route);
@@ -58,12 +58,15 @@ public final class MachineAddress {
     return (link.isEmpty() ? link : onLink(link.get(), family))
         .orElseThrow(() ->
             new IOException(
-                "this machine has no default route of "
+                "this host has no "
                     + family.word()
-                    + ": name its address of that family with --node-ip"));
+                    + " default route: specify its address of that family with --node-ip"));
   }
 
-  /** The first address of an interface that others may use; those of services are none. */
+  /**
+   * Returns the first global address of an interface. Skips deprecated addresses, which include
+   * Service addresses.
+   */
   private static Optional<String> onLink(String link, IpFamily family) throws IOException {
     String addresses =
         Program.run(
@@ -81,27 +84,26 @@ public final class MachineAddress {
         .map(one -> one.replaceFirst("/.*", ""));
   }
 
-  /** The address with which this machine speaks to another one. */
+  /** Returns the source address that this host uses to reach another one. */
   public static String towards(String other) throws IOException {
     Program.Result route =
         Program.attempt("", List.of("ip", flag(IpFamily.of(other)), "-o", "route", "get", other));
     return after("src", route.output())
-        .orElseThrow(
-            () -> new IOException("there is no way to " + other + ": " + route.lastLine()));
+        .orElseThrow(() -> new IOException("no route to " + other + ": " + route.lastLine()));
   }
 
-  /** Its usual form; throws unless an interface of this machine has it. */
+  /** Returns the address in canonical form. Throws unless a local interface has it. */
   public static String checked(String address) throws IOException {
     if (!IpAddresses.isAddress(address) || link(address).isEmpty()) {
       throw new IOException(
-          "no interface of this machine has the address "
+          "no interface on this host has the address "
               + address
-              + ": 'ip addr' shows those that there are");
+              + ": run 'ip addr' to list the addresses");
     }
     return IpAddresses.text(InetAddress.ofLiteral(address));
   }
 
-  /** The interface that has an address; empty if none has. */
+  /** Returns the interface that has an address, or empty if none does. */
   static Optional<String> link(String address) throws IOException {
     String[] words = Program.run("ip", "-o", "addr", "show", "to", address).strip().split("\\s+");
     return words.length < 2 ? Optional.empty() : Optional.of(words[1]);
@@ -111,7 +113,7 @@ public final class MachineAddress {
     return family == IpFamily.IPV4 ? "-4" : "-6";
   }
 
-  /** The word behind the first one of these. */
+  /** Returns the word that follows the first occurrence of {@code word}. */
   private static Optional<String> after(String word, String text) {
     List<String> words = Arrays.asList(text.strip().split("\\s+"));
     int at = words.indexOf(word);

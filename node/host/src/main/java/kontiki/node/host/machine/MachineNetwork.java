@@ -12,19 +12,19 @@ import kontiki.node.proxy.program.Surroundings;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * The network of a machine that is a node itself: its own, with the settings and the route that
- * pods and services need. What was set otherwise before is kept, and set again at the end.
+ * Configures the network of a host that is itself a node, with the sysctls and routes that pods and
+ * Services need. Previous sysctl values are saved, and restored at teardown.
  */
 final class MachineNetwork {
 
   private MachineNetwork() {}
 
-  /** Whether the machine was prepared since it started. */
+  /** Returns whether the host has been configured since it booted. */
   static boolean isPrepared() {
     return SavedSysctls.HOST.isPresent();
   }
 
-  /** Prepares it; also again, in part or in whole. */
+  /** Configures the host. Idempotent, even after a partial run. */
   static void build(Site site) throws IOException {
     List<String> settings = new ArrayList<>();
     for (String address : site.addresses()) {
@@ -33,7 +33,7 @@ final class MachineNetwork {
     SavedSysctls.HOST.apply(settings);
     for (String range : site.serviceRange().split(",")) {
       String own = IpFamily.of(range).among(site.addresses()).getFirst();
-      // Where no route leads out of the machine, a connection of its own to a service would fail.
+      // Without this route, a host that has no default route could not connect to Services.
       Program.run(
           "ip",
           "route",
@@ -48,17 +48,17 @@ final class MachineNetwork {
     }
   }
 
-  /** The interface that has an address. */
+  /** Returns the interface that has an address. */
   private static String link(String address) throws IOException {
     return MachineAddress.link(address)
         .orElseThrow(() ->
             new IOException(
-                "no interface of this machine has the address "
+                "no interface on this host has the address "
                     + address
-                    + " any more: give it back, or begin anew with 'kontiki reset'"));
+                    + " any more: restore it, or start over with 'kontiki reset'"));
   }
 
-  /** Takes away rules, routes, the bridge of the pods and the address of DNS. */
+  /** Removes the rules, the routes, the pod bridge and the cluster DNS address. */
   static void remove(ClusterSpec spec) throws IOException {
     ProxyCommand.removeRules();
     Detour.remove();

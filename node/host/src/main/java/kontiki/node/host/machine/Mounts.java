@@ -10,12 +10,12 @@ import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.MountTable;
 import kontiki.node.proxy.program.Program;
 
-/** Mounts of this machine, as proc_pid_mountinfo(5) lists them. */
+/** Lists and detaches this host's mounts, using proc_pid_mountinfo(5). */
 public final class Mounts {
 
   private Mounts() {}
 
-  /** Mount points at or below a folder, the deepest first. */
+  /** Returns the mount points at or below a directory, deepest first. */
   public static List<String> below(Path named) throws IOException {
     FileName folder = FileName.of(real(named));
     return MountTable.read(MountTable.OWN).stream()
@@ -30,7 +30,9 @@ public final class Mounts {
     return below(folder).contains(real(folder).toString());
   }
 
-  /** Whether mounts below the root reach those who have it mounted, by the lines of the list. */
+  /**
+   * Returns whether the root mount has shared or slave propagation, given the lines of mountinfo.
+   */
   static boolean rootPropagates(List<String> lines) {
     return lines.reversed().stream()
         .filter(line -> line.split(" ")[4].equals("/"))
@@ -38,12 +40,12 @@ public final class Mounts {
         .anyMatch(line -> line.contains(" shared:") || line.contains(" master:"));
   }
 
-  /** Takes away every mount at or below a folder. */
+  /** Lazily unmounts everything at or below a directory. */
   public static void detachBelow(Path folder) throws IOException {
     detachBelow(folder, _ -> true);
   }
 
-  /** The same for the mounts whose path, relative to the folder, is chosen. */
+  /** Lazily unmounts the mounts whose path, relative to the directory, passes the filter. */
   public static void detachBelow(Path folder, Predicate<Path> chosen) throws IOException {
     Path base = real(folder);
     for (String point : below(folder)) {
@@ -57,7 +59,7 @@ public final class Mounts {
     }
   }
 
-  /** As the list has it, which knows no symbolic links. */
+  /** Resolves symbolic links, because mountinfo lists only real paths. */
   private static Path real(Path named) throws IOException {
     return Files.exists(named) ? named.toRealPath() : named;
   }

@@ -3,14 +3,14 @@ package kontiki.node.host.machine;
 import java.util.List;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** What the kernel of a node is told, so that it leads packets of pods and services. Stateless. */
+/** The sysctls that a node needs to forward pod and Service traffic. Stateless. */
 final class NodeSettings {
   private NodeSettings() {}
 
   /**
-   * Settings for one family of addresses, as {@code sysctl -w} takes them.
+   * Returns the settings for one IP family, in the format of {@code sysctl -w}.
    *
-   * @param link by which other nodes are reached
+   * @param link the interface through which other nodes are reached
    */
   static List<String> of(IpFamily family, String link) {
     return family == IpFamily.IPV4
@@ -24,9 +24,10 @@ final class NodeSettings {
         : List.of(
             "net/ipv6/conf/all/forwarding=1",
             "net/bridge/bridge-nf-call-ip6tables=1",
-            // The bridge of the pods is made later, and would be silent for a second or two.
+            // The pod bridge is created later, and DAD would make it unreachable for a second or
+            // two.
             "net/ipv6/conf/default/accept_dad=0",
-            // Neighbours hear when this node begins to answer for the address of a service.
+            // Notifies neighbours when this node takes over a Service address.
             "net/ipv6/conf/" + link + "/ndisc_notify=1");
   }
 }

@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.host.images.HostFeatures;
 
-/** The programs of the system that a cluster needs, and the packages that bring them. */
+/** Finds and installs the distribution packages that a cluster needs. */
 public final class Packages {
 
-  /** A package, and the files one of which shows that its content is there. */
+  /** A package that counts as installed if any of these files exists. */
   private record Needed(String name, List<String> anyOf) {
     Optional<Path> find(Path root) {
       return anyOf.stream()
@@ -27,7 +27,7 @@ public final class Packages {
     }
   }
 
-  /** Debian's, the CNI project's and Fedora's. */
+  /** The locations used by Debian, the CNI project and Fedora. */
   private static final List<String> CNI_DIRECTORIES =
       List.of("/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni");
 
@@ -70,12 +70,15 @@ public final class Packages {
             .toList());
   }
 
-  /** The packages to install, by their Debian names; empty if everything is there. */
+  /** Returns the Debian names of the packages that are not installed. */
   public static List<String> missing() {
     return missing(ROOT, true);
   }
 
-  /** Those without which nothing runs: an existing cluster still starts without AppArmor. */
+  /**
+   * Returns only the missing packages that are essential. An existing cluster still starts without
+   * AppArmor.
+   */
   public static List<String> missingToRun() {
     return missing(ROOT, false);
   }
@@ -95,7 +98,7 @@ public final class Packages {
     return List.copyOf(missing);
   }
 
-  /** The error message for a host without apt-get. */
+  /** Returns the error message for a host without apt-get. */
   public static String advice(List<String> missing) {
     return advice(ROOT, missing);
   }
@@ -109,12 +112,12 @@ public final class Packages {
         .collect(Collectors.joining(" ", "packages are missing: run 'dnf install ", "'"));
   }
 
-  /** Where busybox is. */
+  /** Returns the path of busybox. */
   public static Path busybox() {
     return BUSYBOX.find(ROOT).orElse(Path.of("/bin/busybox"));
   }
 
-  /** Where the CNI plugins are. */
+  /** Returns the directory of the CNI plugins. */
   public static Path cniPlugins() {
     return CNI_DIRECTORIES.stream()
         .map(Path::of)
@@ -128,8 +131,8 @@ public final class Packages {
   }
 
   /**
-   * Installs packages of the distribution, and starts none of their services: the cluster runs an
-   * engine of its own for each node.
+   * Installs packages without starting their services, because the cluster runs its own containerd
+   * for each node.
    */
   public static void install(List<String> packages) throws IOException, InterruptedException {
     boolean madePolicy = false;
@@ -151,7 +154,7 @@ public final class Packages {
     }
     List<String> still = missing().stream().filter(packages::contains).toList();
     if (!still.isEmpty()) {
-      throw new IOException("apt-get did not bring what is needed of: " + String.join(" ", still));
+      throw new IOException("still missing after apt-get install: " + String.join(" ", still));
     }
   }
 

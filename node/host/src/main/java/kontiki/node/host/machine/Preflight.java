@@ -18,8 +18,8 @@ import kontiki.node.proxy.program.Program;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Looks whether a cluster can run on this machine. Each problem is one line that says what is wrong
- * and how to mend it. Changes nothing, apart from loading kernel modules.
+ * Checks whether a cluster can run on this host. Each problem is one line that says what is wrong
+ * and how to fix it. Changes nothing, except for loading kernel modules.
  */
 public final class Preflight {
 
@@ -27,7 +27,10 @@ public final class Preflight {
   static final long MEMORY_BYTES_BASE = 900L << 20;
   static final long MEMORY_BYTES_A_PART = 250L << 20;
 
-  /** A unix socket's path takes 107 bytes; the longest below the data directory needs the rest. */
+  /**
+   * A Unix socket path is limited to 107 bytes, and the longest one below the data directory needs
+   * the rest.
+   */
   static final int PATH_LIMIT = 70;
 
   private static final int SOCKET_LIMIT = 107;
@@ -58,13 +61,16 @@ public final class Preflight {
     this.nodes = nodes;
   }
 
-  /** What must be so before any program is looked for. */
+  /**
+   * Checks the OS, the user and the data directory path. Run this before looking for required
+   * programs.
+   */
   public static List<String> basics(Path dataDirectory) throws IOException {
     List<String> problems = new ArrayList<>();
     if (!System.getProperty("os.name").equals("Linux")) {
       problems.add("this is " + System.getProperty("os.name") + ": a cluster needs Linux");
     } else if (!isRoot()) {
-      problems.add("not root: a cluster makes network namespaces; run it with sudo");
+      problems.add("not root: creating network namespaces requires root; run with sudo");
     }
     if (!dataDirectory.toString().matches("[A-Za-z0-9._/-]+")) {
       problems.add(
@@ -86,14 +92,14 @@ public final class Preflight {
     return Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
   }
 
-  /** Every problem of the machine, for a cluster of this size and these families of addresses. */
+  /** Returns all kernel and resource problems for a cluster of this size and these IP families. */
   public static List<String> machine(ClusterSpec spec) throws IOException {
     List<String> problems = kernel(spec);
     problems.addAll(resources(spec));
     return problems;
   }
 
-  /** What the kernel and nft lack. */
+  /** Returns the features that the kernel and nft lack. */
   public static List<String> kernel(ClusterSpec spec) throws IOException {
     Preflight preflight = new Preflight(spec.dataDirectory(), spec.members(), spec.nodes());
     preflight.checkKernel();
@@ -107,7 +113,7 @@ public final class Preflight {
     return preflight.problems;
   }
 
-  /** What is short of disk space, memory and inotify instances. */
+  /** Returns shortages of disk space, memory and inotify instances. */
   public static List<String> resources(ClusterSpec spec) throws IOException {
     Preflight preflight = new Preflight(spec.dataDirectory(), spec.members(), spec.nodes());
     preflight.checkDisk();
@@ -116,7 +122,7 @@ public final class Preflight {
     return preflight.problems;
   }
 
-  /** What keeps some pods from running, and no cluster. */
+  /** Returns problems that affect some pods but do not prevent the cluster from running. */
   public static List<String> warnings() throws IOException {
     return Mounts.rootPropagates(
             List.of(
@@ -124,11 +130,11 @@ public final class Preflight {
                     .split("\n")))
         ? List.of()
         : List.of(
-            "/ is no shared mount, so pods that ask for mountPropagation, as node-exporter does,"
-                + " do not start: 'mount --make-rshared /' mends that, also later");
+            "/ is not a shared mount, so pods that use mountPropagation, such as node-exporter,"
+                + " cannot start: run 'mount --make-rshared /' now or later");
   }
 
-  /** Problems of a first start: what another program, or an earlier run, holds. */
+  /** Returns conflicts with other programs, or with an earlier run, that prevent a first start. */
   public static List<String> leftovers(ClusterSpec spec) throws IOException {
     Preflight preflight = new Preflight(spec.dataDirectory(), spec.members(), spec.nodes());
     preflight.checkPorts(spec.ports());
@@ -140,7 +146,7 @@ public final class Preflight {
     return preflight.problems;
   }
 
-  /** Ports that other programs hold. */
+  /** Returns a problem for each required port that is in use. */
   public static List<String> ports(ClusterSpec spec) throws IOException {
     Preflight preflight = new Preflight(spec.dataDirectory(), spec.members(), spec.nodes());
     preflight.checkPorts(spec.ports());
@@ -148,7 +154,7 @@ public final class Preflight {
   }
 
   private void checkKernel() throws IOException {
-    // Built in, loaded already, or absent: the trial below tells.
+    // Ignore modprobe failures: a module may be built in. The probe below shows what works.
     String load = "command -v modprobe && modprobe -qa " + String.join(" ", MODULES) + "; true";
     Program.attempt("", List.of("sh", "-c", load));
     if (!Files.readString(Path.of("/proc/filesystems")).contains("overlay")) {
@@ -162,21 +168,24 @@ public final class Preflight {
         Program.attempt("", List.of("unshare", "--net", "--", "sh", "-c", KERNEL_TRIAL));
     if (!trial.isSuccess()) {
       problems.add(
-          "the kernel refuses a bridge, veth or nftables rules ("
+          "the kernel rejects a bridge, veth or nftables rules ("
               + trial.lastLine()
               + "): load bridge, veth, nf_tables, nft_masq, nft_numgen, nft_fib_ipv4 and"
               + " nft_reject_ipv4");
     }
   }
 
-  /** Loads the proxy's own kinds of rules in a scratch network namespace. */
+  /**
+   * Loads a sample of the proxy's rules in a scratch network namespace, and returns the problem if
+   * that fails.
+   */
   static Optional<String> nftProblem(String nft) throws IOException {
     Program.Result trial =
         Program.attempt(SampleRules.nftScript(), List.of("unshare", "--net", "--", nft, "-f", "-"));
     return trial.isSuccess()
         ? Optional.empty()
         : Optional.of(
-            "nft or the kernel refuses the rules for Services ("
+            "nft or the kernel rejects the rules for Services ("
                 + trial.errors().lines().findFirst().orElse(trial.lastLine())
                 + "): install nftables 1.0.2 or newer, or use --proxy-mode iptables");
   }
@@ -184,11 +193,11 @@ public final class Preflight {
   private void checkIpv6() throws IOException {
     for (String links : List.of("all", "default")) {
       Path setting = Path.of("/proc/sys/net/ipv6/conf", links, "disable_ipv6");
-      // Read as lines: the kernel answers a setting in one read, and the second is its end.
+      // Read as lines: the kernel returns a sysctl in the first read only.
       if (!Files.exists(setting) || !Files.readAllLines(setting).getFirst().strip().equals("0")) {
         problems.add(
-            "pods are to have IPv6, which is switched off on this machine: switch it on with"
-                + " 'sysctl net.ipv6.conf."
+            "the cluster uses IPv6, which is disabled on this host: enable it with 'sysctl"
+                + " net.ipv6.conf."
                 + links
                 + ".disable_ipv6=0'");
       }
@@ -207,9 +216,9 @@ public final class Preflight {
               + (store.getUsableSpace() >> 20)
               + " MB are free for "
               + dataDirectory
-              + ": make room for "
+              + ": at least "
               + (DISK_BYTES >> 20)
-              + " MB, or choose another place with --data-dir");
+              + " MB are required; free some space, or choose another --data-dir");
     }
   }
 
@@ -224,17 +233,17 @@ public final class Preflight {
                   + (available >> 20)
                   + " MB of memory are available and this cluster needs about "
                   + (needed >> 20)
-                  + " MB: end other programs, or use fewer --nodes or --members");
+                  + " MB: stop other programs, or use fewer --nodes or --members");
         }
       }
     }
   }
 
   private void checkInotify() throws IOException {
-    // One instance an engine, and some for the rest of the machine.
+    // A few instances for each containerd, plus some for the rest of the host.
     long needed = 16 + 4L * nodes;
     Path setting = Path.of("/proc/sys/fs/inotify/max_user_instances");
-    // Read as lines: the kernel answers a setting in one read, and the second is its end.
+    // Read as lines: the kernel returns a sysctl in the first read only.
     long limit = Long.parseLong(Files.readAllLines(setting).getFirst().strip());
     if (limit < needed) {
       problems.add(
@@ -251,16 +260,16 @@ public final class Preflight {
         List<String> missing = Cgroups.missingOfV2();
         if (!missing.isEmpty()) {
           problems.add(
-              "control groups version 2 have no "
+              "cgroup v2 lacks the controllers "
                   + String.join(", ", missing)
-                  + ": unmount those of version 1, or start the machine with"
+                  + ": unmount the cgroup v1 hierarchies, or boot with"
                   + " 'systemd.unified_cgroup_hierarchy=1'");
         }
       }
       case NONE ->
           problems.add(
-              "no control groups are mounted in /sys/fs/cgroup: mount version 2 with 'mount -t"
-                  + " cgroup2 none /sys/fs/cgroup'");
+              "no cgroups are mounted at /sys/fs/cgroup: mount cgroup v2 with 'mount -t cgroup2"
+                  + " none /sys/fs/cgroup'");
     }
   }
 
@@ -270,27 +279,30 @@ public final class Preflight {
       for (Listener listener : listeners) {
         if (listener.port() == port && listener.takesLoopback()) {
           problems.add(
-              "port " + port + " is in use by " + listener.holder() + ": end it, then try again");
+              "port " + port + " is in use by " + listener.holder() + ": stop it, then try again");
           break;
         }
       }
     }
   }
 
-  /** Another pod network on the machine would lose its bridge, or its pods. */
+  /**
+   * Checks a host that is itself the node. Starting would break another pod network that uses the
+   * same bridge.
+   */
   private void checkMachine(ClusterSpec spec) throws IOException {
     if (Program.attempt("", List.of("ip", "link", "show", PodNetwork.BRIDGE)).isSuccess()) {
       problems.add(
-          "the link "
+          "the interface "
               + PodNetwork.BRIDGE
-              + " is there already: end the other pod network on this machine, then 'ip link del "
+              + " already exists: stop the other pod network on this host, then run 'ip link del "
               + PodNetwork.BRIDGE
               + "'");
     }
     String node = spec.site().node();
     if (spec.layout().engineSocket(node).toString().length() > SOCKET_LIMIT) {
       problems.add(
-          "the node's name "
+          "the node name "
               + node
               + " is too long for unix sockets below "
               + dataDirectory
@@ -301,7 +313,10 @@ public final class Preflight {
   private void checkLeftovers() throws IOException {
     for (String thing : Fabric.present(nodes)) {
       problems.add(
-          thing + " is there already: '" + Called.NAME + " down' removes what an earlier run left");
+          thing
+              + " already exists: run '"
+              + Called.NAME
+              + " down' to clean up after an earlier run");
     }
     String network = "10.200.0.";
     if (Program.run("ip", "-4", "-o", "addr").contains(" " + network)

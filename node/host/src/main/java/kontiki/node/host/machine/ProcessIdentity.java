@@ -10,40 +10,41 @@ import java.util.Optional;
 import kontiki.node.host.teardown.Patience;
 
 /**
- * A process that cannot be taken for another: process numbers are used again, start times with them
- * are not.
+ * Identifies a process by its PID and start time, so that a reused PID is not mistaken for it.
  *
- * @param pid in this process's pid namespace
- * @param startTicks field 22 of proc_pid_stat(5): clock ticks since the machine started
+ * @param pid the PID in this process's PID namespace
+ * @param startTicks field 22 of proc_pid_stat(5): clock ticks since boot
  */
 public record ProcessIdentity(long pid, long startTicks) {
 
-  /** What the kernel says of a process. */
+  /** Selected fields of proc_pid_stat(5). */
   private record Stat(char state, long session, long startTicks) {}
 
-  /** The process that has this number now; empty if there is none, or it has ended. */
+  /**
+   * Returns the process that currently has this PID, or empty if there is none or it has exited.
+   */
   public static Optional<ProcessIdentity> of(long pid) {
     return stat(pid)
         .filter(stat -> stat.state() != 'Z' && stat.state() != 'X')
         .map(stat -> new ProcessIdentity(pid, stat.startTicks()));
   }
 
-  /** Whether it still runs. One that has ended and was not collected yet does not. */
+  /** Returns whether the process is still running. A zombie is not. */
   public boolean isAlive() {
     return of(pid).filter(this::equals).isPresent();
   }
 
-  /** Whether it leads a session of its own, as every component does. */
+  /** Returns whether the process is a session leader, as every component is. */
   public boolean leadsSession() {
     return stat(pid).filter(stat -> stat.session() == pid).isPresent();
   }
 
-  /** The name that the kernel has for it; empty if it has ended. */
+  /** Returns the process name ({@code comm}), or an empty string if the process has exited. */
   public String name() {
     return text("comm").strip();
   }
 
-  /** A variable of the environment it was started with. */
+  /** Returns a variable from the environment that the process was started with. */
   public Optional<String> variable(String name) {
     String prefix = name + "=";
     return text("environ")
@@ -53,24 +54,25 @@ public record ProcessIdentity(long pid, long startTicks) {
         .findFirst();
   }
 
-  /** Asks it to end. */
+  /** Sends SIGTERM. */
   public void terminate() {
     if (isAlive()) {
       ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy);
     }
   }
 
-  /**
-   * Makes it write down what its threads do, as a JVM does and a program in Go, which ends then.
-   */
+  /** Sends SIGQUIT, which makes a JVM or a Go program dump its threads. A Go program then exits. */
   public void tellThreads() throws IOException {
     if (isAlive()) {
-      // Every shell has the command; the machine may not.
+      // kill is built into every shell, but the host may have no kill binary.
       new ProcessBuilder("sh", "-c", "kill -QUIT " + pid).start();
     }
   }
 
-  /** Sends SIGTERM, and SIGKILL if it still runs after the timeout; waits until it is gone. */
+  /**
+   * Sends SIGTERM, then SIGKILL if the process is still running after the timeout, and waits for it
+   * to exit.
+   */
   public void stop(Duration timeout) {
     terminate();
     if (!Patience.until(timeout, () -> !isAlive())) {
@@ -79,7 +81,7 @@ public record ProcessIdentity(long pid, long startTicks) {
     }
   }
 
-  /** Ends it. */
+  /** Sends SIGKILL. */
   public void kill() {
     if (isAlive()) {
       ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
@@ -104,7 +106,7 @@ public record ProcessIdentity(long pid, long startTicks) {
     } catch (IOException gone) {
       return Optional.empty();
     }
-    // The name is in parentheses and may hold anything; the fields after it are plain.
+    // The name is in parentheses and may contain any character, so parse from the last one.
     int end = line.lastIndexOf(')');
     if (end < 0) {
       return Optional.empty();

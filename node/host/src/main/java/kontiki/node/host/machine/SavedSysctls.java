@@ -15,13 +15,13 @@ import kontiki.node.host.cluster.Layout;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Changes kernel settings of the host, and restores them. The earlier values are kept under /run,
- * so they disappear at a reboot together with the changes.
+ * Changes and restores the host's sysctls. The original values are saved under /run, so a reboot
+ * discards them together with the changes.
  *
- * @param file the earlier values, in the format of sysctl.conf(5)
+ * @param file the original values, in the format of sysctl.conf(5)
  */
 public record SavedSysctls(Path file) {
-  /** Those of the cluster on this host. */
+  /** The sysctls saved for the cluster on this host. */
   public static final SavedSysctls HOST =
       new SavedSysctls(Layout.POINTER.resolveSibling("sysctl.before"));
 
@@ -33,23 +33,23 @@ public record SavedSysctls(Path file) {
   /** Starts a comment that names an interface which existed before the first change. */
   private static final String LINK = "# link ";
 
-  /** Whether settings were changed since the host booted. */
+  /** Returns whether any sysctl has been changed since the host booted. */
   public boolean isPresent() {
     return Files.exists(file);
   }
 
-  /** The setting that makes the host forward packets of a family. */
+  /** Returns the sysctl that enables IP forwarding for a family. */
   public static String forwarding(IpFamily family) {
     return family == IpFamily.IPV4 ? IPV4_FORWARDING : IPV6_FORWARDING;
   }
 
-  /** The current value of a setting such as {@code net/ipv4/ip_forward}. */
+  /** Returns the current value of a sysctl such as {@code net/ipv4/ip_forward}. */
   public static String read(String name) throws IOException {
     // Read as lines: the kernel returns a setting in the first read only.
     return Files.readAllLines(SETTINGS.resolve(name)).getFirst().strip();
   }
 
-  /** The value that a setting had before it was first changed here. */
+  /** Returns the value that a sysctl had before this class first changed it. */
   public String original(String name) throws IOException {
     String saved = saved().get(name);
     return saved == null ? read(name) : saved;
@@ -93,7 +93,7 @@ public record SavedSysctls(Path file) {
     ClusterSpec.writeWhole(file, String.join("\n", lines) + "\n");
   }
 
-  /** A setting, followed by those that the kernel overwrites when it changes. */
+  /** Returns a sysctl, followed by those that the kernel overwrites when it changes. */
   private static List<String> withSideEffects(String name) throws IOException {
     List<String> names = new ArrayList<>(List.of(name));
     if (name.equals(IPV4_FORWARDING)) {
@@ -117,10 +117,11 @@ public record SavedSysctls(Path file) {
   }
 
   /**
-   * Restores the earlier values. Forwarding and bridge filtering stay on if a bridge has appeared
-   * meanwhile: Docker and libvirt need them, and do not set again what they found on.
+   * Restores the original values. Forwarding and bridge filtering stay enabled if a new bridge has
+   * appeared: Docker and libvirt need them, and do not re-enable a setting that was already on when
+   * they started.
    *
-   * @return the bridges for which they stay on
+   * @return the bridges for which they stay enabled
    */
   public List<String> restore() throws IOException {
     if (!isPresent()) {
@@ -146,7 +147,10 @@ public record SavedSysctls(Path file) {
     return kept ? newBridges : List.of();
   }
 
-  /** The interfaces that have appeared since the first change; none if that is not recorded. */
+  /**
+   * Returns the interfaces that have appeared since the first change, or none if that was not
+   * recorded.
+   */
   public List<String> newLinks() throws IOException {
     List<String> lines = isPresent() ? Files.readAllLines(file) : List.of();
     return lines.contains(LINK + "lo")

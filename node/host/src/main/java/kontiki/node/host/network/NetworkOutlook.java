@@ -18,28 +18,28 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.pki.transport.Reach.Obstacle;
 
 /**
- * Says who reaches whom, and in words what cannot reach what, and why. Pure.
+ * Reports which nodes can reach each other and explains each failure. Does no I/O.
  *
- * @param nodes all that are known
- * @param lack why they may not be all; empty if they are
+ * @param nodes all known nodes
+ * @param lack why the list of nodes may be incomplete; empty if it is complete
  */
 public record NetworkOutlook(List<NodeView> nodes, String lack) {
   private static final String FORMAT = "%-16s %-16s %-6s %-8s %-11s %s";
   private static final String HERE = "this machine";
 
-  /** One way that is not open; the same for all who have the same trouble with the same node. */
+  /** Groups the failed connections that have the same target node and cause. */
   private record Trouble(Peer to, Obstacle obstacle) {}
 
   public NetworkOutlook {
     nodes = nodes.stream().sorted(Comparator.comparing(node -> node.peer().name())).toList();
   }
 
-  /** Whether every node is ready, answers, and reaches those that it watches. */
+  /** Returns whether every node is Ready, responds, and reaches the peers that it probes. */
   public boolean isWell() {
     return lack.isEmpty() && problems().isEmpty();
   }
 
-  /** For people. */
+  /** Formats the report as a table followed by the problems. */
   public String text() {
     List<String> lines = new ArrayList<>();
     lines.add(FORMAT.formatted("NODE", "ADDRESS", "READY", "REACHES", "REACHED BY", "SLOWEST WAY"));
@@ -58,10 +58,10 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
 
   private String praise() {
     if (nodes.size() == 1) {
-      return "There is one node, and so no way between nodes.";
+      return "There is only one node, so there are no connections to check.";
     }
     return nodes.size() > Peer.WATCHED + 1
-        ? "Each node watches " + Peer.WATCHED + " others, and reaches them."
+        ? "Each node probes " + Peer.WATCHED + " others, and reaches them."
         : "All nodes reach each other.";
   }
 
@@ -97,7 +97,7 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
     return String.format(Locale.ROOT, "%.1f ms", nanos / TimeUnit.MILLISECONDS.toNanos(1));
   }
 
-  /** A sentence for each thing that is wrong. */
+  /** Returns one sentence for each problem. */
   List<String> problems() {
     List<String> problems = new ArrayList<>();
     for (NodeView node : nodes) {
@@ -110,8 +110,8 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
           .forEach(node ->
               problems.add(
                   node.peer().name()
-                      + " says nothing of its ways yet: it has just started, or its release is"
-                      + " older"));
+                      + " has not reported its connectivity yet: it has just started, or runs an"
+                      + " older release"));
     }
     Map<Trouble, Map<String, Sight>> troubles = new LinkedHashMap<>();
     nodes.forEach(node ->
@@ -133,7 +133,7 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
   private String sentence(Trouble trouble, Map<String, Sight> from) {
     Sight first = from.values().stream().min(Comparator.comparing(Sight::since)).orElseThrow();
     return String.join(", ", from.keySet())
-        + (from.size() == 1 ? " does not reach " : " do not reach ")
+        + (from.size() == 1 ? " is unable to reach " : " are unable to reach ")
         + trouble.to().name()
         + " at "
         + trouble.to().address()
@@ -149,19 +149,25 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
     String node = trouble.to().name();
     return switch (trouble.obstacle()) {
       case REFUSED ->
-          "the port is refused. The proxy of "
+          "connection refused. The proxy on "
               + node
-              + " does not run, which '"
+              + " is not running (check '"
               + Called.NAME
-              + " status' there explains, or a firewall rejects the port";
+              + " status' there), or a firewall rejects the port";
       case SILENT ->
-          "no answer. "
-              + (isUnready(node) ? "Its machine is off or hangs" : "A firewall drops the port")
-              + ", or the network between them is cut";
-      case NO_ROUTE -> "no way leads to this address (" + detail + "), or its machine is off";
+          "no response. "
+              + (isUnready(node)
+                  ? "Its host is down or hung"
+                  : "A firewall drops packets to the port")
+              + ", or the network is partitioned";
+      case NO_ROUTE -> "no route to this address (" + detail + "), or its host is down";
       case CERTIFICATE ->
-          "a certificate is not accepted (" + detail + "). '" + Called.NAME + " pki verify' helps";
-      case BROKEN -> "the connection ends before the answer (" + detail + ")";
+          "a certificate was rejected ("
+              + detail
+              + "). Run '"
+              + Called.NAME
+              + " pki verify' for details";
+      case BROKEN -> "the connection was closed before the response (" + detail + ")";
     };
   }
 
@@ -171,7 +177,7 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
         .anyMatch(node -> node.unready().isPresent());
   }
 
-  /** For programs: every way, and the same sentences. */
+  /** Returns the report as JSON, with every connection and the same problem messages. */
   public JsonObject toJson() {
     JsonArray list = new JsonArray();
     for (NodeView node : nodes) {

@@ -34,10 +34,10 @@ import kontiki.pki.transport.Reach;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * Asks every node of the cluster, with this machine's certificate between nodes, whom it reaches.
+ * Queries every node for the peers that it can reach, authenticating with this host's node-to-node
+ * certificate.
  */
 public final class NetworkSurvey {
-  /** Questions at once. */
   private static final int AT_ONCE = 64;
 
   private static final int OK = 200;
@@ -50,13 +50,13 @@ public final class NetworkSurvey {
     this.pki = PkiDirectory.open(cluster.layout().pki());
   }
 
-  /** A node as the API server has it. */
+  /** A node as listed by the API server. */
   private record Known(Peer peer, Optional<String> unready) {}
 
   /**
-   * Asks. It takes a few seconds where somebody does not answer.
+   * Queries all nodes. Takes a few seconds if a node does not respond.
    *
-   * @throws IOException if this machine cannot prove to nodes who it is
+   * @throws IOException if this host has no node-to-node certificate
    */
   public NetworkOutlook take() throws IOException, InterruptedException {
     TlsIdentity own = identity();
@@ -65,10 +65,7 @@ public final class NetworkSurvey {
     try {
       nodes = nodes();
     } catch (ApiException away) {
-      lack =
-          "The API server does not say which nodes there are, so this is about those of this"
-              + " machine: "
-              + away.getMessage();
+      lack = "Cannot list the nodes, so only those on this host are shown: " + away.getMessage();
       nodes =
           cluster.places().stream()
               .map(place -> new Known(new Peer(place.name(), place.address()), Optional.empty()))
@@ -83,7 +80,7 @@ public final class NetworkSurvey {
         views.add(answer.get());
       }
     } catch (ExecutionException failed) {
-      throw new IOException("cannot ask the nodes: " + failed.getCause(), failed);
+      throw new IOException("cannot query the nodes: " + failed.getCause(), failed);
     }
     return new NetworkOutlook(views, lack);
   }
@@ -92,9 +89,10 @@ public final class NetworkSurvey {
     String name = cluster.hasControlPlane() ? PkiDirectory.HEALTH : cluster.site().node();
     if (!Files.exists(pki.certificate(CertificateSet.NODE, name))) {
       throw new IOException(
-          "this machine has no certificate for other nodes yet ("
+          "this host has no node-to-node certificate yet ("
               + pki.certificate(CertificateSet.NODE, name)
-              + "): it gets one within an hour of its start, if its control plane is as new");
+              + "): it is issued within an hour of startup, once the control plane runs this"
+              + " release too");
     }
     return TlsIdentity.load(
         pki.certificate(CertificateSet.NODE, name),
@@ -114,7 +112,7 @@ public final class NetworkSurvey {
     }
   }
 
-  /** One that has no address yet was never there. */
+  /** Returns empty for a node without an address, whose kubelet has never reported. */
   private static Optional<Known> known(Node node) {
     if (node.getStatus() == null || node.getStatus().getAddresses() == null) {
       return Optional.empty();
@@ -133,7 +131,7 @@ public final class NetworkSurvey {
             .filter(condition -> "Ready".equals(condition.getType()))
             .findFirst();
     return ready.isEmpty()
-        ? Optional.of("its kubelet has not said anything yet")
+        ? Optional.of("its kubelet has not posted a status yet")
         : ready
             .filter(condition -> !"True".equals(condition.getStatus()))
             .map(condition -> String.valueOf(condition.getMessage()));
@@ -144,7 +142,7 @@ public final class NetworkSurvey {
         new InetSocketAddress(InetAddress.ofLiteral(node.peer.address()), Addresses.PROXY_PORT);
     try {
       Reach.Answer answer = Reach.ask(own, address, PeerWatch.PATH, PeerWatch.PATIENCE);
-      // One of an older release does not watch others, and says so with 404.
+      // A node on an older release does not probe its peers, and returns 404.
       List<Sight> ways =
           answer.status() == OK
               ? Sight.of(Json.parseObject(answer.body().getBytes(StandardCharsets.UTF_8)))

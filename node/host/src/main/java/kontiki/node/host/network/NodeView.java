@@ -6,11 +6,11 @@ import kontiki.node.proxy.peers.Peer;
 import kontiki.node.proxy.peers.Sight;
 
 /**
- * A node, and what it says.
+ * A node and the connectivity that it reports.
  *
- * @param unready why the API server takes it for not ready; empty if it is ready
- * @param unreached why this machine has no answer from it; empty if it has one
- * @param ways to the nodes that it watches; none without an answer
+ * @param unready why the node is not Ready; empty if it is
+ * @param unreached why this host could not query the node; empty if it could
+ * @param ways the results of the node's probes of its peers; empty if the query failed
  */
 record NodeView(Peer peer, Optional<String> unready, Optional<Sight> unreached, List<Sight> ways) {
   NodeView {

@@ -1,2 +1,2 @@
-/** What nodes say of their ways to each other, for people. */
+/** Collects and reports node-to-node connectivity for {@code kontiki status --network}. */
 package kontiki.node.host.network;

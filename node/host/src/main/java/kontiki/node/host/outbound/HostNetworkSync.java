@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs in the supervisor and keeps the host's network as the cluster needs it. Docker may start, a
- * firewall may be reloaded and the name servers may change at any time after the cluster started.
- * It also runs the DNS forwarder for the nodes of {@code up}. For one thread.
+ * Runs in the supervisor and reconciles the host's network configuration. Docker may start, a
+ * firewall may be reloaded and the name servers may change at any time after the cluster has
+ * started. Also runs the DNS forwarder for the nodes of {@code up}. Not thread-safe.
  */
 public final class HostNetworkSync {
   private static final Logger LOG = LoggerFactory.getLogger(HostNetworkSync.class);
@@ -41,7 +41,7 @@ public final class HostNetworkSync {
     this.cluster = cluster;
   }
 
-  /** Syncs now instead of at the end of the period. Any thread. */
+  /** Triggers a sync without waiting for the period to elapse. Thread-safe. */
   public void wake() {
     wakeUps.release();
   }
@@ -64,7 +64,7 @@ public final class HostNetworkSync {
     }
   }
 
-  /** A task that fails does not hold up the others, and each error is logged once. */
+  /** Runs a task so that its failure does not block the others. Each error is logged once. */
   private void attempt(String name, ClusterSpec spec, Task task) {
     try {
       task.run(spec);
@@ -88,10 +88,10 @@ public final class HostNetworkSync {
       if (spec.outbound()
           && (!OutboundAccess.isOpen(family)
               || !SavedSysctls.read(SavedSysctls.forwarding(family)).equals("1"))
-          // The mode may have changed a moment ago, and these rules been removed for that reason.
+          // Re-read the spec: the rules may be gone because outbound access was just disabled.
           && ClusterSpec.read(spec.layout().spec()).filter(ClusterSpec::outbound).isPresent()) {
         OutboundAccess.openHost(family);
-        LOG.warn("NAT rules or IP forwarding were removed, and are restored: family={}", family);
+        LOG.warn("restored NAT rules or IP forwarding that had been removed: family={}", family);
       }
     }
   }

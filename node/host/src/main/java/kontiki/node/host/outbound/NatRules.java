@@ -7,24 +7,24 @@ import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** The nftables rules that give the nodes of {@code up} outbound access. Pure. */
+/** Generates the nftables rules that give the nodes of {@code up} outbound access. Does no I/O. */
 final class NatRules {
   static final String TABLE = "kontiki-nat";
 
   private NatRules() {}
 
-  /** Removes the table, whether it exists or not. */
+  /** Returns a script that deletes the table, whether or not it exists. */
   static String none(IpFamily family) {
     return "table %1$s %2$s\ndelete table %1$s %2$s\n"
         .formatted(NftFamily.of(family).word(), TABLE);
   }
 
   /**
-   * The host's rules: connections of nodes leave with the host's address, and no connection comes
-   * in unless a port forwarding rule of the administrator sends it there.
+   * Returns the host's rules. Connections from nodes are masqueraded, and inbound connections are
+   * dropped unless a port forwarding rule of the administrator matches them.
    *
-   * @param unrouted indexes of interfaces between which the host did not forward before, and must
-   *     not start to
+   * @param unrouted indexes of the interfaces between which the host did not forward before, and
+   *     must not start to
    */
   static String host(IpFamily family, List<Integer> unrouted) {
     String separation =
@@ -82,8 +82,9 @@ final class NatRules {
   }
 
   /**
-   * A node's rules. containerd reads the host's /etc/resolv.conf; a name server on loopback, such
-   * as systemd-resolved's stub, is not in the node's namespace, so its queries go to the host.
+   * Returns a node's rules. containerd reads the host's /etc/resolv.conf, but a name server on
+   * loopback, such as systemd-resolved's stub, does not exist in the node's namespace. Those
+   * queries are forwarded to the host.
    */
   static String node() {
     return none(IpFamily.IPV4)

@@ -8,13 +8,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
 
-/** The resolv.conf of the nodes of {@code up}, for cluster DNS and for pods. */
+/** Generates the resolv.conf of the nodes of {@code up}, which cluster DNS and pods use. */
 public final class NodeResolvConf {
   static final Path OF_HOST = Path.of("/etc/resolv.conf");
 
   private NodeResolvConf() {}
 
-  /** Writes it if its content has changed. The user's own file in the data directory wins. */
+  /**
+   * Writes the file if its content has changed. A user-provided file in the data directory takes
+   * precedence.
+   */
   public static void write(ClusterSpec spec) throws IOException {
     Path own = spec.layout().resolver();
     String text = Files.exists(own) ? read(own) : text(spec, read(OF_HOST));
@@ -25,7 +28,10 @@ public final class NodeResolvConf {
     }
   }
 
-  /** The host's search domains and options, with the forwarder on the host as the name server. */
+  /**
+   * Returns the host's search domains and options, with the host's DNS forwarder as the name
+   * server.
+   */
   static String text(ClusterSpec spec, String host) {
     Stream<String> server =
         spec.outbound() ? Stream.of("nameserver " + spec.site().address()) : Stream.empty();

@@ -15,13 +15,16 @@ import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Gives the nodes of {@code up} a default route and NAT through the host, or takes them away. Each
- * method can be called again at any time, also after a crash in the middle.
+ * Adds or removes the default route and NAT through the host for the nodes of {@code up}. Every
+ * method is idempotent, even after a crash partway through.
  */
 public final class OutboundAccess {
   private OutboundAccess() {}
 
-  /** Makes host and nodes match the cluster's mode. The nodes' namespaces must exist. */
+  /**
+   * Configures the host and the nodes for the cluster's outbound mode. The nodes' namespaces must
+   * exist.
+   */
   public static void apply(ClusterSpec spec) throws IOException {
     for (IpFamily family : spec.site().families()) {
       if (spec.outbound()) {
@@ -36,14 +39,16 @@ public final class OutboundAccess {
     }
   }
 
-  /** Whether the host's NAT rules are in place; {@code nft flush ruleset} removes them. */
+  /** Returns whether the host's NAT rules are installed. {@code nft flush ruleset} removes them. */
   public static boolean isOpen(IpFamily family) throws IOException {
     List<String> list =
         List.of("nft", "list", "table", NftFamily.of(family).word(), NatRules.TABLE);
     return Program.attempt("", list).isSuccess();
   }
 
-  /** The rules come first, so that the host never forwards without them. */
+  /**
+   * Installs the rules before enabling forwarding, so that the host never forwards without them.
+   */
   static void openHost(IpFamily family) throws IOException {
     String forwarding = SavedSysctls.forwarding(family);
     boolean wasRouter = SavedSysctls.HOST.original(forwarding).equals("1");
@@ -51,7 +56,7 @@ public final class OutboundAccess {
     SavedSysctls.HOST.apply(List.of(forwarding + "=1"));
   }
 
-  /** The interfaces with an address, but not those that Docker or a VPN has added since. */
+  /** Returns the interfaces that have an address, except those that Docker or a VPN added later. */
   private static List<Integer> uplinks() throws IOException {
     List<String> newLinks = SavedSysctls.HOST.newLinks();
     List<Integer> indexes = new ArrayList<>();

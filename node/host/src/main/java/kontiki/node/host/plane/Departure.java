@@ -17,16 +17,16 @@ import kontiki.pki.ca.PkiDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes control planes out of a cluster that goes on without them. */
+/** Removes a control plane from a cluster that keeps running without it. */
 public final class Departure {
   private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
 
   private final ClusterSpec spec;
 
   /**
-   * From a control plane.
+   * Creates a remover that runs on a control plane.
    *
-   * @param spec of this machine
+   * @param spec the spec of this host
    */
   public Departure(ClusterSpec spec) {
     this.spec = spec;
@@ -36,7 +36,7 @@ public final class Departure {
     return PkiDirectory.open(spec.layout().pki());
   }
 
-  /** The store's members on all machines that this one knows of, itself last. */
+  /** Returns the etcd client URLs of all known control planes, with the local one last. */
   private List<String> stores() throws IOException {
     return ApiServers.read(spec).reversed().stream()
         .map(ApiServers::host)
@@ -44,15 +44,15 @@ public final class Departure {
         .toList();
   }
 
-  /** Whether this machine knows of other control planes; nobody is asked. */
+  /** Returns whether this host knows of other control planes. Reads only local files. */
   public boolean hasOthers() throws IOException {
     return spec.joined().isPresent() || ApiServers.read(spec).size() > 1;
   }
 
   /**
-   * Takes this machine's member out of the store.
+   * Removes this host's etcd member.
    *
-   * @return whether the store goes on elsewhere
+   * @return whether other members remain
    */
   public boolean leave() throws IOException, InterruptedException {
     try (StoreMembers members = StoreMembers.connect(stores(), pki())) {
@@ -60,7 +60,10 @@ public final class Departure {
     }
   }
 
-  /** How this machine speaks with the API servers that remain, when its own files are gone. */
+  /**
+   * Returns a self-contained kubeconfig for the remaining API servers, which still works after the
+   * local files are deleted.
+   */
   public KubeConfig toOthers() throws IOException {
     List<String> others =
         ApiServers.read(spec).stream()
@@ -71,10 +74,10 @@ public final class Departure {
   }
 
   /**
-   * Takes out a control plane whose machine is lost: its member of the store, and its node.
+   * Removes the etcd member and the Node of a control plane whose host is lost.
    *
-   * @param name of the node, or of the member where there is no node any more
-   * @throws IOException if it still lives, or there is none
+   * @param name the node name, or the member name if the Node no longer exists
+   * @throws IOException if the member still responds or does not exist
    */
   public void remove(String name) throws IOException, InterruptedException {
     try (ApiClient api = ApiClient.connect(KubeConfig.load(Kubeconfigs.ownOf(spec)));
@@ -92,18 +95,18 @@ public final class Departure {
               .toList();
       if (lost.isEmpty()) {
         throw new IOException(
-            "the store has no member on "
+            "there is no etcd member on "
                 + name
-                + ": '"
+                + ": run '"
                 + Called.NAME
-                + " status' names those that there are");
+                + " status' to list the members");
       }
       if (StoreMembers.answers(lost.getFirst(), pki())) {
         throw new IOException(
             name
-                + " is not lost, it lives: run '"
+                + " is still running: run '"
                 + Called.NAME
-                + " reset' there; nothing was changed");
+                + " reset' there instead; nothing was changed");
       }
       boolean unused = members.leave(lost.getFirst().getPeerURLs(0));
       if (node.isPresent()) {
@@ -113,7 +116,7 @@ public final class Departure {
     }
   }
 
-  /** Where a node's machine is. */
+  /** Returns the node's InternalIP. */
   private static Optional<String> address(Node node) {
     return node.getStatus() == null
         ? Optional.empty()
@@ -123,7 +126,7 @@ public final class Departure {
             .findFirst();
   }
 
-  /** Whether a node lives on another machine than that at the address. */
+  /** Returns whether a node is Ready and runs on a host other than the one with this address. */
   public static boolean livesElsewhere(Node node, String own) {
     return node.getStatus() != null
         && node.getStatus().getConditions().stream()

@@ -24,15 +24,15 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.SetCopy;
 
 /**
- * What a further control plane must have of the first one: the authorities of all certificate sets
- * with their keys and what they have revoked, the key that signs tokens of service accounts, and
- * those that secrets lie encrypted with. Sealed with a key that only people carry, as kubeadm does
- * it: each file by AES-256-GCM, bound to its name. Pure, but for what reads or writes a directory.
+ * The certificates and keys that an additional control plane needs from the first: the CA, CA key
+ * and revocations of every certificate set, the service account signing key, and the encryption
+ * keys for Secrets. As in kubeadm, they are encrypted with a certificate key that only the
+ * administrator holds. Each file uses AES-256-GCM with its name as associated data. Stateless.
  */
 public final class SealedAuthorities {
-  /** What the command is to be given that makes a new one. */
+  /** A hint that explains how to get a new certificate key. */
   public static final String NEW_KEY =
-      "'" + Called.NAME + " init phase upload-certs' on a control plane prints a new key";
+      "run '" + Called.NAME + " init phase upload-certs' on a control plane to get a new key";
 
   private static final String CIPHER = "AES/GCM/NoPadding";
   private static final int KEY_BYTES = 32;
@@ -44,19 +44,19 @@ public final class SealedAuthorities {
 
   private SealedAuthorities() {}
 
-  /** A random key, as people copy it. */
+  /** Generates a random certificate key, in hexadecimal. */
   public static String newKey() {
     byte[] key = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(key);
     return HexFormat.of().formatHex(key);
   }
 
-  /** Whether a text has the form of a key. */
+  /** Returns whether a string has the format of a certificate key. */
   public static boolean isKey(String text) {
     return text.matches("[0-9a-fA-F]{" + 2 * KEY_BYTES + "}");
   }
 
-  /** All that is to be handed on, by the names that it has in a Secret. */
+  /** Reads all files of the bundle, keyed by their names in the Secret. */
   public static Map<String, byte[]> read(PkiDirectory pki) throws IOException {
     Map<String, byte[]> files = new TreeMap<>();
     for (CertificateSet set : CertificateSet.values()) {
@@ -64,7 +64,7 @@ public final class SealedAuthorities {
       Optional<String> missing = authority.missing();
       if (missing.isPresent()) {
         throw new IOException(
-            pki.authority(set).resolveSibling(missing.get()) + " is missing: put it back");
+            pki.authority(set).resolveSibling(missing.get()) + " is missing: restore it");
       }
       add(authority, files);
     }
@@ -77,7 +77,10 @@ public final class SealedAuthorities {
     return files;
   }
 
-  /** What a backup has besides: certificates that were brought, and those issued for others. */
+  /**
+   * Reads the extra files that a backup needs: imported certificates and those issued to other
+   * clients.
+   */
   public static Map<String, byte[]> readLeaves(PkiDirectory pki) {
     Map<String, byte[]> files = new TreeMap<>();
     for (CertificateSet set : CertificateSet.values()) {
@@ -104,7 +107,7 @@ public final class SealedAuthorities {
     return new SetCopy(set, texts);
   }
 
-  /** Adds the certificates that were brought for the sets that nobody in the cluster can sign. */
+  /** Adds the imported certificates of the sets that have an external CA. */
   public static void addBrought(PkiDirectory brought, PkiDirectory pki) {
     for (CertificateSet set : CertificateSet.values()) {
       if (SetCopy.ofAuthority(pki, set).isSignedElsewhere()) {
@@ -113,7 +116,7 @@ public final class SealedAuthorities {
     }
   }
 
-  /** Puts all into a directory that has nothing of it. */
+  /** Writes the bundle into a PKI directory that does not have these files yet. */
   public static void write(Map<String, byte[]> files, PkiDirectory pki) throws IOException {
     for (CertificateSet set : CertificateSet.values()) {
       SetCopy copy = copyOf(set, files);
@@ -125,7 +128,7 @@ public final class SealedAuthorities {
     }
     writePrivate(pki.serviceAccountKey(), text(files, ACCOUNTS_KEY));
     Files.writeString(pki.serviceAccountPublicKey(), text(files, ACCOUNTS));
-    // Of an earlier release there is none.
+    // A bundle from an older release has no encryption keys.
     if (files.containsKey(SecretKeys.FILE)) {
       writePrivate(SecretKeys.in(pki.root()), text(files, SecretKeys.FILE));
     }
@@ -140,7 +143,7 @@ public final class SealedAuthorities {
   }
 
   private static IOException notHandedOn(String name) {
-    return new IOException("the control plane has not handed on " + name + ": " + NEW_KEY);
+    return new IOException("the control plane has not uploaded " + name + ": " + NEW_KEY);
   }
 
   private static void writePrivate(Path file, String text) throws IOException {
@@ -150,7 +153,7 @@ public final class SealedAuthorities {
     Files.writeString(file, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
   }
 
-  /** The data of a Secret: each file sealed. */
+  /** Encrypts each file and returns the data for a Secret. */
   public static Map<String, String> seal(Map<String, byte[]> files, String key) {
     SecureRandom random = new SecureRandom();
     Map<String, String> sealed = new TreeMap<>();
@@ -163,16 +166,16 @@ public final class SealedAuthorities {
         System.arraycopy(rest, 0, whole, nonce.length, rest.length);
         sealed.put(name, Base64.getEncoder().encodeToString(whole));
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("this JDK has no " + CIPHER, e);
+        throw new IllegalStateException("this JDK does not support " + CIPHER, e);
       }
     });
     return sealed;
   }
 
   /**
-   * Opens it again.
+   * Decrypts the data of a Secret.
    *
-   * @throws IOException with another key, or if it was changed
+   * @throws IOException if the key is wrong or the data was modified
    */
   public static Map<String, byte[]> open(Map<String, String> sealed, String key)
       throws IOException {
@@ -188,8 +191,8 @@ public final class SealedAuthorities {
                 .doFinal(whole, begin, whole.length - begin));
       } catch (GeneralSecurityException | IllegalArgumentException wrong) {
         throw new IOException(
-            "--certificate-key does not open what the control plane has handed on: it is mistyped,"
-                + " or of an earlier time; "
+            "--certificate-key does not decrypt the uploaded control-plane certificates: it is"
+                + " mistyped or outdated; "
                 + NEW_KEY,
             wrong);
       }

@@ -31,18 +31,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps up with the control planes of the cluster, on each of its machines: which API servers there
- * are goes into the kubeconfigs of the machine's parts, which follow them. On a control plane it
- * also leads the machine's own requests around an API server that is away, and lets the API server
- * use the store's member here once that has a vote. Everything on the thread that calls {@link
- * #run}.
+ * Tracks the cluster's API servers on every host, and writes them into the kubeconfigs of the local
+ * components, which reload them. On a control plane it also redirects local requests while the
+ * local API server is down, and switches that API server to the local etcd member once the member
+ * is a voter. All work runs on the thread that calls {@link #run}.
  */
 public final class ServerWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
 
   private static final Duration STEP = Duration.ofSeconds(1);
 
-  /** A server that is new is there for months; one that died is left by its clients at once. */
+  /** The list rarely changes, and clients fail over from a dead server by themselves. */
   private static final Duration LOOK = Duration.ofSeconds(15);
 
   private static final ApiRequest ALIVE =
@@ -53,7 +52,7 @@ public final class ServerWatch {
 
   private static final int OK = 200;
 
-  /** A node may list them all, and read none by its name. */
+  /** A node may list EndpointSlices, but may not get one by name. */
   private static final String SLICES =
       "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
           + "?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes";
@@ -66,13 +65,13 @@ public final class ServerWatch {
   private ClusterSpec spec;
   private Instant next = Instant.EPOCH;
 
-  /** Who serves this machine while its own API server restarts on purpose. */
+  /** The API server that serves this host during a planned restart of the local one. */
   private Optional<String> substitute = Optional.empty();
 
   /**
-   * Of a machine.
+   * Creates a monitor for this host.
    *
-   * @param changed is told when parts of this machine are to run with other flags
+   * @param changed called when local components need to restart with different flags
    */
   public ServerWatch(
       ClusterSpec spec, PkiDirectory pki, InstantSource clock, Consumer<ClusterSpec> changed) {
@@ -90,7 +89,7 @@ public final class ServerWatch {
       KubeConfig config = KubeConfig.load(Kubeconfigs.ownOf(spec));
       run(config, config.withServers(List.of("https://127.0.0.1:" + spec.site().serverPort())));
     } catch (IOException | IllegalArgumentException unusable) {
-      LOG.error("cannot follow the API servers: reason={}", unusable.getMessage());
+      LOG.error("cannot monitor the API servers: reason={}", unusable.getMessage());
     } catch (InterruptedException ended) {
       Thread.currentThread().interrupt();
     }
@@ -121,12 +120,15 @@ public final class ServerWatch {
         | ApiException
         | PkiException
         | TreeSyntaxException failed) {
-      // What is away now is asked again in a moment, and who needs it says so too.
-      LOG.debug("not up to date: reason={}", failed.getMessage());
+      // The next step retries, and the components that need the server log their own errors.
+      LOG.debug("cannot refresh the API servers: reason={}", failed.getMessage());
     }
   }
 
-  /** The client has gone to another server where the one here does not serve. */
+  /**
+   * Redirects local requests to the server that the client has failed over to, while the local one
+   * is not ready.
+   */
   private void leadAround(ApiClient api, ApiClient own) throws IOException {
     if (ApiServers.read(spec).size() < 2) {
       detour.lead(Optional.empty());
@@ -135,21 +137,23 @@ public final class ServerWatch {
     if (!PlannedRestart.isAnnounced(layout)) {
       substitute = Optional.empty();
     } else if (substitute.isEmpty()) {
-      // Before the server here ends, so that nobody finds it away.
+      // Redirect before the local server stops, so that no request fails.
       substitute = readyElsewhere();
     }
     if (substitute.isPresent()) {
       detour.lead(substitute);
       return;
     }
-    // The client returns within some seconds, and the other server may die before.
+    // Check directly: the client takes seconds to fail back, and the other server may die before
+    // then.
     if (isReady(own)) {
       detour.lead(Optional.empty());
       return;
     }
     boolean isAnswered = answers(api);
     if (!isAnswered) {
-      // To a server that has just died the first question is lost; the next one goes elsewhere.
+      // The first request to a server that has just died fails. The next one goes to another
+      // server.
       isAnswered = answers(api);
     }
     if (!isAnswered) {
@@ -159,7 +163,7 @@ public final class ServerWatch {
     detour.lead(host.startsWith("127.") ? Optional.empty() : Optional.of(host));
   }
 
-  /** The host of another API server that is ready. */
+  /** Returns the host of another API server that is ready. */
   private Optional<String> readyElsewhere() throws IOException {
     KubeConfig admin = new Kubeconfigs(pki, spec.site()).admin();
     for (String server : ApiServers.read(spec)) {
@@ -188,7 +192,7 @@ public final class ServerWatch {
     try (ApiTransport.Answer alive = api.raw(ALIVE)) {
       return alive.status() > 0;
     } catch (ApiException silent) {
-      LOG.debug("no answer: reason={}", silent.getMessage());
+      LOG.debug("no response: reason={}", silent.getMessage());
       return false;
     }
   }
@@ -203,7 +207,7 @@ public final class ServerWatch {
         StoreMembers.known(List.of(StoreMembers.clientUrl("127.0.0.1")), pki).stream()
             .anyMatch(one -> StoreMembers.votes(one) && one.getPeerURLsList().contains(own));
     if (votes) {
-      LOG.info("the store's member here has a vote: the API server goes on with it");
+      LOG.info("the local etcd member is now a voter: switching the API server to it");
       spec =
           ClusterSpec.read(layout.spec())
               .orElse(spec)
@@ -214,7 +218,10 @@ public final class ServerWatch {
     }
   }
 
-  /** The API servers that live, host and port each, as they say themselves. */
+  /**
+   * Returns the host and port of each live API server, from the endpoints of the {@code kubernetes}
+   * Service.
+   */
   public static List<String> living(ApiClient api) {
     return Json.parseObject(api.get(SLICES)).objects("items").stream()
         .flatMap(slice ->
@@ -229,7 +236,7 @@ public final class ServerWatch {
 
   private void refresh(ApiClient api) throws IOException {
     if (spec.hasControlPlane() && new SharedKeys(api, pki).follow()) {
-      LOG.info("another control plane has changed the keys of secrets: they count here, too");
+      LOG.info("adopted Secret encryption keys changed by another control plane");
     }
     List<String> servers = living(api);
     if (!servers.isEmpty() && ApiServers.write(layout, servers)) {

@@ -20,16 +20,16 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Hands the keys of secrets on among control planes, by an object in the store that only they can
- * open: it is sealed with what they alone have, the key that signs tokens of service accounts. For
- * one thread.
+ * Shares the Secret encryption keys between control planes through a Secret. Its content is
+ * encrypted with a key derived from the service account signing key, which only control planes
+ * have. Not thread-safe.
  */
 public final class SharedKeys {
   private static final String NAMESPACE = "kube-system";
   private static final String NAME = "kontiki-encryption";
   private static final String MAC = "HmacSHA256";
 
-  /** Of a change of what has changed, and of making what is there. */
+  /** The status of a stale update, or of creating an object that already exists. */
   private static final int CONFLICT = 409;
 
   private final Resource<Secret> secrets;
@@ -37,9 +37,9 @@ public final class SharedKeys {
   private Optional<Secret> seen = Optional.empty();
 
   /**
-   * Of a control plane.
+   * Creates an instance for a control plane.
    *
-   * @param api with the rights of an administrator
+   * @param api a client with administrator rights
    */
   public SharedKeys(ApiClient api, PkiDirectory pki) {
     this.secrets = api.resource(Secret.class).inNamespace(NAMESPACE);
@@ -51,8 +51,7 @@ public final class SharedKeys {
   }
 
   /**
-   * The keys as the cluster has them now: what was handed on last, or what this machine has where
-   * that is newer.
+   * Returns the cluster's current keys: the published keys, or the local ones if those are newer.
    */
   public SecretKeys current() throws IOException {
     SecretKeys own = SecretKeys.read(file());
@@ -60,7 +59,7 @@ public final class SharedKeys {
   }
 
   private Optional<SecretKeys> handedOn() throws IOException {
-    // A list, because most clusters have none, and who misses something is logged.
+    // Use a list, because most clusters do not have this Secret and a 404 would be logged.
     seen = secrets.list(ListOptions.fields("metadata.name=" + NAME)).items().stream().findFirst();
     if (seen.isEmpty()) {
       return Optional.empty();
@@ -70,21 +69,21 @@ public final class SharedKeys {
       return Optional.ofNullable(text).map(SecretKeys::parse);
     } catch (IOException | IllegalArgumentException closed) {
       throw new IOException(
-          "the Secret "
+          "cannot decrypt the Secret "
               + NAMESPACE
               + "/"
               + NAME
-              + " does not open with "
+              + " with "
               + pki.serviceAccountKey()
-              + ": another control plane has another key there, which must be the same",
+              + ": this key must be the same on all control planes",
           closed);
     }
   }
 
   /**
-   * Hands on these, after {@link #current}, and uses them here.
+   * Publishes the keys and writes them to the local file. Call {@link #current} first.
    *
-   * @throws IOException if somebody else has changed them since
+   * @throws IOException if the published keys have changed since then
    */
   public void publish(SecretKeys keys) throws IOException {
     byte[] text = keys.text().getBytes(StandardCharsets.UTF_8);
@@ -109,7 +108,8 @@ public final class SharedKeys {
     } catch (ApiException refused) {
       if (refused.code() == CONFLICT) {
         throw new IOException(
-            "somebody else changes the keys of secrets at this moment: run this again", refused);
+            "the Secret encryption keys were changed concurrently: run this command again",
+            refused);
       }
       throw refused;
     }
@@ -117,9 +117,9 @@ public final class SharedKeys {
   }
 
   /**
-   * Takes over what another control plane has handed on, if that is newer.
+   * Adopts the keys that another control plane has published, if they are newer.
    *
-   * @return whether it was
+   * @return whether the local keys changed
    */
   public boolean follow() throws IOException {
     if (!Files.exists(file())) {
@@ -139,7 +139,7 @@ public final class SharedKeys {
       mac.init(new SecretKeySpec(Files.readAllBytes(pki.serviceAccountKey()), MAC));
       return HexFormat.of().formatHex(mac.doFinal(NAME.getBytes(StandardCharsets.US_ASCII)));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no " + MAC, e);
+      throw new IllegalStateException("this JDK does not support " + MAC, e);
     }
   }
 }

@@ -35,28 +35,31 @@ import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * Changes the members of a cluster's store, with the rights of a control plane. Of two that vote
- * each could end the store by its death, so the second member follows without a vote until a third
- * one comes. Blocks; for one thread.
+ * Changes the etcd membership with a control plane's credentials. With two voters, losing either
+ * one would lose quorum, so the second member stays a learner until a third joins. Methods block.
+ * Not thread-safe.
  */
 public final class StoreMembers implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
-  /** A store changes its members when it has had its leader for 5 s, and one after the other. */
+  /**
+   * The datastore accepts membership changes one at a time, and only after it has had a leader for
+   * 5 s.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** So long may a new member take to start and to catch up. */
+  /** How long a new member may take to start and catch up. */
   private static final Duration START = Duration.ofMinutes(3);
 
   private static final long INTERVAL_MILLIS = 250;
 
-  /** Refusals that time alone mends, besides those of a store that is not available. */
+  /** Errors that are worth retrying, in addition to the codes in {@link #AWAY}. */
   private static final Set<String> PASSING =
       Set.of(
           EtcdError.LEARNER_NOT_READY.message(),
           EtcdError.TOO_MANY_LEARNERS.message(),
-          // The new member answers where the one was that it replaces: the next to be asked is
-          // another.
+          // A new learner listens at the address of the member it replaced. The retry goes to
+          // another member.
           EtcdError.NOT_SUPPORTED_FOR_LEARNER.message(),
           EtcdError.MEMBER_NOT_ENOUGH_STARTED.message());
 
@@ -69,18 +72,19 @@ public final class StoreMembers implements AutoCloseable {
     this.client = client;
   }
 
-  /** Where the member on a machine serves clients. */
+  /** Returns the client URL of the member on a host. */
   public static String clientUrl(String address) {
     return "https://" + IpAddresses.withPort(address, Addresses.clientPort(1));
   }
 
-  /** Where the member on a machine hears of the others. */
+  /** Returns the peer URL of the member on a host. */
   public static String peerUrl(String address) {
     return "https://" + IpAddresses.withPort(address, Addresses.peerPort(1));
   }
 
   /**
-   * Which members a control plane asks: its own, but for one without a vote, which serves nobody.
+   * Returns the endpoints that a control plane uses: its own members, or a remote one while the
+   * local member is a learner, which serves no clients.
    */
   public static List<String> serving(ClusterSpec spec) {
     return spec.joined()
@@ -103,15 +107,15 @@ public final class StoreMembers implements AutoCloseable {
         RetryPolicy.DEFAULT);
   }
 
-  /** A client of these members, for its owner to close. */
+  /** Opens a client for these members. The caller closes it. */
   public static KvClient client(List<String> urls, PkiDirectory pki) {
     return open(urls, pki);
   }
 
   /**
-   * What a member knows of all, also one that has no vote, or no majority.
+   * Returns one member's view of the membership. Works with a learner, and without quorum.
    *
-   * @throws IOException if none of them answers
+   * @throws IOException if no member responds
    */
   public static List<Member> known(List<String> urls, PkiDirectory pki) throws IOException {
     return known(urls, pki, DEADLINE);
@@ -133,14 +137,14 @@ public final class StoreMembers implements AutoCloseable {
   }
 
   private static String silence(List<String> urls) {
-    return "no member of the store answers at " + String.join(", ", urls);
+    return "no etcd member responds at " + String.join(", ", urls);
   }
 
   /**
-   * How the store is, seen from this machine. Takes a few seconds at most.
+   * Returns the quorum status as seen from this host. Takes at most a few seconds.
    *
-   * @param urls of members on this machine
-   * @throws IOException if none of them answers
+   * @param urls the client URLs of the members on this host
+   * @throws IOException if none of them responds
    */
   public static StoreOutlook outlook(List<String> urls, PkiDirectory pki) throws IOException {
     List<Member> members = known(urls, pki, DEADLINE);
@@ -153,7 +157,7 @@ public final class StoreMembers implements AutoCloseable {
     return new StoreOutlook(members, answering);
   }
 
-  /** Whether a member lives, with or without a majority. */
+  /** Returns whether a member responds, with or without quorum. */
   static boolean answers(Member member, PkiDirectory pki) {
     if (member.getClientURLsCount() == 0) {
       return false;
@@ -166,9 +170,9 @@ public final class StoreMembers implements AutoCloseable {
   }
 
   /**
-   * Speaks with those that vote.
+   * Connects to the voting members.
    *
-   * @param urls where some member is
+   * @param urls the client URLs of any members
    */
   public static StoreMembers connect(List<String> urls, PkiDirectory pki)
       throws IOException, InterruptedException {
@@ -187,15 +191,15 @@ public final class StoreMembers implements AutoCloseable {
     return new IOException(what + ": " + why, refused);
   }
 
-  /** One that was added and has never run counts for nothing yet. */
+  /** Returns whether a member is a voter. A member that was added but has never started is not. */
   public static boolean votes(Member member) {
     return !member.getIsLearner() && member.getClientURLsCount() > 0;
   }
 
-  /** All members, as a majority knows them. */
+  /** Returns all members, using a linearizable read. */
   public List<Member> all() throws IOException, InterruptedException {
     return patiently(
-        "the store does not say who its members are",
+        "cannot list the etcd members",
         () ->
             client
                 .cluster()
@@ -208,12 +212,12 @@ public final class StoreMembers implements AutoCloseable {
   }
 
   /**
-   * Lets a new member come. It follows without a vote, so that the store does not depend on it. One
-   * that was there before has lost its files, and is replaced.
+   * Adds a member as a learner, so that quorum does not depend on it. An existing member with the
+   * same peer URL has lost its data, and is replaced.
    *
-   * @param name of the new one
-   * @param peerUrl where the others will find it
-   * @return all members, as its first start must know them
+   * @param name the name of the new member
+   * @param peerUrl the peer URL of the new member
+   * @return the value of {@code --initial-cluster} for its first start
    */
   public String admit(String name, String peerUrl) throws IOException, InterruptedException {
     Optional<Member> former = at(peerUrl);
@@ -226,7 +230,7 @@ public final class StoreMembers implements AutoCloseable {
       }
     }
     change(
-        "the store takes no new member",
+        "cannot add the etcd member",
         PATIENCE,
         EtcdError.PEER_URL_EXIST,
         () ->
@@ -243,16 +247,17 @@ public final class StoreMembers implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /** Where the one member serves that alone has a vote; empty where there are more. */
+  /** Returns the client URL of the only voter, or empty unless there is exactly one. */
   public Optional<String> onlyVoter() throws IOException, InterruptedException {
     List<Member> voters = all().stream().filter(StoreMembers::votes).toList();
     return voters.size() == 1 ? Optional.of(voters.getFirst().getClientURLs(0)) : Optional.empty();
   }
 
   /**
-   * Gives the member at an address its vote as soon as it has caught up, unless there would be two.
+   * Promotes the member with this peer URL once it has caught up, unless that would result in two
+   * voters.
    *
-   * @return whether it votes
+   * @return whether the member is now a voter
    */
   public boolean settle(String peerUrl) throws IOException, InterruptedException {
     Optional<Member> member = at(peerUrl);
@@ -270,9 +275,9 @@ public final class StoreMembers implements AutoCloseable {
   private void promote(Member learner, Duration patience) throws IOException, InterruptedException {
     String name = learner.getName().isEmpty() ? learner.getPeerURLs(0) : learner.getName();
     change(
-        "the member "
+        "the etcd member "
             + name
-            + " of the store does not keep up: start it, or take its machine out with '"
+            + " has not caught up: start it, or remove its host with '"
             + Called.NAME
             + " reset --lost "
             + name
@@ -287,7 +292,7 @@ public final class StoreMembers implements AutoCloseable {
 
   private void remove(Member member) throws IOException, InterruptedException {
     change(
-        "the store does not let the member " + member.getName() + " go",
+        "cannot remove the etcd member " + member.getName(),
         PATIENCE,
         EtcdError.MEMBER_NOT_FOUND,
         () ->
@@ -297,9 +302,9 @@ public final class StoreMembers implements AutoCloseable {
   }
 
   /**
-   * Takes out the member at an address. One that alone votes hands that over before.
+   * Removes the member with this peer URL. If it is the only voter, a learner is promoted first.
    *
-   * @return whether others remain: the last one stays
+   * @return whether other members remain; the last member is never removed
    */
   public boolean leave(String peerUrl) throws IOException, InterruptedException {
     Optional<Member> leaving = at(peerUrl);
@@ -314,12 +319,15 @@ public final class StoreMembers implements AutoCloseable {
     return !others.isEmpty();
   }
 
-  /** A store that began when no other machine could reach it says where it is now. */
+  /**
+   * Updates the peer URL of a member that was first started with an address that other hosts cannot
+   * reach.
+   */
   public void move(String peerUrl, String to) throws IOException, InterruptedException {
     Optional<Member> member = at(peerUrl);
     if (member.isPresent()) {
       change(
-          "the store does not take its new address",
+          "cannot update the etcd member's peer URL",
           PATIENCE,
           EtcdError.PEER_URL_EXIST,
           () ->
@@ -334,9 +342,10 @@ public final class StoreMembers implements AutoCloseable {
   }
 
   /**
-   * Asks for a change until it is made.
+   * Retries a membership change until it succeeds.
    *
-   * @param made what the store says where it was made before, by somebody else or a moment ago
+   * @param made the error that means the change was already made, by another client or an earlier
+   *     attempt
    */
   private static void change(
       String failure, Duration patience, EtcdError made, Supplier<Message> request)
@@ -357,7 +366,7 @@ public final class StoreMembers implements AutoCloseable {
             });
   }
 
-  /** Asks again while the refusal is one that passes. */
+  /** Retries a request while it fails with a transient error. */
   private static <T> T patiently(String failure, Supplier<T> request)
       throws IOException, InterruptedException {
     return patiently(failure, PATIENCE, request);

@@ -7,10 +7,10 @@ import java.util.stream.Collectors;
 import kontiki.kvstore.api.pb.Member;
 
 /**
- * Says who the members of a store are, and how many more of them may be lost. Pure.
+ * Reports the etcd members and how many more failures the cluster tolerates. Does no I/O.
  *
- * @param members all
- * @param answering the ids of those that answer now
+ * @param members all members
+ * @param answering the IDs of the members that currently respond
  */
 public record StoreOutlook(List<Member> members, Set<Long> answering) {
 
@@ -19,7 +19,7 @@ public record StoreOutlook(List<Member> members, Set<Long> answering) {
     answering = Set.copyOf(answering);
   }
 
-  /** How many that vote may be lost before nothing can be written; negative: that is so now. */
+  /** Returns how many voters can fail before quorum is lost. Negative if it is already lost. */
   int spare() {
     long voters = members.stream().filter(StoreMembers::votes).count();
     long present =
@@ -30,12 +30,15 @@ public record StoreOutlook(List<Member> members, Set<Long> answering) {
     return Math.toIntExact(present - (voters / 2 + 1));
   }
 
-  /** Whether one may restart: of several that vote one more may be lost, or there is only one. */
+  /**
+   * Returns whether a member may restart: either quorum survives it, or it is the only voter and is
+   * healthy.
+   */
   public boolean sparesOne() {
     return members.stream().filter(StoreMembers::votes).count() == 1 ? spare() >= 0 : spare() > 0;
   }
 
-  /** One line for people. */
+  /** Returns a one-line summary. */
   public String text() {
     List<Member> voters = members.stream().filter(StoreMembers::votes).toList();
     StringBuilder text = new StringBuilder("Store: ");
@@ -44,15 +47,18 @@ public record StoreOutlook(List<Member> members, Set<Long> answering) {
         .append(names(voters));
     List<Member> away = voters.stream().filter(one -> !answering.contains(one.getID())).toList();
     if (!away.isEmpty()) {
-      text.append("; away: ").append(names(away));
+      text.append("; unreachable: ").append(names(away));
     }
     int spare = spare();
     if (spare < 0) {
-      text.append(". There is no majority: nothing can be written until ")
+      text.append(". Quorum is lost: writes fail until ")
           .append(-spare)
-          .append(" more are back.");
+          .append(" more voting member(s) recover.");
     } else if (spare == 0) {
-      text.append(away.isEmpty() ? ". None may be lost." : ". None more may be lost.");
+      text.append(
+          away.isEmpty()
+              ? ". It tolerates no member failure."
+              : ". It tolerates no further failure.");
     } else {
       text.append(". It survives the loss of ").append(spare).append('.');
     }
@@ -60,9 +66,9 @@ public record StoreOutlook(List<Member> members, Set<Long> answering) {
     if (!others.isEmpty()) {
       text.append(' ')
           .append(names(others))
-          .append(others.size() == 1 ? " follows" : " follow")
-          .append(" without a vote")
-          .append(voters.size() == 1 ? ", until a third control plane joins." : ".");
+          .append(others.size() == 1 ? " is a" : " are each a")
+          .append(" learner (non-voting)")
+          .append(voters.size() == 1 ? " until a third control plane joins." : ".");
     }
     return text.toString();
   }
@@ -71,7 +77,7 @@ public record StoreOutlook(List<Member> members, Set<Long> answering) {
     return members.stream().map(StoreOutlook::name).collect(Collectors.joining(", "));
   }
 
-  /** With the machine's address, where there are several. */
+  /** Returns the member's name, with its host address unless that is loopback. */
   private static String name(Member member) {
     String host = URI.create(member.getPeerURLs(0)).getHost();
     if (member.getName().isEmpty()) {

@@ -1,6 +1,6 @@
 /**
- * Several control planes of one cluster: how the members of its store come and go, what they must
- * have of the authorities, and how a machine goes on when the API server that it speaks to is away.
+ * Highly available control planes: etcd membership changes, sharing of CAs and keys, and failover
+ * when an API server is down.
  */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.host.plane;

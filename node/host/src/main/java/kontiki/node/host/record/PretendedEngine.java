@@ -57,8 +57,8 @@ import kontiki.node.cri.pb.VersionRequest;
 import kontiki.node.cri.pb.VersionResponse;
 
 /**
- * Says what a container engine would say, and runs nothing: so that a kubelet can be recorded on a
- * machine that has no engine yet. It has every image. Any thread.
+ * A fake CRI runtime that runs nothing and reports every image as present. It lets the kubelet's
+ * AOT cache be recorded on a host without a container runtime. Thread-safe.
  */
 final class PretendedEngine implements AutoCloseable {
   private static final String NAME = "pretended";

@@ -20,9 +20,10 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Runs three members of the store, of which the first records itself while clients write and read:
- * as a leader and as a follower, with and without TLS, with certificates that it makes and that it
- * was given. So that whatever way a member is started, its classes are in the cache. One thread.
+ * Runs three etcd members under client load while the first records its AOT cache. That member runs
+ * as leader and as follower, with and without TLS, and with both generated and provided
+ * certificates, so the cache has the classes for every way a member can be started. Not
+ * thread-safe.
  */
 final class StoreTraining {
   private static final int MEMBERS = 3;
@@ -30,8 +31,8 @@ final class StoreTraining {
   private static final String PLAIN_PORTS = "1";
 
   /**
-   * Java's own thresholds: what the second compiler has taken here, with the profile that it had,
-   * it takes at once in every member that has the cache.
+   * The JVM's default C2 thresholds. Methods that C2 compiles during training are compiled
+   * immediately, with the recorded profile, in every member that uses the cache.
    */
   private static final String COMPILED_SOON =
       "-XX:Tier4InvocationThreshold=5000 -XX:Tier4MinInvocationThreshold=600"
@@ -42,8 +43,8 @@ final class StoreTraining {
   private final String recording;
 
   /**
-   * @param folder for the members' data
-   * @param recording Java's option that says where the cache goes
+   * @param folder the directory for the members' data
+   * @param recording the JVM option that names the cache file
    */
   StoreTraining(Path folder, PkiDirectory pki, String recording) {
     this.folder = folder;
@@ -62,7 +63,7 @@ final class StoreTraining {
     } finally {
       members.forEach(Process::destroy);
       for (Process member : members) {
-        member.waitFor(); // the first one writes its cache
+        member.waitFor(); // the first member writes its cache on exit
       }
     }
   }
@@ -75,7 +76,7 @@ final class StoreTraining {
             .mapToObj(
                 one -> Addresses.memberName(one) + "=https://127.0.0.1:" + Addresses.peerPort(one))
             .collect(Collectors.joining(","));
-    String member = Addresses.memberName(1); // whose certificate is good for all of them
+    String member = Addresses.memberName(1); // its certificate is valid for all members
     ProcessBuilder command =
         new ProcessBuilder(
             System.getenv(Launcher.SCRIPT),
@@ -116,7 +117,7 @@ final class StoreTraining {
                 .mapToObj(StoreTraining::plain)
                 .collect(Collectors.joining(","));
     if (!Patience.until(PATIENCE, () -> kv("put", "train", "x", "--endpoints=" + plain(1)) == 0)) {
-      throw new IOException("the store to record does not come up");
+      throw new IOException("the etcd cluster for AOT training did not start");
     }
     for (String member : ids(all)) {
       kv("move-leader", member, all);
@@ -130,7 +131,8 @@ final class StoreTraining {
   }
 
   /**
-   * Clients of the member that is recorded, over TLS. What it refuses is said, and the rest counts.
+   * Runs a benchmark over TLS against the recorded member. Errors are printed but do not stop the
+   * training.
    */
   private void load(String kind, int clients, String time) {
     Main.run(
@@ -149,15 +151,15 @@ final class StoreTraining {
         "--rounds=1");
   }
 
-  /** Each member leads in its turn. */
+  /** Returns the member IDs, so that leadership can be moved to each in turn. */
   private static List<String> ids(String endpoints) throws IOException, InterruptedException {
     ProcessBuilder command =
         new ProcessBuilder(System.getenv(Launcher.SCRIPT), "kv", "member", "list", endpoints);
-    command.environment().remove(Launcher.OPTIONS); // they record this process
+    command.environment().remove(Launcher.OPTIONS); // these options are for recording this process
     Process list = command.redirectError(ProcessBuilder.Redirect.INHERIT).start();
     String said = new String(list.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (list.waitFor() != 0) {
-      throw new IOException("the store to record does not say who its members are");
+      throw new IOException("cannot list the members of the etcd cluster for AOT training");
     }
     return said.lines().map(line -> line.substring(0, line.indexOf(','))).toList();
   }

@@ -44,23 +44,26 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Runs a small cluster once, in the processes in which {@code up} runs one, so that each JVM
- * records the AOT cache (JEP 514, 515) of what really runs in it: classes, and profiles of hot
- * methods. This process is recorded too: it is the supervisor, and runs commands. The container
- * engine is pretended. {@code .ci/record} runs it in a network namespace of its own, where the
- * addresses and ports of a cluster are free, and the rules of its proxy meet nobody.
+ * Runs a small cluster once, with the same processes as {@code up}, so that each JVM records an AOT
+ * cache (JEP 514, 515) of its classes and hot method profiles. This process is recorded too: it
+ * acts as the supervisor and runs CLI commands. The container runtime is a fake. {@code .ci/record}
+ * runs this command in a separate network namespace, where the cluster's addresses and ports are
+ * free and the proxy's rules affect nothing else.
  */
 @Command(
     name = "train",
     mixinStandardHelpOptions = true,
-    description = "Run a small cluster once, for the AOT caches that .ci/record records.")
+    description = "Run a small cluster once to record the AOT caches (used by .ci/record).")
 public final class TrainCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofSeconds(240);
 
-  /** On a machine where a first {@code up} installs what nodes need, it does so meanwhile. */
+  /**
+   * Extra time for node components. A first {@code up} may still be installing the packages they
+   * need.
+   */
   private static final Duration PATIENCE_WITH_NODE = Duration.ofSeconds(60);
 
-  /** Before the links in the kernel's table: where there is one link, it is lo. */
+  /** The header lines of /proc/net/dev. If only one interface follows, it is lo. */
   private static final int HEADER_LINES = 2;
 
   private static final int ROUNDS = 3;
@@ -69,10 +72,10 @@ public final class TrainCommand implements Callable<Integer> {
       names = "--into",
       required = true,
       paramLabel = "DIR",
-      description = "Where the caches go: control-plane.aot, node.aot, etcd.aot and kv.aot.")
+      description = "Output directory for control-plane.aot, node.aot, etcd.aot and kv.aot.")
   private Path into = Path.of("");
 
-  /** Made by the executable. */
+  /** Called by picocli. */
   public TrainCommand() {}
 
   @Override
@@ -80,7 +83,7 @@ public final class TrainCommand implements Callable<Integer> {
     long links = Files.readAllLines(Path.of("/proc/self/net/dev")).size() - HEADER_LINES;
     if (links != 1 || !Trees.isEmpty(Path.of("/sys/fs/cgroup"))) {
       throw new IOException(
-          "this is for namespaces of its own, with no network and no control groups: use"
+          "this command must run in separate namespaces, with no network and no cgroups: use"
               + " .ci/record");
     }
     Program.run("ip", "link", "set", "lo", "up");
@@ -91,7 +94,7 @@ public final class TrainCommand implements Callable<Integer> {
     try {
       train(folder);
     } finally {
-      // The kubelet leaves its directory mounted, for the pods that it leaves running elsewhere.
+      // The kubelet leaves its directory mounted on exit, because its pods normally keep running.
       Mounts.detachBelow(folder);
       Trees.delete(folder);
     }
@@ -141,7 +144,7 @@ public final class TrainCommand implements Callable<Integer> {
     new StoreTraining(folder.resolve("alone"), pki, record("etcd.aot")).run();
   }
 
-  /** The process as it is, apart from the node that it would be in, and recorded. */
+  /** Returns the process with AOT recording enabled, and outside its node's namespaces. */
   private ProcessSpec recorded(ProcessSpec process) {
     String cache = process.name().substring(process.name().indexOf('/') + 1) + ".aot";
     SortedMap<String, String> environment = new TreeMap<>(process.environment());
@@ -165,14 +168,14 @@ public final class TrainCommand implements Callable<Integer> {
           try {
             supervisor.run();
           } catch (IOException failed) {
-            System.err.println("error: the supervisor of the recording ended: " + failed);
+            System.err.println("error: the supervisor failed during AOT training: " + failed);
           } catch (InterruptedException done) {
             Thread.currentThread().interrupt();
           }
         });
   }
 
-  /** What people do first, a few times. */
+  /** Runs the commands that a new user typically runs first, some of them several times. */
   private void exercise(Path folder) throws IOException, InterruptedException {
     String admin = "--kubeconfig=" + new Layout(folder).adminKubeconfig();
     run("status", "--data-dir=" + folder);
@@ -194,7 +197,7 @@ public final class TrainCommand implements Callable<Integer> {
     recordKv(folder);
   }
 
-  /** Records the KV command in a process of its own, which has a short class path. */
+  /** Records the {@code kv} command in a separate process, which has a short class path. */
   private void recordKv(Path folder) throws IOException, InterruptedException {
     ProcessBuilder command =
         new ProcessBuilder(
@@ -209,16 +212,16 @@ public final class TrainCommand implements Callable<Integer> {
             .start()
             .waitFor();
     if (code != 0) {
-      throw new IOException("the KV command could not be recorded: exit code " + code);
+      throw new IOException("cannot record the kv command: exit code " + code);
     }
   }
 
-  /** Ends a process and waits until it has written its cache. */
+  /** Stops a process and waits until it has written its cache. */
   private static void end(ClusterProcesses running, String name) {
     Optional<ProcessIdentity> process = running.component(name);
     process.ifPresent(ProcessIdentity::terminate);
     if (!Patience.until(PATIENCE, () -> process.filter(ProcessIdentity::isAlive).isEmpty())) {
-      System.err.println("error: " + name + " does not end, so its cache is missing");
+      System.err.println("error: " + name + " did not exit, so its cache is missing");
     }
   }
 
@@ -228,16 +231,16 @@ public final class TrainCommand implements Callable<Integer> {
   }
 
   /**
-   * Looks into the supervisor's report, which costs nothing that would be recorded. A machine that
-   * only runs stores may lack what a node needs: then its processes are recorded as far as they
-   * came.
+   * Waits for the components to become healthy by polling the supervisor's state file, which adds
+   * nothing to the recordings. A host that only runs etcd may lack the node packages; node
+   * processes are then recorded only partially.
    */
   private static void awaitHealth(Layout layout, List<ProcessSpec> processes) throws IOException {
     List<String> components =
         processes.stream().flatMap(one -> one.components().stream()).map(Component::name).toList();
     List<String> control = components.stream().filter(name -> !name.contains("/")).toList();
     if (!Patience.until(PATIENCE, () -> healthy(layout).containsAll(control))) {
-      throw new IOException("the cluster to record does not come up: " + reports(layout));
+      throw new IOException("the cluster for AOT training did not start: " + reports(layout));
     }
     if (!Patience.until(PATIENCE_WITH_NODE, () -> healthy(layout).containsAll(components))) {
       reports(layout).stream()
@@ -246,10 +249,10 @@ public final class TrainCommand implements Callable<Integer> {
               System.err.println(
                   "warning: "
                       + one.name()
-                      + " is recorded only as far as it came: "
+                      + " was only partially recorded: "
                       + one.problem()
-                      + "; with all that 'kontiki up' installs, .ci/build and .ci/record record it"
-                      + " whole"));
+                      + "; for a full recording, install the packages that 'kontiki up' installs"
+                      + " and run .ci/build and .ci/record"));
     }
   }
 
@@ -268,7 +271,7 @@ public final class TrainCommand implements Callable<Integer> {
     }
   }
 
-  /** The policy is there for its expression: the first one loads a compiler. */
+  /** The policy is included because its expression loads the CEL compiler. */
   private static final String MANIFEST =
       """
       apiVersion: admissionregistration.k8s.io/v1

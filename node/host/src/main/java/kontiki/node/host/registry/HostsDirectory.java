@@ -13,8 +13,8 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * A node's {@code certs.d}, which containerd reads at every pull. Files that users put there are
- * never changed: their certificates are used too, and their hosts.toml takes precedence.
+ * Maintains a node's {@code certs.d}, which containerd reads on every pull. Files that users put
+ * there are never changed: their certificates are used too, and their hosts.toml takes precedence.
  */
 public final class HostsDirectory {
   private static final String HEADER = "# Written by 'kontiki registry'; edits are overwritten.\n";
@@ -36,7 +36,7 @@ public final class HostsDirectory {
     list(root).stream()
         .filter(Files::isDirectory)
         .forEach(directory -> hosts.add(String.valueOf(directory.getFileName())));
-    // All CAs first: a hosts.toml lists those of its mirrors.
+    // Write all CAs first, because a hosts.toml lists the CAs of its mirrors.
     for (String host : hosts) {
       write(host, CA, settings.all(Kind.CA).getOrDefault(host, ""));
     }
@@ -47,7 +47,7 @@ public final class HostsDirectory {
     }
   }
 
-  /** The hand-written files because of which a setting has no effect. */
+  /** Returns the hand-written files that override a setting. */
   public List<Path> overrides() throws IOException {
     SortedSet<String> hosts = withHostsFile();
     hosts.addAll(settings.all(Kind.CA).keySet());
@@ -106,7 +106,10 @@ public final class HostsDirectory {
     return HEADER + Toml.write(tls(server, host).put("server", server).put("host", tried));
   }
 
-  /** With a hosts.toml, containerd no longer looks for certificates by itself. */
+  /**
+   * Returns the TLS settings for a host. With a hosts.toml, containerd no longer finds certificates
+   * by itself.
+   */
   private JsonObject tls(String url, String host) throws IOException {
     JsonObject tls = JsonObject.of();
     if (url.startsWith("http:")) {
@@ -128,7 +131,10 @@ public final class HostsDirectory {
     return tls;
   }
 
-  /** The table {@code registry.configs} of containerd's CRI plugin, by the host that is asked. */
+  /**
+   * Returns the {@code registry.configs} table of containerd's CRI plugin, keyed by the host that
+   * containerd contacts.
+   */
   public JsonObject credentials() {
     JsonObject configs = JsonObject.of();
     settings

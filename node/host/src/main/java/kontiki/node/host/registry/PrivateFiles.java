@@ -10,11 +10,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** Small files that may contain passwords: only their owner can read them. */
+/** Reads and writes small files that may contain passwords, so only their owner may read them. */
 public final class PrivateFiles {
   private PrivateFiles() {}
 
-  /** The content; empty if there is no such file. */
+  /** Returns the content, or an empty array if the file does not exist. */
   public static byte[] read(Path file) throws IOException {
     try {
       return Files.readAllBytes(file);

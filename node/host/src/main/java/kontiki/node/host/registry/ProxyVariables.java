@@ -18,15 +18,18 @@ import kontiki.node.host.registry.RegistrySettings.Kind;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** HTTP_PROXY, HTTPS_PROXY and NO_PROXY: from a command's environment, and for containerd's. */
+/**
+ * Captures HTTP_PROXY, HTTPS_PROXY and NO_PROXY from a command's environment, and builds them for
+ * containerd.
+ */
 public final class ProxyVariables {
   private static final String NO_PROXY = "NO_PROXY";
 
   private ProxyVariables() {}
 
   /**
-   * The change that stores the proxy of an environment; no change if it has none. Upper case takes
-   * precedence, as it does for containerd.
+   * Returns the change that stores an environment's proxy, or no change if it has none. Upper-case
+   * names take precedence, as they do for containerd.
    *
    * @throws IllegalArgumentException if a variable is invalid
    */
@@ -55,8 +58,8 @@ public final class ProxyVariables {
   }
 
   /**
-   * The variables for containerd. All are set in both cases, if only to nothing, so that it
-   * inherits none from the shell that started the cluster.
+   * Returns the variables for containerd. Each is set in upper and lower case, even if empty, so
+   * that containerd inherits none from the shell that started the cluster.
    */
   public static SortedMap<String, String> forRuntime(RegistrySettings settings, Site site)
       throws IOException {
@@ -73,7 +76,7 @@ public final class ProxyVariables {
     return variables;
   }
 
-  /** The cluster's own addresses, which are never reached through a proxy. */
+  /** Returns the cluster's own addresses and domains, which must bypass the proxy. */
   public static List<String> direct(Site site) throws IOException {
     List<String> direct = new ArrayList<>(List.of("localhost", "127.0.0.0/8", "::1"));
     direct.addAll(List.of(site.podRange().split(",")));
@@ -92,7 +95,10 @@ public final class ProxyVariables {
     return cidr(Addresses.of(family, Addresses.MACHINE), family == IpFamily.IPV4 ? 24 : 64);
   }
 
-  /** Stands for the other nodes too: a list of them would restart containerd at every join. */
+  /**
+   * Returns the subnet of an address, which also covers the other nodes. Listing them individually
+   * would restart containerd on every join.
+   */
   private static String subnet(String address) throws IOException {
     InetAddress own = InetAddress.ofLiteral(address);
     NetworkInterface link = NetworkInterface.getByInetAddress(own);

@@ -6,14 +6,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks and normalizes the addresses of registries, mirrors and proxies. Invalid ones cause an
- * {@link IllegalArgumentException} whose message quotes no password.
+ * Validates and normalizes the addresses of registries, mirrors and proxies. An invalid address
+ * causes an {@link IllegalArgumentException} whose message never contains a password.
  */
 public final class RegistryAddresses {
-  /** The host in image names. */
+  /** Docker Hub's host in image names. */
   public static final String DOCKER_HUB = "docker.io";
 
-  /** The host that serves them. */
+  /** The host that serves Docker Hub's images. */
   static final String DOCKER_HUB_SERVER = "registry-1.docker.io";
 
   private static final int MAX_LENGTH = 2048;
@@ -26,7 +26,7 @@ public final class RegistryAddresses {
 
   private RegistryAddresses() {}
 
-  /** {@code HOST} or {@code HOST:PORT} in lower case, from that or from a URL of the registry. */
+  /** Returns {@code HOST} or {@code HOST:PORT} in lower case, given that or a registry URL. */
   public static String host(String text) {
     Matcher url = match(text, "registry.example.com:5000");
     String path = path(url);
@@ -37,7 +37,7 @@ public final class RegistryAddresses {
     return List.of("index.docker.io", DOCKER_HUB_SERVER).contains(host) ? DOCKER_HUB : host;
   }
 
-  /** The URL of a mirror, without a slash at its end. */
+  /** Returns the normalized URL of a mirror, without a trailing slash. */
   public static String mirror(String text) {
     Matcher url = match(text, "https://mirror.example.com");
     if (url.group("user") != null) {
@@ -50,7 +50,7 @@ public final class RegistryAddresses {
     return (url.group("scheme") + "://" + url.group("host")).toLowerCase(Locale.ROOT) + path(url);
   }
 
-  /** The URL of a proxy, which may contain a user and a password. */
+  /** Returns the normalized URL of a proxy, which may contain a user and a password. */
   static String proxy(String text) {
     Matcher url = match(text, "http://proxy.example.com:3128");
     String scheme = url.group("scheme");
@@ -60,18 +60,18 @@ public final class RegistryAddresses {
     return scheme == null ? "http://" + text : text;
   }
 
-  /** The host and port of a valid URL. */
+  /** Returns the host and port of a valid URL. */
   public static String hostOf(String url) {
     return match(url, "a URL").group("host").toLowerCase(Locale.ROOT);
   }
 
-  /** Whether a valid host or URL is on the loopback interface. */
+  /** Returns whether a valid host or URL is on the loopback interface. */
   public static boolean isLoopback(String url) {
     return hostOf(url)
         .matches("((.*\\.)?localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|\\[[0:]+1?])(:[0-9]+)?");
   }
 
-  /** The text without the user and password of a URL, and without control characters. */
+  /** Masks the user and password of a URL, and replaces control characters. */
   public static String printable(String text) {
     return text.replaceFirst("(?s)^([a-zA-Z0-9]+://)?.*@", "$1***@").replaceAll("\\p{C}", "?");
   }

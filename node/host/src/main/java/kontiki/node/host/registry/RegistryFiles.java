@@ -10,12 +10,12 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 
 /**
- * The registry settings that a machine stores: those of the cluster, changes to them that are not
- * in the cluster's Secret yet, and the machine's own additions. Commands and the supervisor may use
- * them at the same time.
+ * Stores the registry settings on a host: the cluster's settings, changes that are not in the
+ * cluster's Secret yet, and the host's own additions. Commands and the supervisor may use the files
+ * concurrently.
  */
 public final class RegistryFiles {
-  /** File locks exclude other processes only. */
+  /** File locks exclude only other processes, not other threads. */
   private static final ReentrantLock THREADS = new ReentrantLock();
 
   private final Path directory;
@@ -23,7 +23,7 @@ public final class RegistryFiles {
   private final Path pending;
   private final Path local;
 
-  /** Work on files. */
+  /** An action that runs under the lock. */
   public interface Action {
     void run() throws IOException;
   }
@@ -35,14 +35,15 @@ public final class RegistryFiles {
     local = directory.resolve("registries.local.json");
   }
 
-  /** What applies to the nodes of this machine. */
+  /** Returns the settings that apply to the nodes on this host. */
   public RegistrySettings effective() throws IOException {
     return ofCluster().plus(ofMachine());
   }
 
-  /** What applies to all nodes, as far as this machine knows. */
+  /** Returns the settings that apply to all nodes, as far as this host knows. */
   public RegistrySettings ofCluster() throws IOException {
-    // In this order: a published change is in the copy before it leaves the pending file.
+    // Read in this order: a published change reaches the cluster file before it leaves the pending
+    // file.
     RegistrySettings change = pending();
     return read(cluster).changedBy(change);
   }
@@ -51,12 +52,15 @@ public final class RegistryFiles {
     return read(local);
   }
 
-  /** Changes that the other machines cannot see yet. */
+  /** Returns the changes that have not been published to the other hosts yet. */
   public RegistrySettings pending() throws IOException {
     return read(pending);
   }
 
-  /** Changes the settings of all nodes. On a control plane, {@link RegistrySync} publishes that. */
+  /**
+   * Changes the settings of all nodes. On a control plane, {@link RegistrySync} publishes the
+   * change.
+   */
   public void changeCluster(ClusterSpec spec, RegistrySettings change) throws IOException {
     locked(() -> {
       if (spec.site().isMachine()) {
@@ -81,7 +85,7 @@ public final class RegistryFiles {
     });
   }
 
-  /** Runs an action while nothing else changes the settings, or the files made from them. */
+  /** Runs an action while holding the lock on the settings and on the files generated from them. */
   public void locked(Action action) throws IOException {
     Path lock = Files.createDirectories(directory).resolve(".lock");
     THREADS.lock();

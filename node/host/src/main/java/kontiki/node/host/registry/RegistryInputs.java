@@ -18,8 +18,8 @@ import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.TextFiles;
 
 /**
- * Turns the values of flags into changes of {@link RegistrySettings}. Invalid input causes an
- * {@link IllegalArgumentException} that never quotes the content of a file.
+ * Parses flag values into changes to {@link RegistrySettings}. Invalid input causes an {@link
+ * IllegalArgumentException} that never quotes the content of a file.
  */
 public final class RegistryInputs {
   private static final int MAX_FILE_BYTES = 512 << 10;
@@ -32,7 +32,9 @@ public final class RegistryInputs {
     this.warnings = warnings;
   }
 
-  /** {@code HOST}, or {@code http://HOST} or {@code https://HOST} for only that scheme. */
+  /**
+   * Parses {@code HOST}, or {@code http://HOST} or {@code https://HOST} to allow only that scheme.
+   */
   public RegistrySettings insecure(String value) {
     String host = RegistryAddresses.host(value);
     int end = value.indexOf("://");
@@ -40,7 +42,7 @@ public final class RegistryInputs {
     return RegistrySettings.NONE.with(Kind.INSECURE, host, schemes);
   }
 
-  /** {@code HOST=FILE}. Only the certificates of the file are kept, never a key. */
+  /** Parses {@code HOST=FILE}. Only the file's certificates are kept, never a key. */
   public RegistrySettings ca(String value) throws IOException {
     String[] parts = value.split("=", 2);
     if (parts.length < 2) {
@@ -58,7 +60,7 @@ public final class RegistryInputs {
     }
   }
 
-  /** {@code FILE} in the format of Docker's config.json, or {@code HOST=FILE}. */
+  /** Parses {@code FILE} in the format of Docker's config.json, or {@code HOST=FILE}. */
   public RegistrySettings credentials(String value) throws IOException {
     String[] parts = value.split("=", 2);
     boolean hasHost = parts.length == 2 && !Files.exists(Path.of(value));
@@ -127,7 +129,7 @@ public final class RegistryInputs {
     }
   }
 
-  /** The password may have several lines: Google's registries take a JSON key. */
+  /** The password may span several lines, because Google's registries use a JSON key. */
   private static boolean isLogin(String text) {
     return text.matches("(?s)[^:\\p{C}]+:.+");
   }

@@ -14,9 +14,9 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 
 /**
  * Registry settings, or a change to them: a flat map in which an empty value removes its key.
- * Immutable. It holds passwords, so {@link #toString} shows only the keys.
+ * Immutable. The values include passwords, so {@link #toString} shows only the keys.
  *
- * @param entries by {@link Kind#key}
+ * @param entries the values, keyed by {@link Kind#key}
  */
 public record RegistrySettings(SortedMap<String, String> entries) {
   public static final RegistrySettings NONE = new RegistrySettings(new TreeMap<>());
@@ -25,7 +25,10 @@ public record RegistrySettings(SortedMap<String, String> entries) {
   public static final List<String> PROXY_VARIABLES =
       List.of("HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY");
 
-  /** What an entry is about. Its name is a registry host, or for a proxy a variable. */
+  /**
+   * The type of an entry. An entry's name is a registry host, or a variable name for {@link
+   * #PROXY}.
+   */
   public enum Kind {
     /** URLs separated by spaces, in the order in which they are tried. */
     MIRRORS,
@@ -47,14 +50,14 @@ public record RegistrySettings(SortedMap<String, String> entries) {
     entries = Collections.unmodifiableSortedMap(new TreeMap<>(entries));
   }
 
-  /** A copy with one more entry. */
+  /** Returns a copy with one more entry. */
   public RegistrySettings with(Kind kind, String name, String value) {
     SortedMap<String, String> more = new TreeMap<>(entries);
     more.put(kind.key(name), value);
     return new RegistrySettings(more);
   }
 
-  /** The entries of one kind, by name. */
+  /** Returns the entries of one kind, by name. */
   public SortedMap<String, String> all(Kind kind) {
     String prefix = kind.key("");
     SortedMap<String, String> found = new TreeMap<>();
@@ -66,7 +69,7 @@ public record RegistrySettings(SortedMap<String, String> entries) {
     return found;
   }
 
-  /** The mirrors of Docker Hub. */
+  /** Returns the mirrors of Docker Hub. */
   public List<String> mirrors() {
     String urls = all(Kind.MIRRORS).get(RegistryAddresses.DOCKER_HUB);
     return urls == null ? List.of() : List.of(urls.split(" "));
@@ -77,28 +80,28 @@ public record RegistrySettings(SortedMap<String, String> entries) {
     return with(Kind.MIRRORS, RegistryAddresses.DOCKER_HUB, joined);
   }
 
-  /** One change that does what this one and then the other one do. */
+  /** Combines this change and a later one into a single change. */
   public RegistrySettings followedBy(RegistrySettings change) {
     SortedMap<String, String> both = new TreeMap<>(entries);
     both.putAll(change.entries);
     return new RegistrySettings(both);
   }
 
-  /** These settings after a change. */
+  /** Returns these settings with a change applied. */
   public RegistrySettings changedBy(RegistrySettings change) {
     SortedMap<String, String> kept = new TreeMap<>(followedBy(change).entries);
     kept.values().removeIf(String::isEmpty);
     return new RegistrySettings(kept);
   }
 
-  /** With one machine's additions: its mirrors come first, and its proxy replaces this one. */
+  /** Applies a host's additions: its mirrors come first, and its proxy replaces the cluster's. */
   RegistrySettings plus(RegistrySettings additions) {
     RegistrySettings base = additions.all(Kind.PROXY).isEmpty() ? this : withoutProxy();
     List<String> mirrors = Stream.concat(additions.mirrors().stream(), mirrors().stream()).toList();
     return base.changedBy(additions.withMirrors(mirrors));
   }
 
-  /** With entries that remove every proxy variable. */
+  /** Returns a copy with entries that remove every proxy variable. */
   public RegistrySettings withoutProxy() {
     RegistrySettings result = this;
     for (String variable : PROXY_VARIABLES) {
@@ -118,10 +121,10 @@ public record RegistrySettings(SortedMap<String, String> entries) {
   }
 
   /**
-   * Reads what {@link #toJson} wrote. Hosts become directory names on every node, so they are
-   * checked again here.
+   * Parses the output of {@link #toJson}. Hosts become directory names on every node, so they are
+   * validated again here.
    *
-   * @throws IllegalArgumentException with a message that quotes no password
+   * @throws IllegalArgumentException with a message that never contains a password
    */
   static RegistrySettings parse(byte[] text) {
     JsonObject json;

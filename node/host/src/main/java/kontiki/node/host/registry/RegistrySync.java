@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a machine's copy of the registry settings equal to the cluster's Secret. A control plane
- * first writes its pending changes there, key by key, so that it does not undo what other control
- * planes changed while it was down. Runs on one thread.
+ * Keeps a host's copy of the registry settings in sync with the cluster's Secret. A control plane
+ * first writes its pending changes to the Secret key by key, so that it does not undo changes that
+ * other control planes made while it was down. Runs on one thread.
  */
 public final class RegistrySync {
   static final String NAMESPACE = "kube-system";
@@ -54,13 +54,14 @@ public final class RegistrySync {
         Thread.sleep(spec.hasControlPlane() ? CONTROL_PLANE_PERIOD : WORKER_PERIOD);
       }
     } catch (IOException | IllegalArgumentException unusable) {
-      LOG.error("cannot follow the registry settings: reason={}", unusable.getMessage());
+      LOG.error(
+          "cannot start synchronizing the registry settings: reason={}", unusable.getMessage());
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Why it failed; empty if it did not, or if the next attempt is likely to succeed. */
+  /** Syncs once and returns the error, or an empty string on success or a transient failure. */
   private String attempt(ApiClient api) {
     try {
       step(api);

@@ -8,8 +8,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes TOML with a header for each table, in the order of the keys. containerd takes the order of
- * mirrors from those headers; TOML libraries for Java write dotted keys instead.
+ * Writes TOML with a header for each table, in key order. containerd takes the order of mirrors
+ * from those headers, and the TOML libraries for Java write dotted keys instead.
  */
 public final class Toml {
   private Toml() {}

@@ -1,6 +1,6 @@
 /**
- * How nodes reach image registries: mirrors, insecure registries, private CAs, credentials and HTTP
- * proxies, where they are stored, and how they get to every machine of a cluster.
+ * Image registry settings (mirrors, insecure registries, private CAs, credentials and HTTP
+ * proxies), their storage, and their distribution to every host of a cluster.
  */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.host.registry;

@@ -21,13 +21,14 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Encrypts all secrets with a new key while the cluster runs, in phases: every API server can read
- * what the new key has encrypted, then every one encrypts with it, then each secret is written
- * again. The key before stays for reading, until the next time. Where it is stands in the keys and
- * in the store: who was interrupted runs it again. For one thread.
+ * Re-encrypts all Secrets with a new key while the cluster runs. First every API server learns to
+ * decrypt with the new key, then every server encrypts with it, and then each Secret is rewritten.
+ * The previous key remains for decryption until the next rotation. Progress is derived from the
+ * keys and the stored Secrets, so running an interrupted rotation again resumes it. Not
+ * thread-safe.
  */
 public final class KeyRotation {
-  /** Control planes look for new keys every 15 s, API servers at their file each second. */
+  /** Control planes poll for new keys every 15 s, and API servers check their file every second. */
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -40,11 +41,11 @@ public final class KeyRotation {
   private final Consumer<String> progress;
 
   /**
-   * Of a cluster.
+   * Creates a rotation for a cluster.
    *
-   * @param admin speaks with any API server
-   * @param servers the URL of each
-   * @param progress is told what is so from then on
+   * @param admin an administrator's kubeconfig, valid for every API server
+   * @param servers the URLs of all API servers
+   * @param progress receives a message after each phase
    */
   public KeyRotation(
       PkiDirectory pki,
@@ -60,10 +61,10 @@ public final class KeyRotation {
   }
 
   /**
-   * Does it all, or what is left of it.
+   * Runs or resumes the rotation.
    *
-   * @return the name of the key
-   * @throws IOException says what is in the way; nothing is lost then
+   * @return the name of the new key
+   * @throws IOException if the rotation cannot continue; no data is lost
    */
   public String run() throws IOException, InterruptedException {
     try (ApiClient api = ApiClient.connect(admin)) {
@@ -74,11 +75,11 @@ public final class KeyRotation {
       }
       if (!keys.isSettled()) {
         use(shared, keys);
-        progress.accept("every API server knows the new key");
+        progress.accept("all API servers have loaded the new key");
         keys = keys.withNewestFirst();
       }
       use(shared, keys);
-      progress.accept("what is written from now on is encrypted with it");
+      progress.accept("new writes are encrypted with the new key");
       writeAgain(api.resource(Secret.class), keys);
       return keys.inUse().orElseThrow().name();
     }
@@ -100,7 +101,7 @@ public final class KeyRotation {
           MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
       return "sha256:" + HexFormat.of().formatHex(digest);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JDK has no SHA-256", e);
+      throw new IllegalStateException("this JDK does not support SHA-256", e);
     }
   }
 
@@ -118,31 +119,32 @@ public final class KeyRotation {
                 + url
                 + " "
                 + problem.get()
-                + "; all secrets can be read, and this goes on when you run it again");
+                + "; all secrets are still readable, and running this command again resumes the"
+                + " rotation");
       }
       Thread.sleep(INTERVAL);
     }
   }
 
-  /** Why a server does not go by these keys yet. */
+  /** Returns why a server does not use these keys yet, or empty if it does. */
   private static Optional<String> problem(ApiClient server, String hash) throws IOException {
     String metrics;
     try {
       metrics = new String(server.get("/metrics"), StandardCharsets.UTF_8);
     } catch (ApiException silent) {
-      return Optional.of("does not answer (" + silent.getMessage() + "): start it");
+      return Optional.of("does not respond (" + silent.getMessage() + "): start it");
     }
     if (!metrics.contains(IN_USE)) {
       throw new IOException(
           "the API server at "
               + server.server()
-              + " was started by an earlier release, which does not follow these keys: run '"
+              + " runs an older release that does not reload these keys: run '"
               + Called.NAME
-              + " upgrade apply' there, and then this again");
+              + " upgrade apply' there, then run this command again");
     }
     return metrics.contains(hash)
         ? Optional.empty()
-        : Optional.of("has other keys than this machine: its log says why");
+        : Optional.of("has not loaded the same keys as this host: check its log");
   }
 
   private List<Stored> outdated(SecretKeys keys) {
@@ -160,16 +162,16 @@ public final class KeyRotation {
           Secret unused = there.update(secret.get());
         }
       } catch (ApiException refused) {
-        // Somebody has written or deleted it at this moment.
+        // A conflict or a 404 means that another client has just rewritten or deleted the Secret.
         if (!refused.isConflict() && !refused.isNotFound()) {
           throw new IOException(
-              "the secret "
+              "cannot rewrite the secret "
                   + one.namespace()
                   + "/"
                   + one.name()
-                  + " cannot be written again: "
+                  + ": "
                   + refused.getMessage()
-                  + "; mend that, and run this again",
+                  + "; fix that, then run this command again",
               refused);
         }
       }
@@ -177,8 +179,10 @@ public final class KeyRotation {
     List<Stored> left = outdated(keys);
     if (!left.isEmpty()) {
       throw new IOException(
-          left.size() + " secrets were written meanwhile with the key before: run this again");
+          left.size()
+              + " secrets were written with the previous key in the meantime: run this command"
+              + " again");
     }
-    progress.accept(old.size() + " secrets are written again");
+    progress.accept(old.size() + " secrets re-encrypted");
   }
 }

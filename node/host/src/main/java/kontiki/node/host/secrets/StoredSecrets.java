@@ -14,34 +14,37 @@ import kontiki.kvstore.api.pb.KeyValue;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
 
-/** Looks at how each secret lies in the store, below the API server. For one thread. */
+/**
+ * Reads Secrets directly from the datastore, bypassing the API server, to find which key encrypts
+ * each one. Not thread-safe.
+ */
 public final class StoredSecrets {
-  /** For what lies there as it is. */
+  /** The key name reported for an unencrypted Secret. */
   public static final String PLAIN = "";
 
   private static final String PREFIX = "/registry/core/secrets/";
 
-  /** A secret has up to a mebibyte, so few go into an answer. */
+  /** A Secret can be up to 1 MiB, so pages are small. */
   private static final int PAGE = 20;
 
   private static final int MARK_BYTES = 80;
   private static final Pattern MARK = Pattern.compile("^k8s:enc:[a-z]+:v[12]:([^:]+):");
 
   /**
-   * A secret.
+   * A Secret in the datastore.
    *
-   * @param key the name of the key that it is encrypted with, or {@link #PLAIN}
+   * @param key the name of its encryption key, or {@link #PLAIN}
    */
   public record Stored(String namespace, String name, String key) {}
 
   private final KvClient store;
 
-  /** With the rights to read the store. */
+  /** Creates a scanner. The client needs read access to the datastore. */
   public StoredSecrets(KvClient store) {
     this.store = store;
   }
 
-  /** All there are. */
+  /** Returns all Secrets. */
   public List<Stored> all() {
     List<Stored> all = new ArrayList<>();
     KeyRange range = KeyRange.prefix(PREFIX);
@@ -76,7 +79,7 @@ public final class StoredSecrets {
     return mark.find() ? mark.group(1) : PLAIN;
   }
 
-  /** How many lie there under each key. */
+  /** Returns the number of Secrets for each key name. */
   public Map<String, Integer> count() {
     Map<String, Integer> count = new TreeMap<>();
     all().forEach(one -> count.merge(one.key(), 1, Integer::sum));

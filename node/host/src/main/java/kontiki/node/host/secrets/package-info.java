@@ -1,3 +1,3 @@
-/** The keys with which secrets lie encrypted in the store: what lies there, and new keys. */
+/** Encryption of Secrets at rest: finding which keys are in use, and rotating them. */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.host.secrets;

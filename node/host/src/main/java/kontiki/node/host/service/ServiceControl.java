@@ -14,11 +14,11 @@ import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.proxy.program.Program;
 
 /**
- * Starts and stops {@code kontiki.service} on behalf of a command that holds the machine's lock.
+ * Starts and stops {@code kontiki.service} on behalf of a command that holds the host lock.
  *
  * <p>The unit runs {@code kontiki up} and {@code kontiki down}, which would wait for that lock and
- * repeat the command's work. So the command leaves a handover file that names its process. While
- * that process lives, the unit's {@code up} only starts the supervisor and its {@code down} does
+ * repeat the command's work. So the command writes a handover file that names its process. While
+ * that process is alive, the unit's {@code up} only starts the supervisor and its {@code down} does
  * nothing.
  */
 public final class ServiceControl {
@@ -40,11 +40,11 @@ public final class ServiceControl {
     FAILURE
   }
 
-  /** Exists until it is closed. */
+  /** The handover file, which exists until this is closed. */
   public static final class Handover implements AutoCloseable {
     private Handover() {}
 
-    /** Starts a new supervisor in the unit, in place of the one that it may have. */
+    /** Starts a new supervisor in the unit, replacing any running one. */
     public void restart() throws IOException {
       systemctl("restart");
     }
@@ -57,12 +57,14 @@ public final class ServiceControl {
 
   private ServiceControl() {}
 
-  /** Whether systemd has started this command. */
+  /** Returns whether systemd started this command. */
   public static boolean isInside() {
     return System.getenv(VARIABLE) != null;
   }
 
-  /** Whether a command outside the unit must have the unit start this cluster's supervisor. */
+  /**
+   * Returns whether a command outside the unit must let the unit start this cluster's supervisor.
+   */
   public static boolean isInCharge(Layout layout) throws IOException {
     return !isInside()
         && Called.isInstalled()
@@ -72,7 +74,7 @@ public final class ServiceControl {
             || isRunning());
   }
 
-  /** Whether the unit runs, starts, or waits to be restarted. */
+  /** Returns whether the unit is running, starting or waiting to be restarted. */
   public static boolean isRunning() throws IOException {
     return BootService.HERE.isAvailable()
         && Program.attempt("", List.of("systemctl", "is-active", UNIT))
@@ -87,7 +89,7 @@ public final class ServiceControl {
     return new Handover();
   }
 
-  /** Whether a command outside the unit is at work, and has asked for this start or stop. */
+  /** Returns whether a running command outside the unit requested this start or stop. */
   public static boolean isHandedOver() throws IOException {
     try {
       String owner = Files.readString(HANDOVER);
@@ -101,7 +103,7 @@ public final class ServiceControl {
     return ProcessIdentity.of(pid).map(one -> one.pid() + " " + one.startTicks()).orElse("");
   }
 
-  /** Stops the unit and nothing but its supervisor, so that systemd restarts nothing. */
+  /** Stops the unit, and with it only the supervisor, so that systemd restarts nothing. */
   public static void release() throws IOException {
     if (!isInside() && isRunning()) {
       try (Handover _ = handOver()) {
@@ -110,7 +112,10 @@ public final class ServiceControl {
     }
   }
 
-  /** For {@code ExecStopPost}, which runs in all three cases: the queued job tells them apart. */
+  /**
+   * Returns the stop reason for {@code ExecStopPost}, which runs in all three cases. The queued job
+   * distinguishes them.
+   */
   public static StopReason stopReason() throws IOException {
     return stopReason(Program.run("systemctl", "list-jobs", "--no-legend", "--full", UNIT));
   }

@@ -10,7 +10,7 @@ import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
-/** Words of a command line, put together flag by flag. */
+/** Builds a component's command line, flag by flag. */
 record Arguments(List<String> words) {
   Arguments(String command) {
     this(new ArrayList<>(List.of(command)));
@@ -26,8 +26,9 @@ record Arguments(List<String> words) {
   }
 
   /**
-   * The supervisor never runs two of a role, so one that was killed comes back under its name and
-   * leads at once; and it stays while the API server is started again on a busy machine.
+   * Adds the leader election flags. The supervisor never runs two instances of a component, so the
+   * identity is fixed and a restarted instance regains its lease immediately. The lease is long
+   * enough to survive an API server restart on a busy host.
    */
   Arguments election(ClusterSpec spec) {
     return add("--leader-elect-identity", spec.id())
@@ -36,7 +37,7 @@ record Arguments(List<String> words) {
         .add("--leader-elect-retry-period", "1s");
   }
 
-  /** Signs approved requests for certificates with the authority of a set, if its key is here. */
+  /** Adds the flags that sign approved CSRs with a set's CA, if the CA key is on this host. */
   Arguments signing(String signer, CertificateSet set, PkiDirectory pki) {
     if (!Files.exists(pki.authorityKey(set))) {
       return this;
@@ -45,12 +46,14 @@ record Arguments(List<String> words) {
         .add("--cluster-signing-" + signer + "-key-file", pki.authorityKey(set));
   }
 
-  /** Shows its health to holders of a certificate of the set between nodes. */
+  /** Adds the flags that serve health endpoints to clients with a node-to-node certificate. */
   Arguments health(String address, int port, String certificate, PkiDirectory pki) {
     return health(address, port, CertificateSet.NODE, certificate, pki);
   }
 
-  /** Shows its health to holders of a certificate of a set. */
+  /**
+   * Adds the flags that serve health endpoints to clients with a certificate from the given set.
+   */
   Arguments health(
       String address, int port, CertificateSet set, String certificate, PkiDirectory pki) {
     return add("--bind-address", address)
@@ -60,7 +63,9 @@ record Arguments(List<String> words) {
         .add("--client-ca-file", pki.authority(set));
   }
 
-  /** These words with the user's flags, each of which replaces one of the same name. */
+  /**
+   * Returns the arguments with the user's flags, each of which replaces a flag of the same name.
+   */
   List<String> with(ComponentArguments added) {
     List<String> flags = added.of(words.getFirst());
     List<String> names = flags.stream().map(ComponentArguments::name).toList();

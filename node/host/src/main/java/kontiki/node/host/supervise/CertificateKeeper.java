@@ -2,15 +2,15 @@ package kontiki.node.host.supervise;
 
 import java.time.Instant;
 
-/**
- * Keeps the certificates of a machine from expiring; whoever uses them reads the new files by
- * itself.
- */
+/** Renews a host's certificates before they expire. Components reload the new files themselves. */
 public interface CertificateKeeper {
 
-  /** Renews what is due, at times. Called by one thread, which has nothing else to do. */
+  /**
+   * Renews the certificates that are due, if it is time to check. Called periodically by one
+   * dedicated thread.
+   */
   void tick(Instant now);
 
-  /** There is a new authority: the next tick looks at all certificates. Any thread. */
+  /** Makes the next tick check all certificates, for example after a CA rotation. Thread-safe. */
   void lookSoon();
 }

@@ -22,20 +22,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Issues the certificates of a cluster anew before they expire. Its parts read the files again; the
- * kubeconfigs of people, which hold a certificate and its authority inside, are written again when
- * either has changed, whoever did that.
+ * Reissues a cluster's certificates with the local CAs before they expire. Components reload the
+ * files. User kubeconfigs embed a certificate and its CA, so they are rewritten whenever either
+ * changes, even if another process changed it.
  */
 public final class CertificateRenewal implements CertificateKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewal.class);
 
-  /** Files may be replaced by somebody else, too. */
+  /** Check at least this often, because other processes may replace the files too. */
   static final Duration LOOK = Duration.ofHours(1);
 
-  /** What a start needs is there; and it has enough to do. */
+  /** Delays the first check: the certificates are valid at startup, and the host is busy then. */
   private static final Duration FIRST_LOOK = Duration.ofSeconds(10);
 
-  /** For somebody to mend a kubeconfig that cannot be written. */
+  /** Gives the user time to fix a kubeconfig that cannot be written. */
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
   private final Layout layout;
@@ -46,7 +46,7 @@ public final class CertificateRenewal implements CertificateKeeper {
   private List<FileTime> told;
   private Instant tellAgain = Instant.EPOCH;
 
-  /** The kubeconfigs hold what is in the directory now. */
+  /** Creates a renewer. Assumes that the kubeconfigs match the current PKI directory. */
   public CertificateRenewal(Layout layout, PkiDirectory pki, InstantSource clock) {
     this.layout = layout;
     this.pki = pki;
@@ -68,7 +68,7 @@ public final class CertificateRenewal implements CertificateKeeper {
         renewal.all().forEach(this::renewIfDue);
         looked = List.of();
       }
-      // Whoever else has issued some may have chosen another life for them.
+      // Certificates issued by another process may have a different lifetime.
       List<FileTime> present = folders();
       if (!present.equals(looked) && !next.equals(Instant.EPOCH)) {
         Instant sooner = renewal.next(LOOK);
@@ -83,7 +83,7 @@ public final class CertificateRenewal implements CertificateKeeper {
         tellAgain = now;
       }
     } catch (PkiException | IOException | UncheckedIOException failed) {
-      LOG.error("cannot look after the certificates: reason={}", failed.getMessage());
+      LOG.error("cannot check the certificates: reason={}", failed.getMessage());
     }
   }
 
@@ -97,14 +97,17 @@ public final class CertificateRenewal implements CertificateKeeper {
     }
   }
 
-  /** A folder changes with each file that is put in its place. */
+  /**
+   * Returns the modification times of the sets' directories, which change whenever a file is
+   * replaced.
+   */
   private List<FileTime> folders() {
     return Arrays.stream(CertificateSet.values())
         .map(set -> time(pki.root().resolve(set.directory())))
         .toList();
   }
 
-  /** When that was written which the kubeconfigs of people hold. */
+  /** Returns the modification times of the files that user kubeconfigs embed. */
   private List<FileTime> inside() {
     return List.of(
         time(pki.authority(CertificateSet.API_SERVER)),
@@ -115,7 +118,7 @@ public final class CertificateRenewal implements CertificateKeeper {
     try {
       return Files.getLastModifiedTime(file);
     } catch (IOException absent) {
-      // Others say so, and it is news when it is back.
+      // The missing file is reported elsewhere. Its return will count as a change.
       return FileTime.fromMillis(0);
     }
   }

@@ -1,8 +1,8 @@
 package kontiki.node.host.supervise;
 
 /**
- * A part of a cluster that is asked how it is: one role, or a container engine.
+ * A cluster component whose health the supervisor probes, including a container runtime.
  *
- * @param name such as {@code apiserver} or {@code kn1/kubelet}
+ * @param name for example {@code apiserver} or {@code kn1/kubelet}
  */
 public record Component(String name, Probe probe) {}

@@ -6,12 +6,12 @@ import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * What the supervisor says of a component.
+ * The supervisor's status report for one component.
  *
- * @param processName the name of the process that it lives in, and of its log
- * @param since when it came into its phase
- * @param problem why it is not healthy; empty if it is
- * @param lastEnd why its process ended last; empty if it never did
+ * @param processName the name of the process that runs the component, and of its log
+ * @param since when the component entered its phase
+ * @param problem why it is unhealthy; empty if it is healthy
+ * @param lastEnd why its process last exited; empty if it never has
  */
 public record ComponentReport(
     String name,

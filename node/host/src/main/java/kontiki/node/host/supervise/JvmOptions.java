@@ -3,20 +3,20 @@ package kontiki.node.host.supervise;
 import java.nio.file.Path;
 
 /**
- * The one table of the roles' Java options: heap, and when the second compiler takes over. It took
- * nearly half of a start's time, so it waits for what has run ten times as often as Java's default
- * in roles that serve under load, and a hundred times in the others. Ciphers it takes at once: see
- * the class path's file, which the build writes. The supervisor encrypts next to nothing.
+ * The JVM options of each component: heap sizes and C2 JIT thresholds. With the default thresholds
+ * C2 takes nearly half of the startup time, so they are 10 times higher for components that serve
+ * under load, and 100 times higher for the rest. Cipher code is compiled by C2 immediately: see the
+ * class path file that the build writes. The supervisor does almost no encryption.
  */
 enum JvmOptions {
-  // Ranges and entries die young: without a bound of its own the young generation would be 128 MB.
-  // What RocksDB and the network freed is given back to the system every 10 s, and what a full
-  // collection of the heap leaves free at once.
+  // Range results and log entries are short-lived, and without its own limit the young generation
+  // would be 128 MB. Native memory freed by RocksDB and networking is returned to the OS every 10
+  // s, and free heap is returned right after a full GC.
   ETCD(
       "-Xms96m -Xmn48m -Xmx384m -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
           + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000"
-          // Heap and code in large pages: a put of one client takes a fifth to a third less of the
-          // processor in a virtual machine, where each page that is looked up costs twice.
+          // Huge pages for heap and code cut the CPU time of a single-client put by a fifth to a
+          // third in a VM, where each page table walk costs twice as much.
           + " -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=64m",
       Second.LATE),
   APISERVER(Heap.GROWING, Second.LATE),
@@ -25,7 +25,7 @@ enum JvmOptions {
   KUBELET(Heap.OF_A_NODE, Second.RARE),
   PROXY("-Xmx128m", Second.RARE),
   GATEWAY("-Xmx128m", Second.LATE),
-  // What several roles leave behind soon is given back as a store's.
+  // Several components in one process. Freed memory is returned to the OS as for {@link #ETCD}.
   CONTROL_PLANE(
       "-Xms96m -Xmn40m "
           + Heap.GROWING
@@ -33,7 +33,7 @@ enum JvmOptions {
           + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000",
       Second.LATE),
   NODE(Heap.OF_A_NODE, Second.RARE),
-  // The second compiler makes a gateway a quarter faster.
+  // C2 makes the gateway about 25% faster.
   NODE_WITH_GATEWAY(Heap.OF_A_NODE, Second.LATE),
   SUPERVISE("-Xms12m -Xmn4m -Xmx64m -XX:TrimNativeHeapInterval=10000", Second.NEVER);
 
@@ -45,7 +45,7 @@ enum JvmOptions {
     this.second = second;
   }
 
-  /** The options as the launcher reads them, from KONTIKI_JVM_OPTIONS. */
+  /** Returns the options in the format that the launcher reads from KONTIKI_JVM_OPTIONS. */
   String text(Path temporary) {
     return String.join(
         " ",
@@ -53,33 +53,36 @@ enum JvmOptions {
         "-XX:+UseSerialGC",
         second.options,
         "-XX:+ExitOnOutOfMemoryError",
-        // The cache's pages stay as they are in its file, and all roles share them. Moved to an
-        // address of chance, each role would have 45 MB of its own.
+        // Map the AOT cache without relocation, so that all components share its pages. At a random
+        // address each process would need 45 MB of private memory.
         "-XX:+UnlockDiagnosticVMOptions",
         "-XX:ArchiveRelocationMode=0",
-        // No files of its own outside of the data directory.
+        // Write no files outside the data directory.
         "-XX:-UsePerfData",
-        // Its events cost a start the loading of Flight Recorder; the JDK's are there all the same.
+        // Netty's events would load Flight Recorder at startup. The JDK's events remain available.
         "-Dio.netty.jfr.enabled=false",
-        // Looks at a sample of the buffers, and at each as it is handed on; tests do it.
+        // Leak detection samples buffers and adds a check to each handover. Only tests enable it.
         "-Dio.netty.leakDetection.level=disabled",
         "-XX:ErrorFile=" + temporary.resolve("crash-%p.log"),
         "-Djava.io.tmpdir=" + temporary,
         "-Dkontiki.log=info");
   }
 
-  /** Bounds of the heap. */
+  /** Heap limits. */
   private static final class Heap {
-    /** What grows with the cluster's objects may take a quarter of the machine's memory. */
+    /**
+     * Components whose memory grows with the number of objects may use a quarter of the host's
+     * memory.
+     */
     static final String GROWING = "-XX:MaxRAMPercentage=25";
 
-    /** What the starts of pods leave behind is given back. */
+    /** Memory used while starting pods is returned to the OS afterwards. */
     static final String OF_A_NODE =
         "-Xms32m -Xmn12m -Xmx192m -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
             + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000";
   }
 
-  /** When the second compiler takes over. */
+  /** The thresholds at which C2 compiles a method. */
   private enum Second {
     LATE(
         "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"

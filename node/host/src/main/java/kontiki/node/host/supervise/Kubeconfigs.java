@@ -17,15 +17,16 @@ import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * The kubeconfigs of a cluster. Those of components name the certificate files, so that a renewed
- * certificate is used without a new kubeconfig; the one for people holds everything inside.
+ * Generates a cluster's kubeconfigs. Component kubeconfigs refer to certificate files, so renewed
+ * certificates take effect without a rewrite. The administrator's kubeconfig embeds its
+ * certificates.
  */
 public final class Kubeconfigs {
 
-  /** The context, cluster and user that people see. */
+  /** The name of the context, cluster and user in the administrator's kubeconfig. */
   public static final String CONTEXT = "kontiki";
 
-  /** Whose kubeconfig a machine's supervisor has, on a control plane of several machines. */
+  /** The name of the supervisor's kubeconfig on a control plane of a multi-machine cluster. */
   private static final String SUPERVISOR = "supervisor";
 
   private final PkiDirectory pki;
@@ -38,14 +39,14 @@ public final class Kubeconfigs {
     this.localServer = "https://127.0.0.1:" + site.serverPort();
   }
 
-  /** Writes the kubeconfig of every component, and the one for people. */
+  /** Writes the kubeconfigs of all components and of the administrator. */
   public void write(ClusterSpec spec) throws IOException {
     Layout layout = spec.layout();
     List<String> servers = site.isMachine() ? urls(ApiServers.read(spec)) : List.of();
     for (NodePlace place : spec.places()) {
       String node = place.name();
       writeFile(layout.kubeconfig(node + "-kubelet"), kubelet(node), servers);
-      // A machine that has joined has one identity, with which its proxy reads services too.
+      // A joined worker has a single identity, which its proxy also uses to read Services.
       writeFile(
           layout.kubeconfig(node + "-proxy"),
           spec.hasControlPlane()
@@ -70,7 +71,10 @@ public final class Kubeconfigs {
     }
   }
 
-  /** The kubeconfig with which a machine itself asks its cluster: all that it may, and no more. */
+  /**
+   * Returns the kubeconfig that the host itself uses: the supervisor's on a control plane, or the
+   * kubelet's on a worker.
+   */
   public static Path ownOf(ClusterSpec spec) {
     return spec.layout()
         .kubeconfig(spec.hasControlPlane() ? SUPERVISOR : spec.site().node() + "-kubelet");
@@ -85,7 +89,8 @@ public final class Kubeconfigs {
   }
 
   /**
-   * For the person who started the cluster. People take that of several machines to their own one.
+   * Returns the administrator's self-contained kubeconfig. In a multi-machine cluster it uses the
+   * published endpoint, so users can copy it to another host.
    */
   public KubeConfig admin() throws IOException {
     Holding own =
@@ -101,12 +106,15 @@ public final class Kubeconfigs {
         Pem.encode(own.key()));
   }
 
-  /** The same person, by the files: for as long as a client lives. */
+  /**
+   * Returns an administrator's kubeconfig that refers to the certificate files, so a long-lived
+   * client picks up renewals.
+   */
   public KubeConfig followed() {
     return KubeConfig.parse(client("admin"), Path.of("/"));
   }
 
-  /** For a client on this machine, by the name of its certificate. */
+  /** Returns a kubeconfig for a local client, given the name of its certificate. */
   String client(String name) {
     return text(localServer, CertificateSet.API_SERVER, CertificateSet.API_SERVER, name);
   }
@@ -119,17 +127,19 @@ public final class Kubeconfigs {
         node + "-client");
   }
 
-  /** For asking a kubelet how it is, as the API server would. */
+  /** Returns a kubeconfig for probing a kubelet with the API server's certificate. */
   String kubeletProbe(String server) {
     return nodeProbe(server, "apiserver");
   }
 
-  /** For asking the proxy of a machine that has joined how it is, as other nodes would. */
+  /** Returns a kubeconfig for probing a joined worker's proxy with the node-to-node certificate. */
   String peerProbe(String server, String node) {
     return text(server, CertificateSet.NODE, CertificateSet.NODE, node);
   }
 
-  /** For asking the kubelet of a machine that has joined how it is, as the node itself. */
+  /**
+   * Returns a kubeconfig for probing a joined worker's kubelet with the node's client certificate.
+   */
   String ownProbe(String server, String node) {
     return nodeProbe(server, node + "-client");
   }
@@ -138,12 +148,12 @@ public final class Kubeconfigs {
     return text(server, CertificateSet.API_SERVER_NODE, CertificateSet.API_SERVER_NODE, client);
   }
 
-  /** For asking a control loop's process how it is: with the certificate for health. */
+  /** Returns a kubeconfig for probing a component with the health check certificate. */
   String healthProbe(String server) {
     return text(server, CertificateSet.NODE, CertificateSet.NODE, PkiDirectory.HEALTH);
   }
 
-  /** For asking a store member how it is, as the API server would. */
+  /** Returns a kubeconfig for probing an etcd member with the API server's certificate. */
   String storeProbe(String server) {
     return text(server, CertificateSet.STORE_CLIENT, CertificateSet.STORE_CLIENT, "apiserver");
   }

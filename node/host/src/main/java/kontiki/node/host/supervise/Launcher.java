@@ -11,24 +11,27 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.Release;
 
-/** How a role of this executable is run: through the launcher script, or as this process was. */
+/**
+ * Builds the command line and environment that run a component, through the launcher script or else
+ * with this process's JVM and class path.
+ */
 public final class Launcher {
 
-  /** The command that runs several roles in one process... */
+  /** The command that runs several components in one process. */
   public static final String TOGETHER = "together";
 
-  /** ...and the word between them. */
+  /** The argument that separates those components. */
   public static final String AND = "+";
 
-  /** The variable that says where the launcher script is. */
+  /** The environment variable with the path of the launcher script. */
   public static final String SCRIPT = "KONTIKI_LAUNCHER";
 
-  /** The variable with the Java options of a process that the launcher script starts. */
+  /** The environment variable with the JVM options of a process that the launcher script starts. */
   public static final String OPTIONS = "KONTIKI_JVM_OPTIONS";
 
   private Launcher() {}
 
-  /** The command line for {@code arguments}, in a session of its own. */
+  /** Returns the command line that runs this executable with {@code arguments}. */
   static List<String> command(JvmOptions options, Layout layout, List<String> arguments) {
     List<String> command = new ArrayList<>();
     String script = System.getenv(SCRIPT);
@@ -49,7 +52,7 @@ public final class Launcher {
     return command;
   }
 
-  /** The environment of a role: its mark, its release, and its Java options. */
+  /** Returns a component's environment: the cluster ID, component name, release and JVM options. */
   static SortedMap<String, String> environment(
       ClusterSpec spec, String component, JvmOptions options) {
     SortedMap<String, String> environment = mark(spec, component);
@@ -58,7 +61,9 @@ public final class Launcher {
     return environment;
   }
 
-  /** Adds the variable by which a supervisor sees that a process has outdated settings. */
+  /**
+   * Adds a hash of the settings, from which a supervisor detects that a process has outdated ones.
+   */
   static SortedMap<String, String> withSettings(
       SortedMap<String, String> environment, Object settings) {
     environment.put(
@@ -67,7 +72,7 @@ public final class Launcher {
     return environment;
   }
 
-  /** The Java options of a member of the store that has a process for itself. */
+  /** Returns the JVM options of an etcd member that runs in its own process. */
   public static String storeOptions(Path temporary) {
     return JvmOptions.ETCD.text(temporary);
   }

@@ -13,15 +13,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The log of a component. The component writes to the file itself, so that it outlives its
- * supervisor; the supervisor bounds it: a full one is copied aside and emptied in place.
+ * Rotates and reads a component's log file. The component writes the file directly so that it can
+ * outlive its supervisor, which therefore rotates by copying and truncating.
  */
 public final class LogFile {
 
-  /** A log may grow so long... */
+  /** The size at which a log is rotated. */
   static final long SIZE_LIMIT_BYTES = 16L << 20;
 
-  /** ...and so many full ones are kept beside it. */
+  /** The number of rotated logs to keep. */
   static final int KEPT = 2;
 
   private static final int TAIL_BYTES = 64 << 10;
@@ -33,7 +33,7 @@ public final class LogFile {
 
   private LogFile() {}
 
-  /** Moves the content aside if the limit is reached. What is written meanwhile may be lost. */
+  /** Rotates the log if it has reached the limit. Lines written during the rotation may be lost. */
   static void bound(Path file, long limitBytes) throws IOException {
     if (!Files.exists(file) || Files.size(file) < limitBytes) {
       return;
@@ -54,7 +54,9 @@ public final class LogFile {
     return file.resolveSibling(file.getFileName() + "." + number);
   }
 
-  /** What a log says last that may explain something; empty for an empty log. */
+  /**
+   * Returns the last error in a log, or else its last line, with a label. Empty for an empty log.
+   */
   public static String lastWords(Path file) {
     return lastError(file)
         .map(line -> "last error: " + line)
@@ -62,7 +64,7 @@ public final class LogFile {
         .orElse("");
   }
 
-  /** The last line that speaks of an error. */
+  /** Returns the last line that looks like an error. */
   static Optional<String> lastError(Path file) {
     return tail(file).reversed().stream()
         .filter(line -> ERROR.matcher(line).find())
@@ -83,7 +85,8 @@ public final class LogFile {
       in.readFully(bytes);
       return new String(bytes, StandardCharsets.UTF_8)
           .lines()
-          // The JVM repeats what the environment adds to its options; a path may speak of errors.
+          // Skip the JVM's echo of options from the environment, in which a path may look like an
+          // error.
           .filter(line -> !line.isBlank() && !line.startsWith("Picked up "))
           .toList();
     } catch (IOException absent) {

@@ -1,15 +1,15 @@
 package kontiki.node.host.supervise;
 
-/** What a component is doing. */
+/** The lifecycle phase of a supervised component. */
 public enum Phase {
-  /** Nobody has started it yet. */
+  /** Not started yet. */
   WAITING("waiting"),
-  /** It runs, and has not been found healthy yet. */
+  /** Running, but has not passed a health check yet. */
   STARTING("starting"),
   RUNNING("running"),
-  /** It runs, was healthy, and is not any more. */
+  /** Running and previously healthy, but now failing health checks. */
   UNHEALTHY("unhealthy"),
-  /** It has ended and will be started again. */
+  /** Exited, and waiting to be restarted. */
   RESTARTING("restarting");
 
   private final String word;
@@ -18,7 +18,7 @@ public enum Phase {
     this.word = word;
   }
 
-  /** The word that people see. */
+  /** Returns the name shown to users and stored in the state file. */
   public String word() {
     return word;
   }
@@ -29,6 +29,6 @@ public enum Phase {
         return phase;
       }
     }
-    throw new IllegalArgumentException("there is no phase " + word);
+    throw new IllegalArgumentException("unknown phase " + word);
   }
 }

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the cluster's description and containerd's settings on disk, so that commands can change
- * a running cluster by writing files. For one thread.
+ * Polls the cluster spec and containerd's settings on disk, so that commands can reconfigure a
+ * running cluster by writing files. Not thread-safe.
  */
 public final class PlanWatch {
   private static final Logger LOG = LoggerFactory.getLogger(PlanWatch.class);
@@ -26,9 +26,9 @@ public final class PlanWatch {
   private String lastError = "";
 
   /**
-   * A watch.
+   * Creates a watcher.
    *
-   * @param changed is called once at the start, and after each change
+   * @param changed called once at the start, and after each change
    */
   public PlanWatch(ClusterSpec spec, Consumer<ClusterSpec> changed) {
     this.spec = spec;

@@ -8,9 +8,9 @@ import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.machine.ProcessIdentity;
 
 /**
- * Says on disk that somebody restarts the control plane of this machine on purpose, so that its
- * supervisor leads clients to other ones before. Holds until it is closed, or until who has said it
- * ends.
+ * A marker file that announces a planned restart of this host's control plane, so that the
+ * supervisor redirects clients to other API servers first. It is valid until it is closed or the
+ * announcing process exits.
  */
 public final class PlannedRestart implements AutoCloseable {
   private final Path file;
@@ -23,14 +23,14 @@ public final class PlannedRestart implements AutoCloseable {
     return layout.run().resolve("planned-restart");
   }
 
-  /** Says it. */
+  /** Writes the marker. */
   public static PlannedRestart announce(Layout layout) throws IOException {
     ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
     ClusterSpec.writeWhole(file(layout), self.pid() + " " + self.startTicks());
     return new PlannedRestart(file(layout));
   }
 
-  /** Whether it holds now. */
+  /** Returns whether a running process has announced a restart. */
   public static boolean isAnnounced(Layout layout) {
     try {
       String[] words = Files.readString(file(layout)).split(" ");

@@ -2,33 +2,33 @@ package kontiki.node.host.supervise;
 
 import java.nio.file.Path;
 
-/** How it is found out whether a component does its work. */
+/** Describes how to check a component's health. */
 public sealed interface Probe {
 
-  /** It has no door to knock at: it is well while it runs. */
+  /** For a component without a health endpoint, which is healthy while its process runs. */
   record Alive() implements Probe {}
 
   /**
-   * Two GETs over mutual TLS. The first must be answered with 200; if it is not, the second says
-   * whether the component lives.
+   * Two GET requests over mutual TLS. The component is healthy if the first returns 200. Otherwise
+   * the second shows whether it is alive.
    *
-   * @param kubeconfig text of a kubeconfig that names server, authority and client certificate
+   * @param kubeconfig the text of a kubeconfig with the server, the CA and the client certificate
    */
   record Https(String kubeconfig, String ready, String live) implements Probe {}
 
-  /** The container engine says that its runtime is ready. */
+  /** Checks that the container runtime reports the RuntimeReady condition. */
   record Engine(Path socket) implements Probe {}
 
-  /** What was found out. */
+  /** The result of a probe. */
   sealed interface Finding {
 
-    /** It does its work. */
+    /** The component is ready. */
     record Well() implements Finding {}
 
-    /** It answers, but cannot do its work now: what it needs may be away. */
+    /** The component responds but is not ready, perhaps because a dependency is down. */
     record Unready(String reason) implements Finding {}
 
-    /** It gives no answer, or says itself that only a new start can help. */
+    /** The component does not respond, or fails its liveness check and needs a restart. */
     record Silent(String reason) implements Finding {}
   }
 }

@@ -21,8 +21,8 @@ import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.KubeConfig;
 
 /**
- * Asks components how they are. One instance serves one component, on one thread at a time; its
- * connection stays open between questions.
+ * Runs health probes. One instance serves one component, on one thread at a time, and keeps its
+ * connection open between probes.
  */
 final class Prober implements AutoCloseable {
 
@@ -33,7 +33,7 @@ final class Prober implements AutoCloseable {
   private final Map<Probe, ApiClient> clients = new HashMap<>();
   private final Map<Path, CriClient> engines = new HashMap<>();
 
-  /** Asks. Blocks for a few seconds at most. */
+  /** Runs a probe. Blocks for at most a few seconds. */
   Finding ask(Probe probe) {
     return switch (probe) {
       case Probe.Alive alive -> new Finding.Well();
@@ -57,7 +57,7 @@ final class Prober implements AutoCloseable {
           ? new Finding.Unready(unready.get())
           : new Finding.Silent(unready.get());
     } catch (ApiException failure) {
-      // The cause alone: the message around it takes whoever is asked for the API server.
+      // Report only the cause, because the client's own message calls every server the API server.
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();
       String words = cause.getMessage() == null ? "no connection" : cause.getMessage();
       String reason = probe.ready() + ": " + words;
@@ -67,7 +67,10 @@ final class Prober implements AutoCloseable {
     }
   }
 
-  /** Who refuses a certificate, or resets a connection, is alive. */
+  /**
+   * Returns true only for a timeout or a failure to connect. A server that rejects a certificate or
+   * resets a connection is alive.
+   */
   private static boolean isSilence(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof HttpTimeoutException || cause instanceof ConnectException) {
@@ -77,16 +80,16 @@ final class Prober implements AutoCloseable {
     return false;
   }
 
-  /** Empty if a path is answered with 200, or else what the answer says is wrong. */
+  /** Returns empty if the path returns 200, or else the status and the failed checks. */
   private static Optional<String> problem(ApiClient client, String path) {
     try (ApiTransport.Answer answer = client.raw(ApiRequest.get(path).withTimeout(PATIENCE))) {
       return answer.status() == OK
           ? Optional.empty()
-          : Optional.of(path + " answers " + answer.status() + failedChecks(answer));
+          : Optional.of(path + " returned " + answer.status() + failedChecks(answer));
     }
   }
 
-  /** The lines with which Kubernetes' components name what failed. */
+  /** Extracts the {@code [-]} lines in which Kubernetes components list their failed checks. */
   private static String failedChecks(ApiTransport.Answer answer) {
     try {
       return new String(answer.body().readNBytes(ANSWER_LIMIT_BYTES), StandardCharsets.UTF_8)
@@ -103,11 +106,11 @@ final class Prober implements AutoCloseable {
 
   private Finding askEngine(Path socket) {
     if (!Files.exists(socket)) {
-      return new Finding.Silent("its socket is not there yet");
+      return new Finding.Silent("its socket does not exist yet");
     }
     try {
       CriClient engine = engines.computeIfAbsent(socket, CriClient::open);
-      // Its socket answers before the runtime is ready: only the status says so.
+      // The socket accepts requests before the runtime is ready, so check the status.
       return engine.status(false).getStatus().getConditionsList().stream()
           .filter(condition -> condition.getType().equals("RuntimeReady"))
           .filter(condition -> !condition.getStatus())

@@ -9,13 +9,13 @@ import kontiki.node.host.machine.Fabric;
 import kontiki.node.host.machine.ProcessIdentity;
 
 /**
- * One process that the supervisor keeps running.
+ * A process that the supervisor keeps running.
  *
- * @param name that of its component, or one of its own where several live in it
- * @param node whose network and host name it has; empty for those of the machine
- * @param command what to run
- * @param environment variables to add
- * @param components what lives in it; they begin and end together
+ * @param name the name of its component, or a separate name if it runs several
+ * @param node the node whose network namespace and host name it uses; empty for the host's
+ * @param command the command to run
+ * @param environment the variables to add
+ * @param components the components that it runs, which start and stop together
  */
 public record ProcessSpec(
     String name,
@@ -25,7 +25,9 @@ public record ProcessSpec(
     Path log,
     List<Component> components) {
 
-  /** The variable with a hash of the flags and settings that a process was started with. */
+  /**
+   * The environment variable with a hash of the flags and settings that a process was started with.
+   */
   static final String SETTINGS = "KONTIKI_SETTINGS";
 
   public ProcessSpec {
@@ -33,15 +35,15 @@ public record ProcessSpec(
     components = List.copyOf(components);
   }
 
-  /** Whether a process was started with these settings. */
+  /** Returns whether a process was started with these settings. */
   public boolean isFollowedBy(ProcessIdentity process) {
     return process.variable(SETTINGS).equals(Optional.ofNullable(environment.get(SETTINGS)));
   }
 
   /**
-   * The whole command line, in a session of its own. It enters the node's network, and a UTS
-   * namespace with the node's name. Not by {@code ip netns exec}, which mounts /sys anew without
-   * control groups: runc then fails.
+   * Returns the full command line, which starts a new session and enters the node's network
+   * namespace and a UTS namespace with the node's name. It avoids {@code ip netns exec}, which
+   * remounts /sys without cgroups and so breaks runc.
    */
   List<String> commandLine() {
     List<String> line = new ArrayList<>(List.of("setsid"));

@@ -14,7 +14,10 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** The supervisor's report on disk: written by it alone, read by anybody, always whole. */
+/**
+ * The supervisor's status report on disk. Only the supervisor writes it, always atomically, and any
+ * process may read it.
+ */
 public final class StateFile {
 
   private StateFile() {}
@@ -30,7 +33,7 @@ public final class StateFile {
     ClusterSpec.writeWhole(file, new String(Json.writeIndented(json), StandardCharsets.UTF_8));
   }
 
-  /** The supervisor that wrote the last report, whether it still runs or not. */
+  /** Returns the supervisor that wrote the last report, whether or not it is still running. */
   public static Optional<ProcessIdentity> supervisor(Path file) throws IOException {
     try {
       JsonObject json = Json.parseObject(Files.readAllBytes(file)).object("supervisor");
@@ -42,7 +45,7 @@ public final class StateFile {
     }
   }
 
-  /** The last report; none if there was none or it cannot be read. */
+  /** Returns the last report, or an empty list if it is missing or malformed. */
   public static List<ComponentReport> read(Path file) throws IOException {
     try {
       JsonObject json = Json.parseObject(Files.readAllBytes(file));

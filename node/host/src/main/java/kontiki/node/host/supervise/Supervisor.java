@@ -30,11 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the components of a cluster running. Their processes outlive it: they are in sessions of
- * their own and write their own logs, so a supervisor that is started anew finds and adopts them by
- * their mark. Everything happens on the thread that calls {@link #run}; probes run on virtual
- * threads and hand their answers over, certificates are renewed on a thread of their own, and
- * {@link #replan} may be called by any.
+ * Keeps a cluster's components running. Their processes outlive the supervisor: they run in their
+ * own sessions and write their own logs, so a restarted supervisor finds them by their environment
+ * and adopts them. All state changes happen on the thread that calls {@link #run}. Probes run on
+ * virtual threads and queue their results, certificates are renewed on a separate thread, and any
+ * thread may call {@link #replan}.
  */
 public final class Supervisor {
 
@@ -46,22 +46,22 @@ public final class Supervisor {
 
   private static final Duration REAPED_AFTER = Duration.ofMillis(500);
 
-  /** What a hanging process gets to write down what its threads do. */
+  /** The time that a hung process gets to write a thread dump before it is killed. */
   private static final Duration TELLS_THREADS = Duration.ofSeconds(2);
 
-  /** Something without a door counts as healthy once it has run this long. */
+  /** A component without a health endpoint is considered healthy after running this long. */
   private static final Duration ALIVE_IS_WELL_AFTER = Duration.ofSeconds(1);
 
-  /** An answer of a probe, about the process that was asked. */
+  /** A probe result, with the process that was probed. */
   private record Answer(Kept kept, Watched watched, ProcessIdentity process, Finding finding) {}
 
-  /** One process and everything that is known about it. */
+  /** A supervised process and its state. */
   private static final class Kept {
     ProcessSpec plan;
     final List<Watched> watched;
     Instant started = Instant.EPOCH;
 
-    /** Why this supervisor has ended the process; empty if it has not. */
+    /** Why this supervisor stopped the process; empty if it did not. */
     String endedBecause = "";
 
     Kept(ProcessSpec plan, Instant now) {
@@ -69,7 +69,7 @@ public final class Supervisor {
       this.watched = plan.components().stream().map(one -> new Watched(one, now)).toList();
     }
 
-    /** What lives in it begins and ends together. */
+    /** All components of a process start and stop together, so the first one is representative. */
     Optional<ProcessIdentity> process() {
       return watched.getFirst().tracker.process();
     }
@@ -109,11 +109,11 @@ public final class Supervisor {
       kept.add(one);
       one.watched.forEach(each -> byName.put(each.component.name(), each.tracker));
     }
-    // Each component has at most one question open.
+    // Each component has at most one probe in flight.
     this.answers = new ArrayBlockingQueue<>(Math.max(1, byName.size()));
   }
 
-  /** Runs until its thread is interrupted, or until the cluster's description is gone. */
+  /** Runs until its thread is interrupted or the cluster spec file is deleted. */
   public void run() throws InterruptedException, IOException {
     adopt();
     CountDownLatch end = new CountDownLatch(1);
@@ -127,7 +127,10 @@ public final class Supervisor {
     }
   }
 
-  /** Until told to end. A key may take long to make: nothing that runs is left alone for that. */
+  /**
+   * Renews certificates until the latch is released. Key generation can be slow, so it must not
+   * block supervision.
+   */
   private void keepCertificates(CountDownLatch end) {
     try {
       while (!end.await(LOOK_WHILE_WELL.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -155,10 +158,13 @@ public final class Supervisor {
         answer = answers.poll();
       }
     }
-    LOG.info("the cluster's description is gone, ending: file={}", spec.layout().spec());
+    LOG.info("the cluster spec was deleted, exiting: file={}", spec.layout().spec());
   }
 
-  /** Goes by other plans of the same processes: what runs with other flags is started anew. */
+  /**
+   * Replaces the specs of the existing processes, and restarts those whose flags or environment
+   * changed.
+   */
   public void replan(List<ProcessSpec> processes) {
     planned.set(processes);
   }
@@ -197,9 +203,10 @@ public final class Supervisor {
         one.runs(process, clock.instant());
         String release = process.variable(Release.VARIABLE).orElse("an earlier release");
         if (!release.equals(one.plan.environment().getOrDefault(Release.VARIABLE, release))) {
-          one.endedBecause = "it was of " + release + ", and ended";
+          one.endedBecause = "it was running " + release + ", and exited";
         } else if ((process.variable(ProcessSpec.SETTINGS).isPresent()
-                // A containerd of an earlier release has no such variable, and old settings.
+                // A containerd started by an older release lacks this variable, and has outdated
+                // settings.
                 || one.plan.environment().containsKey(Engine.CONFIGURATION_HASH))
             && !one.plan.isFollowedBy(process)) {
           restartForSettings(one);
@@ -215,12 +222,12 @@ public final class Supervisor {
       String end = endOf(children.remove(process.get()), one.plan.log());
       String reason = one.endedBecause.isEmpty() ? end : one.endedBecause;
       one.ended(reason, now);
-      LOG.warn("ended: process={} reason={}", one.plan.name(), reason);
+      LOG.warn("exited: process={} reason={}", one.plan.name(), reason);
     }
     if (one.watched.stream().allMatch(each -> each.tracker.isDue(now))) {
       start(one, now);
     }
-    // What starts comes up in this order: to ask the later ones too would only take time from it.
+    // Components start in this order. Probing the later ones too early would only slow the startup.
     for (Watched each : one.watched) {
       if (each.isToBeAsked(now)) {
         ask(one, each, now);
@@ -232,18 +239,19 @@ public final class Supervisor {
   }
 
   /**
-   * The kernel knows of an end a little before Java does.
+   * Describes how a process exited. Waits briefly, because the kernel reports the exit before Java
+   * does.
    *
-   * @param child null if another supervisor started it
+   * @param child null if another supervisor started the process
    */
   private static String endOf(@Nullable Process child, Path log) throws InterruptedException {
     if (child == null || !child.waitFor(REAPED_AFTER.toMillis(), TimeUnit.MILLISECONDS)) {
-      return "it ended";
+      return "it exited";
     }
     int code = child.exitValue();
     return code > 128
         ? "killed by signal " + (code - 128)
-        : "it ended with exit code "
+        : "it exited with code "
             + code
             + LogFile.lastError(log).map(words -> " (" + words + ")").orElse("");
   }
@@ -263,7 +271,7 @@ public final class Supervisor {
       if (identity.isEmpty()) {
         String reason = endOf(child, plan.log());
         one.ended(reason, now);
-        LOG.warn("ended at once: process={} reason={}", plan.name(), reason);
+        LOG.warn("exited immediately: process={} reason={}", plan.name(), reason);
         return;
       }
       children.put(identity.get(), child);
@@ -294,7 +302,7 @@ public final class Supervisor {
           try {
             finding = watched.prober.ask(component.probe());
           } catch (RuntimeException failed) {
-            finding = new Finding.Unready("cannot be asked: " + failed);
+            finding = new Finding.Unready("the health probe failed: " + failed);
           }
           answers.add(new Answer(one, watched, process, finding));
         });
@@ -308,16 +316,15 @@ public final class Supervisor {
   }
 
   /**
-   * Ends a process in which something hangs; the next look finds it gone and starts it again. What
-   * its threads were doing is in its log then.
+   * Requests a thread dump into the log of a hung process, then kills it. The next pass of the loop
+   * restarts it.
    */
   private static void end(Answer answer, Duration silence) {
     Kept one = answer.kept();
     String name = answer.watched().component.name();
     String who = one.watched.size() == 1 ? "it" : name;
-    one.endedBecause =
-        who + " gave no sign of life for " + silence.toSeconds() + " s and was ended";
-    LOG.error("hangs: component={} silent={}s", name, silence.toSeconds());
+    one.endedBecause = who + " was unresponsive for " + silence.toSeconds() + " s and was killed";
+    LOG.error("killing hung process: component={} unresponsive={}s", name, silence.toSeconds());
     Thread.ofVirtual()
         .name("end-" + name)
         .start(() -> {
@@ -325,7 +332,8 @@ public final class Supervisor {
             answer.process().tellThreads();
             TimeUnit.MILLISECONDS.sleep(TELLS_THREADS.toMillis());
           } catch (IOException failed) {
-            LOG.warn("no threads of a hanging process: reason={}", failed.getMessage());
+            LOG.warn(
+                "cannot request a thread dump of a hung process: reason={}", failed.getMessage());
           } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
           } finally {
@@ -343,7 +351,7 @@ public final class Supervisor {
       try {
         LogFile.bound(one.plan.log(), LogFile.SIZE_LIMIT_BYTES);
       } catch (IOException failed) {
-        LOG.warn("cannot bound a log: file={} reason={}", one.plan.log(), failed.getMessage());
+        LOG.warn("cannot rotate a log: file={} reason={}", one.plan.log(), failed.getMessage());
       }
     }
   }
@@ -363,8 +371,8 @@ public final class Supervisor {
       StateFile.write(file, self, reports);
       written = reports;
     } catch (IOException failed) {
-      // The disk may be full, or the cluster is being removed: the components matter more.
-      LOG.warn("cannot write the state: reason={}", failed.getMessage());
+      // The disk may be full, or the cluster is being removed. Keep supervising either way.
+      LOG.warn("cannot write the state file: reason={}", failed.getMessage());
     }
   }
 }

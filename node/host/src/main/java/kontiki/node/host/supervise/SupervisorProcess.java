@@ -14,9 +14,9 @@ import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.service.ServiceControl;
 
 /**
- * The supervisor of a cluster, a process that outlives the command. Its JVM starts while the
- * command still prepares the cluster, and it does nothing before {@link #begin}; closed without
- * that, it exits. Where the systemd unit is in charge of the cluster, the unit starts it.
+ * Starts a cluster's supervisor as a process that outlives the command. Its JVM starts while the
+ * command is still preparing the cluster, but does nothing until {@link #begin}. If this is closed
+ * first, the supervisor exits. When systemd manages the cluster, the unit starts the supervisor.
  */
 public final class SupervisorProcess implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
@@ -33,7 +33,7 @@ public final class SupervisorProcess implements AutoCloseable {
     this.close = close;
   }
 
-  /** Starts a supervisor in place of the running one, whose components it adopts. */
+  /** Replaces the running supervisor with a new one, which adopts its components. */
   public static void replace(ClusterSpec spec) throws IOException {
     Optional<ProcessIdentity> old = new ClusterProcesses(spec.id()).component(Topology.SUPERVISOR);
     try (SupervisorProcess next = start(spec)) {
@@ -42,7 +42,7 @@ public final class SupervisorProcess implements AutoCloseable {
     }
   }
 
-  /** Starts it, in a session of its own, with its own log. */
+  /** Starts the supervisor in a new session, with its own log. */
   public static SupervisorProcess start(ClusterSpec spec) throws IOException {
     if (ServiceControl.isInCharge(spec.layout())) {
       ServiceControl.Handover handover = ServiceControl.handOver();
@@ -77,7 +77,7 @@ public final class SupervisorProcess implements AutoCloseable {
         input::close);
   }
 
-  /** Everything that it needs is there. */
+  /** Signals the supervisor to start, once the cluster has been prepared. */
   public void begin() throws IOException {
     begin.run();
   }

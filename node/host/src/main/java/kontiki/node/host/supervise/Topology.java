@@ -25,26 +25,28 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * The processes of a cluster, what lives in each, and all flags: one place says how the parts are
- * put together. Pure, apart from looking up where this executable is, and which keys and settings
- * there are.
+ * Defines a cluster's processes, the components in each, and all their flags in one place. Has no
+ * side effects, and reads only the location of this executable and the keys and settings on disk.
  */
 public final class Topology {
 
   public static final String SUPERVISOR = "supervisor";
   public static final String API_SERVER = "apiserver";
 
-  /** For so long people can look at what changed, and take it back; about 10 MB an hour. */
+  /**
+   * How long revision history is kept for inspecting and undoing changes. It takes about 10 MB per
+   * hour.
+   */
   private static final String HISTORY = "6h";
 
-  /** Whom a machine asks for names that are not the cluster's. */
+  /** Lists the upstream name servers for names outside the cluster. */
   private static final Path RESOLVER = Path.of("/etc/resolv.conf");
 
   private static final String LOOPBACK = "127.0.0.1";
   private static final String CONTROL_PLANE = "control-plane";
   private static final String NODE = "/node";
 
-  /** A role, and the options of a process that it has for itself. */
+  /** A component, with the JVM options that it uses when it has its own process. */
   private record Role(String name, JvmOptions options, Arguments arguments, Probe probe) {}
 
   private final ClusterSpec spec;
@@ -62,8 +64,8 @@ public final class Topology {
   }
 
   /**
-   * All processes, in the order in which their components are shown. They start at the same time:
-   * who needs another waits for it.
+   * Returns all processes in display order. They start concurrently, and each waits for its own
+   * dependencies.
    */
   public List<ProcessSpec> processes() {
     List<ProcessSpec> processes = new ArrayList<>();
@@ -80,8 +82,9 @@ public final class Topology {
     if (isShared() && stores.size() == 1 && spec.joined().isEmpty()) {
       control.addFirst(stores.getFirst());
     } else {
-      // Of several members people want to lose one and go on. One that has joined others also goes
-      // on when the API server here begins to use it.
+      // With several members, each gets its own process so that the cluster survives losing one. A
+      // joined member is separate too, so it keeps running when the local API server switches to
+      // it.
       stores.forEach(store -> processes.add(alone(store)));
     }
     if (isShared()) {
@@ -124,7 +127,8 @@ public final class Topology {
 
   private Role store(int number) {
     String member = Addresses.memberName(number);
-    // Other machines reach a member at its machine's own address; this one does not depend on it.
+    // Other hosts reach a member at its host's address. Local clients use loopback, so they do not
+    // depend on that address.
     String host = site.isMachine() ? site.address() : LOOPBACK;
     String local = url(LOOPBACK, Addresses.clientPort(number));
     String client = url(host, Addresses.clientPort(number));
@@ -194,7 +198,7 @@ public final class Topology {
                 pki.certificate(CertificateSet.API_SERVER, "front-proxy"))
             .add("--proxy-client-key-file", pki.key(CertificateSet.API_SERVER, "front-proxy"))
             .add("--requestheader-client-ca-file", pki.authority(CertificateSet.API_SERVER))
-            // That authority signs other clients too, who may speak for nobody.
+            // The same CA signs other clients, which must not be able to act as a front proxy.
             .add("--requestheader-allowed-names", "front-proxy-client")
             .add("--enable-bootstrap-token-auth", site.isMachine());
     Path secrets = SecretKeys.in(pki.root());
@@ -223,7 +227,8 @@ public final class Topology {
             .election(spec)
             .health(LOOPBACK, Addresses.CONTROLLERS_PORT, PkiDirectory.HEALTH, pki);
     if (!site.isMachine()) {
-      // A change of load shows in full after two periods, and here somebody waits to see it.
+      // A change in load takes two periods to show fully, which is too slow for interactive use
+      // with the default.
       arguments.add("--horizontal-pod-autoscaler-sync-period", "10s");
     }
     if (!spec.waysIn().balancerPool().isEmpty()) {
@@ -266,7 +271,7 @@ public final class Topology {
         List.of(new Component(name, new Probe.Engine(layout.engineSocket(node)))));
   }
 
-  /** The namespaces that a process has, by its name; none where the machine is the node. */
+  /** Returns the node whose namespaces a process enters, or empty if it runs in the host's. */
   private Optional<String> namespace(String process) {
     int slash = process.indexOf('/');
     return slash < 0 || site.isMachine()
@@ -325,7 +330,8 @@ public final class Topology {
     if (site.isMachine()) {
       arguments.add("--cni-bin-dir", Engine.cniPrograms(layout, node));
     }
-    // What joined before nodes had certificates for each other shows the one that it has.
+    // A node that joined with an older release has no node-to-node certificate, and uses its
+    // serving certificate.
     boolean hasOwn = Files.exists(pki.certificate(CertificateSet.NODE, node));
     CertificateSet set = hasOwn ? CertificateSet.NODE : CertificateSet.API_SERVER_NODE;
     arguments.health(address, Addresses.PROXY_PORT, set, node, pki);
@@ -338,7 +344,7 @@ public final class Topology {
     return new Role(node + "/proxy", JvmOptions.PROXY, arguments, probe);
   }
 
-  /** Its ports are those of the node, whose address clients ask. */
+  /** The gateway listens on the node's ports, so it publishes the node's addresses. */
   private Role gateway(NodePlace place) {
     Arguments arguments =
         new Arguments("gateway")
@@ -355,13 +361,13 @@ public final class Topology {
     return new Role(place.name() + "/gateway", JvmOptions.GATEWAY, arguments, probe);
   }
 
-  /** A process of one role. */
+  /** Returns a process that runs one component. */
   private ProcessSpec alone(Role role) {
     return process(
         role.name(), List.of(role), role.options(), role.arguments().with(spec.arguments()));
   }
 
-  /** A process of several roles. */
+  /** Returns a process that runs several components. */
   private ProcessSpec together(String name, List<Role> roles, JvmOptions options) {
     List<String> words = new ArrayList<>(List.of(Launcher.TOGETHER));
     for (Role role : roles) {

@@ -7,26 +7,29 @@ import kontiki.node.host.machine.ProcessIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about one component: when to start it, when to start it again, and in what phase it is.
- * No clock, no process: both are told. For one thread.
+ * Tracks one component's phase, and decides when to start, restart or kill it. Reads no clock and
+ * touches no process: the caller passes in times and events. Not thread-safe.
  */
 final class Tracker {
 
   static final Duration FIRST_DELAY = Duration.ofSeconds(1);
   static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
 
-  /** After so long in health, an end counts as the first one again. */
+  /** The backoff is reset after a component has been healthy for this long. */
   static final Duration FORGET_AFTER = Duration.ofSeconds(60);
 
-  /** So many bad answers in a row make a healthy component unhealthy. */
+  /** The number of consecutive failed probes that makes a healthy component unhealthy. */
   static final int TOLERATED_FAILURES = 3;
 
-  /** A component that ran and then gives no sign of life for so long, and so often, hangs. */
+  /**
+   * A started component is hung if it is unresponsive for this long, and for at least {@link
+   * #HANGS_AFTER_QUESTIONS} probes.
+   */
   static final Duration HANGS_AFTER = Duration.ofSeconds(40);
 
   static final int HANGS_AFTER_QUESTIONS = 3;
 
-  /** So long may a start take without a sign of life: kubeadm's start-up probes last as long. */
+  /** How long a starting component may be unresponsive. Matches kubeadm's startup probes. */
   static final Duration START_LIMIT = Duration.ofSeconds(240);
 
   private Phase phase = Phase.WAITING;
@@ -47,7 +50,7 @@ final class Tracker {
     notBefore = now;
   }
 
-  /** Whether it is to be started now. */
+  /** Returns whether the component should be started now. */
   boolean isDue(Instant now) {
     return switch (phase) {
       case WAITING -> true;
@@ -56,7 +59,7 @@ final class Tracker {
     };
   }
 
-  /** It was started, or found running. */
+  /** Records that the process was started or adopted. */
   void runs(ProcessIdentity identity, Instant now) {
     process = identity;
     badAnswers = 0;
@@ -64,7 +67,7 @@ final class Tracker {
     enter(Phase.STARTING, now);
   }
 
-  /** Its process is gone, or could not even be started. */
+  /** Records that the process exited or failed to start. */
   void ended(String reason, Instant now) {
     Instant healthy = healthySince;
     if (healthy != null && !now.isBefore(healthy.plus(FORGET_AFTER))) {
@@ -81,13 +84,15 @@ final class Tracker {
     enter(Phase.RESTARTING, now);
   }
 
-  /** It has new settings: earlier failures no longer delay its start. */
+  /**
+   * Resets the backoff after a settings change, so that earlier failures no longer delay the start.
+   */
   void resetBackoff() {
     endsInARow = 0;
     notBefore = since;
   }
 
-  /** A probe has found it well. */
+  /** Records a successful probe. */
   void isHealthy(Instant now) {
     badAnswers = 0;
     heard();
@@ -98,13 +103,13 @@ final class Tracker {
     }
   }
 
-  /** A probe has found it not well; it answered, so a new start would not help. */
+  /** Records a failed probe that got a response, so a restart would not help. */
   void isNotHealthy(String reason, Instant now) {
     heard();
     answeredBadly(reason, now);
   }
 
-  /** A probe got no sign of life. */
+  /** Records a probe that found the component unresponsive. */
   void isSilent(String reason, Instant now) {
     if (silentSince == null) {
       silentSince = phase == Phase.STARTING ? since : now;
@@ -118,7 +123,7 @@ final class Tracker {
     silences = 0;
   }
 
-  /** How long its silence lasts by now, if that is so long that it must be ended. */
+  /** Returns how long the component has been unresponsive, if that is long enough to kill it. */
   Optional<Duration> hangs(Instant now) {
     Instant start = silentSince;
     if (process == null || start == null || silences < HANGS_AFTER_QUESTIONS) {
@@ -140,7 +145,7 @@ final class Tracker {
     }
   }
 
-  /** Goes on with what an earlier supervisor knew of ends. */
+  /** Restores the restart count and last exit reason from a previous supervisor's report. */
   void continueFrom(ComponentReport earlier) {
     restarts = earlier.restarts();
     lastEnd = earlier.lastEnd();

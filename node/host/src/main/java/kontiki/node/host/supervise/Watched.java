@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One component under the eyes of its supervisor: when it is to be asked, and what came of it. For
- * the supervisor's thread, apart from the prober, which serves one question at a time.
+ * Schedules the health probes of one component and records their results. Confined to the
+ * supervisor's thread, except for the prober, which runs one probe at a time.
  */
 final class Watched {
   private static final Logger LOG = LoggerFactory.getLogger(Watched.class);
@@ -35,7 +35,10 @@ final class Watched {
     tracker.runs(process, now);
   }
 
-  /** Whether it is to be asked now; its answer must be taken before the next question. */
+  /**
+   * Returns whether a probe should start now. None starts until the previous result has been
+   * recorded.
+   */
   boolean isToBeAsked(Instant now) {
     return !isAsked && tracker.process().isPresent() && !now.isBefore(nextQuestion);
   }
@@ -45,9 +48,9 @@ final class Watched {
   }
 
   /**
-   * Takes what was found out about a process.
+   * Records the result of probing a process.
    *
-   * @return how long it has been silent, if that is so long that the process must be ended
+   * @return how long the process has been unresponsive, if that is long enough to kill it
    */
   Optional<Duration> take(ProcessIdentity process, Finding finding, Instant now) {
     isAsked = false;

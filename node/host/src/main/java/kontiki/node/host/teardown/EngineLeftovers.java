@@ -17,7 +17,10 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.cluster.NodePlace;
 
-/** What engines and network plugins leave outside of the data directory when they are killed. */
+/**
+ * Removes the files that killed container runtimes and CNI plugins leave outside the data
+ * directory.
+ */
 final class EngineLeftovers {
 
   private static final Path SHIM_SOCKETS = Path.of("/run/containerd/s");
@@ -25,7 +28,7 @@ final class EngineLeftovers {
 
   private EngineLeftovers() {}
 
-  /** The sandboxes that an engine has files of. */
+  /** Returns the IDs of the sandboxes for which a runtime has files. */
   static List<String> sandboxes(Layout layout, String node) throws IOException {
     Path folder = layout.engine(node).resolve("root/io.containerd.grpc.v1.cri/sandboxes");
     List<String> sandboxes = new ArrayList<>();
@@ -55,10 +58,10 @@ final class EngineLeftovers {
   }
 
   /**
-   * The shims of all engines of a machine have their sockets in one folder, named by a hash of the
-   * sandbox. One that is killed leaves its socket, and the engine then forgets the sandbox: nothing
-   * says any more whose socket it was. So those go that were made since a time and have no
-   * listener, which are of use to nobody.
+   * Removes the sockets that were created after {@code since} and have no listener. The shims of
+   * all runtimes on a host share one socket directory, with names that are hashes of the sandbox. A
+   * killed shim leaves its socket and containerd forgets the sandbox, so the owner of a socket
+   * cannot be determined.
    */
   static void removeDeadSockets(Path folder, FileTime since) throws IOException {
     if (!Files.isDirectory(folder)) {
@@ -88,7 +91,10 @@ final class EngineLeftovers {
     }
   }
 
-  /** One folder for all engines of the machine: only files of these sandboxes are touched. */
+  /**
+   * Removes only the files of these sandboxes, because all runtimes on the host share the
+   * directory.
+   */
   private static void removeCniResults(Collection<String> sandboxes) throws IOException {
     if (!Files.isDirectory(CNI_RESULTS)) {
       return;

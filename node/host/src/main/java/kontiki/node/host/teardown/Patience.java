@@ -4,14 +4,16 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Waits for a condition, but not for ever. */
+/** Polls a condition until it holds or a timeout expires. */
 public final class Patience {
 
   private static final long INTERVAL_MILLIS = 20;
 
   private Patience() {}
 
-  /** Whether the condition came true in time; false too if the thread was interrupted. */
+  /**
+   * Returns whether the condition became true in time. Returns false if the thread is interrupted.
+   */
   public static boolean until(Duration limit, BooleanSupplier condition) {
     long deadline = System.nanoTime() + limit.toNanos();
     while (!condition.getAsBoolean()) {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops every pod of one container runtime, gracefully first. What fails is left to those who clean
- * up by force: a teardown never stops half way because an engine is ill.
+ * Stops every pod of one container runtime, gracefully first. Failures are left to the forced
+ * cleanup that follows, so an unhealthy runtime never aborts a teardown.
  */
 final class PodRemoval implements Runnable {
 
@@ -46,7 +46,8 @@ final class PodRemoval implements Runnable {
         thread.join();
       }
     } catch (CriException ill) {
-      LOG.debug("the engine does not answer: socket={} reason={}", socket, ill.getMessage());
+      LOG.debug(
+          "the container runtime does not respond: socket={} reason={}", socket, ill.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
@@ -55,14 +56,14 @@ final class PodRemoval implements Runnable {
   private void remove(CriClient engine, String sandbox) {
     sandboxes.add(sandbox);
     try {
-      // Not removed: the kubelet continues restart counts from the stopped containers.
+      // Stop but do not remove: the kubelet continues restart counts from the stopped containers.
       engine.stopPodSandbox(sandbox);
     } catch (CriException failed) {
-      LOG.debug("pod not stopped: sandbox={} reason={}", sandbox, failed.getMessage());
+      LOG.debug("cannot stop pod: sandbox={} reason={}", sandbox, failed.getMessage());
     }
   }
 
-  /** Every sandbox that the engine had. */
+  /** Returns the IDs of all sandboxes that the runtime had. */
   Set<String> sandboxes() {
     return new TreeSet<>(sandboxes);
   }

@@ -27,23 +27,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops the containers of one node as a kubelet would, without changing any API object: the preStop
- * hook, SIGTERM, then SIGKILL after the pod's grace period. Pods stop in parallel; in each,
- * sidecars stop last. Their restart policy starts them again when the node comes back.
+ * hook, SIGTERM, then SIGKILL after the pod's grace period. Pods stop in parallel, and sidecars
+ * stop last within each pod. The restart policy starts the containers again when the node comes
+ * back.
  */
 final class PodShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(PodShutdown.class);
 
-  /** Kubernetes' default. */
+  /** The Kubernetes default. */
   private static final long DEFAULT_GRACE_SECONDS = 30;
 
-  /** What a kubelet gives a container whose pod has used up its time. */
+  /** The time that a kubelet still gives a container after the pod's grace period has expired. */
   private static final long LAST_SECONDS = 2;
 
   private final CriRuntime runtime;
   private final long limitSeconds;
 
   /**
-   * A shutdown.
+   * Creates a shutdown for one runtime.
    *
    * @param limitSeconds the longest grace period that any pod gets
    */
@@ -52,7 +53,7 @@ final class PodShutdown {
     this.limitSeconds = limitSeconds;
   }
 
-  /** Returns when all containers have stopped. */
+  /** Blocks until all containers have stopped. */
   void run(Consumer<String> progress) {
     Collection<List<Container>> pods =
         runtime.listContainers(ContainerFilter.getDefaultInstance()).stream()
@@ -105,7 +106,7 @@ final class PodShutdown {
       runtime.stopContainer(container.getId(), secondsLeft.getAsLong());
     } catch (CriException failed) {
       LOG.warn(
-          "container did not stop, and is killed: id={} reason={}",
+          "container did not stop and will be killed: id={} reason={}",
           container.getId(),
           failed.getMessage());
     }
@@ -127,7 +128,7 @@ final class PodShutdown {
     }
   }
 
-  /** A pod in the host's network has no address of its own. */
+  /** Returns the pod's IP, or loopback for a host-network pod, which has none. */
   private String podIp(Container container) {
     String ip = runtime.podSandboxStatus(container.getPodSandboxId()).getNetwork().getIp();
     return ip.isEmpty() ? "127.0.0.1" : ip;

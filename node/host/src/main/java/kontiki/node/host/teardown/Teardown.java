@@ -26,10 +26,11 @@ import kontiki.node.host.service.ServiceControl;
 import kontiki.node.host.supervise.Topology;
 
 /**
- * Ends a cluster, whole or half-made, running or dead, and takes away what it put on the machine.
- * The order matters: who would start things anew goes first, then pods through their engines, then
- * engines, then what is left by force, then mounts, groups, network and files. Ends no process that
- * does not bear the cluster's mark or live in its control groups.
+ * Stops a cluster in any state, even partly created or crashed, and removes what it added to the
+ * host. The order matters: first the components that would restart things, then pods through their
+ * runtimes, the control plane and the runtimes, then remaining processes by force, and finally
+ * mounts, cgroups, network and files. Only processes that have the cluster's ID or are in its
+ * cgroups are killed.
  */
 public final class Teardown {
 
@@ -42,9 +43,9 @@ public final class Teardown {
   private final Consumer<String> progress;
 
   /**
-   * A teardown.
+   * Creates a teardown.
    *
-   * @param progress is told each step when it is done
+   * @param progress receives a message after each step
    */
   public Teardown(ClusterSpec spec, Consumer<String> progress) {
     this.spec = spec;
@@ -53,12 +54,12 @@ public final class Teardown {
     this.progress = progress;
   }
 
-  /** Stops everything that runs and removes what is not a file of the data directory. */
+  /** Stops all processes and removes everything except the files in the data directory. */
   public void run() throws IOException, InterruptedException {
     run(Long.MAX_VALUE);
   }
 
-  /** The same, with no pod getting a longer grace period than this. */
+  /** Like {@link #run()}, but caps the grace period of every pod. */
   public void run(long graceLimitSeconds) throws IOException, InterruptedException {
     stop("supervisor", GRACE, Topology.SUPERVISOR::equals);
     stop(
@@ -67,14 +68,14 @@ public final class Teardown {
         name -> name.contains("/") && !name.endsWith("/containerd"));
     TreeSet<String> sandboxes = removePods(graceLimitSeconds);
     stopControlPlane();
-    stop("container engines", GRACE, name -> name.endsWith("/containerd"));
+    stop("container runtimes", GRACE, name -> name.endsWith("/containerd"));
     killRest();
     Mounts.detachBelow(layout.root(), Teardown::isMountOfPods);
     EngineLeftovers.remove(spec, sandboxes);
     Cgroups.remove();
     Fabric.remove(spec);
     restoreHost(progress);
-    progress.accept("network, mounts and control groups removed");
+    progress.accept("network, mounts and cgroups removed");
   }
 
   /** Removes the host's firewall and NAT rules, and restores its kernel settings. */
@@ -88,7 +89,10 @@ public final class Teardown {
     }
   }
 
-  /** Other mounts in the data directory are disks of the user's, which a restart needs. */
+  /**
+   * Returns whether a mount belongs to pods. Other mounts in the data directory are the user's
+   * disks, which a restart needs.
+   */
   static boolean isMountOfPods(Path relative) {
     return relative
         .toString()
@@ -102,7 +106,10 @@ public final class Teardown {
     stopControlPlane();
   }
 
-  /** When the machine shuts down, a kubelet ends its pods first, in the time that it was given. */
+  /**
+   * Returns how long to wait for kubelets. During a host shutdown a kubelet first stops its pods,
+   * within its configured shutdown grace period.
+   */
   private Duration kubeletsGrace() {
     Duration longest = Duration.ZERO;
     for (NodePlace place : spec.places()) {
@@ -110,17 +117,17 @@ public final class Teardown {
         Duration own = new KubeletFolder(spec, place.name()).shutdownTime();
         longest = own.compareTo(longest) > 0 ? own : longest;
       } catch (IOException wrong) {
-        progress.accept("pods of " + place.name() + " are not waited for: " + wrong.getMessage());
+        progress.accept("not waiting for the pods on " + place.name() + ": " + wrong.getMessage());
       }
     }
     return GRACE.plus(longest);
   }
 
   private void stopControlPlane() {
-    stop("control plane and store", GRACE, name -> !name.contains("/"));
+    stop("control plane and datastore", GRACE, name -> !name.contains("/"));
   }
 
-  /** Asks components to end, and ends those that do not. */
+  /** Sends SIGTERM to the matching components, then SIGKILL after the grace period. */
   private void stop(String what, Duration grace, Predicate<String> which) {
     Supplier<List<ProcessIdentity>> running =
         () ->
@@ -139,7 +146,7 @@ public final class Teardown {
     progress.accept(what + " stopped");
   }
 
-  /** Removes the pods of all nodes at once; the answer names every sandbox that there was. */
+  /** Stops the pods of all nodes in parallel, and returns the IDs of all their sandboxes. */
   private TreeSet<String> removePods(long graceLimitSeconds)
       throws IOException, InterruptedException {
     List<PodRemoval> removals = new ArrayList<>();
@@ -177,11 +184,11 @@ public final class Teardown {
       throw new IOException(
           "process "
               + rest().getFirst().pid()
-              + " does not end: '"
+              + " did not exit: try '"
               + Called.NAME
               + " "
               + spec.ending()
-              + "' again may help");
+              + "' again");
     }
   }
 
@@ -211,7 +218,7 @@ public final class Teardown {
             : layout.root() + " removed");
   }
 
-  /** A data directory that is a disk of its own is emptied, and stays mounted. */
+  /** Deletes the data directory. If it is a mount point, it is emptied and stays mounted. */
   private void removeDataDirectory() throws IOException {
     Path root = layout.root();
     Mounts.detachBelow(root, relative -> !relative.toString().isEmpty());

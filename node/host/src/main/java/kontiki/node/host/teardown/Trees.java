@@ -9,13 +9,13 @@ import java.util.stream.Stream;
 import kontiki.node.host.machine.Mounts;
 import kontiki.node.kubelet.files.TreeDeletion;
 
-/** Folders with everything below them. */
+/** Deletes and inspects directory trees. */
 public final class Trees {
   private static final int MAX_LAYOUT_DEPTH = 12;
 
   private Trees() {}
 
-  /** Deletes a tree; follows no link, and refuses while something is mounted in it. */
+  /** Deletes a tree without following links. Fails if anything is mounted in it. */
   public static void delete(Path root) throws IOException {
     if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -27,9 +27,7 @@ public final class Trees {
     TreeDeletion.delete(root);
   }
 
-  /**
-   * Deletes what is in a folder, except for one folder at any depth in it, with all that this has.
-   */
+  /** Deletes the contents of a directory, except for one subtree at any depth. */
   public static void deleteAround(Path kept, Path root) throws IOException {
     if (!Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -45,9 +43,12 @@ public final class Trees {
     }
   }
 
-  /** Whether there is more than folders, on which disks for the nodes may be mounted. */
+  /**
+   * Returns whether the tree contains anything but directories, which may be mount points for node
+   * disks.
+   */
   public static boolean holdsFile(Path root) throws IOException {
-    // Only a volume is deeper than that, and its paths can be too long to open.
+    // Only volumes are nested deeper, and their paths can be too long to open.
     try (Stream<Path> all = Files.walk(root, MAX_LAYOUT_DEPTH)) {
       return all.anyMatch(one ->
           !Files.isDirectory(one, LinkOption.NOFOLLOW_LINKS)

@@ -28,16 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the authorities of a machine those of its cluster. Control planes have {@link
- * SharedAuthorities}, and tell the nodes by a ConfigMap whom to trust and who is revoked. Each
- * machine says by an annotation of its Node what it goes by, so that whoever replaces an authority
- * knows when all have followed. Everything on the thread that calls {@link #run}.
+ * Keeps a host's CAs in sync with its cluster. Control planes exchange them through {@link
+ * SharedAuthorities}, and publish the trusted CAs and revocations to workers in a ConfigMap. Each
+ * host reports the CAs that it uses in an annotation on its Node, so a CA rotation can tell when
+ * all hosts have caught up. All work runs on the thread that calls {@link #run}.
  */
 public final class AuthorityWatch {
-  /** What a machine goes by: for each set that it has a digest. */
+  /** The Node annotation with a digest of the CAs of each certificate set that the host has. */
   static final String ANNOTATION = "kontiki.io/authorities";
 
-  /** What a node has of a control plane's sets. */
+  /** The certificate sets that worker nodes have. */
   private static final List<CertificateSet> OF_NODES =
       List.of(CertificateSet.API_SERVER, CertificateSet.API_SERVER_NODE, CertificateSet.NODE);
 
@@ -45,7 +45,7 @@ public final class AuthorityWatch {
 
   private static final Duration LOOK = Duration.ofSeconds(2);
 
-  /** There are many of them, and they ask one API server. */
+  /** Workers poll less often, because there may be many of them per API server. */
   private static final Duration NODES_LOOK = Duration.ofSeconds(10);
 
   private final ClusterSpec spec;
@@ -54,9 +54,9 @@ public final class AuthorityWatch {
   private final InstantSource clock;
 
   /**
-   * Of a machine.
+   * Creates the sync loop for this host.
    *
-   * @param keeper issues again, or asks for, what a new authority has to sign
+   * @param keeper reissues or requests the certificates that a new CA must sign
    */
   public AuthorityWatch(
       ClusterSpec spec, PkiDirectory pki, CertificateKeeper keeper, InstantSource clock) {
@@ -74,18 +74,18 @@ public final class AuthorityWatch {
         Thread.sleep(spec.hasControlPlane() ? LOOK : NODES_LOOK);
         String reason = failure(api);
         if (!reason.isEmpty() && !reason.equals(refused)) {
-          LOG.warn("cannot compare the authorities: reason={}", reason);
+          LOG.warn("cannot synchronize the CAs: reason={}", reason);
         }
         refused = reason;
       }
     } catch (IOException | IllegalArgumentException unusable) {
-      LOG.error("cannot follow the authorities: reason={}", unusable.getMessage());
+      LOG.error("cannot start synchronizing the CAs: reason={}", unusable.getMessage());
     } catch (InterruptedException ended) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Why it could not be done this time; empty if it was, or if it will be in a moment. */
+  /** Syncs once and returns the error, or an empty string on success or a transient failure. */
   private String failure(ApiClient api) {
     try {
       step(api);
@@ -97,7 +97,7 @@ public final class AuthorityWatch {
     }
   }
 
-  /** Compares once, and does what follows from it. */
+  /** Syncs the CAs once, triggers renewal if needed, and updates the Node's annotations. */
   public void step(ApiClient api) throws IOException {
     boolean isNew =
         spec.hasControlPlane()
@@ -128,13 +128,13 @@ public final class AuthorityWatch {
             .find(SharedAuthorities.NAME);
     if (present.filter(map -> wanted.equals(map.getData())).isEmpty()) {
       Introduction introduction = new Introduction(api);
-      // Machines that join from now on are to trust the same.
+      // Nodes that join later must trust the same CAs.
       introduction.write(spec.site(), spec.waysIn(), pki);
       introduction.tellNodes(SharedAuthorities.NAME, wanted);
     }
   }
 
-  /** Takes over what the control planes say; whether that is news. */
+  /** Adopts the CAs that the control planes have published, and returns whether any changed. */
   private boolean followControlPlanes(ApiClient api) {
     Map<String, String> said =
         api.resource(ConfigMap.class)
@@ -162,7 +162,8 @@ public final class AuthorityWatch {
   }
 
   /**
-   * Says what all certificates of this machine are signed by, what it trusts, and when that ends.
+   * Annotates the Node with the CA digest of each fully up-to-date set, and with certificate expiry
+   * times.
    */
   private void report(ApiClient api, List<CertificateSet> behind) throws IOException {
     StringBuilder text = new StringBuilder();
@@ -191,12 +192,12 @@ public final class AuthorityWatch {
     }
   }
 
-  /** Whether machines have the set that are no control planes. */
+  /** Returns whether worker nodes have this certificate set. */
   static boolean isOfNodes(CertificateSet set) {
     return OF_NODES.contains(set);
   }
 
-  /** What a machine has said by an annotation; empty if it has said nothing. */
+  /** Returns the value of a Node annotation, or an empty string if it is absent. */
   static String reported(Node node, String annotation) {
     Map<String, String> annotations = node.getMetadata().getAnnotations();
     return annotations == null ? "" : annotations.getOrDefault(annotation, "");

@@ -30,21 +30,22 @@ import kontiki.pki.ca.Followers;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * All of a running cluster that use its authorities: the parts on this machine, the other machines,
- * and the pods. A directory that belongs to none is used by those alone who read its files.
+ * Waits for a CA change to reach everything that uses the CA in a running cluster: local
+ * components, other hosts and pods. For a PKI directory that belongs to no cluster, it only waits
+ * for readers to reload the files.
  */
 public final class ClusterFollowers implements Followers {
-  /** A machine that is restarted meanwhile is waited for. */
+  /** Long enough for a host that is rebooting. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   private static final Duration LOOK = Duration.ofSeconds(1);
 
-  /** Within this time a kubelet has brought a changed ConfigMap into the volumes of its pods. */
+  /** The time within which a kubelet propagates a changed ConfigMap into its pods' volumes. */
   private static final Duration VOLUMES = Duration.ofSeconds(45);
 
   private static final String ROOT_CERTIFICATES = "kube-root-ca.crt";
 
-  /** Made by the executable. */
+  /** Called by the CLI. */
   public ClusterFollowers() {}
 
   @Override
@@ -57,9 +58,9 @@ public final class ClusterFollowers implements Followers {
         throw new IOException(
             "the cluster in "
                 + spec.dataDirectory()
-                + " does not run, so nobody can follow: start it with '"
+                + " is not running, so it cannot pick up the change: start it with '"
                 + Called.NAME
-                + " up', and run this again: it goes on");
+                + " up', then run this command again to resume");
       }
       try (ApiClient api =
           ApiClient.connect(new Kubeconfigs(directory, spec.site()).followed(), "kontiki")) {
@@ -77,7 +78,7 @@ public final class ClusterFollowers implements Followers {
         if (set == CertificateSet.API_SERVER
             && AuthorityFiles.read(directory, set).awaitsSuccessor()) {
           await(() -> untold(api, directory), progress);
-          progress.accept("waiting until pods can read it in their volumes");
+          progress.accept("waiting for the new CA to reach the pods' volumes");
           Thread.sleep(VOLUMES);
         }
         requireNone(foreign, directory, set);
@@ -105,12 +106,12 @@ public final class ClusterFollowers implements Followers {
         }
       }
     } catch (ApiException away) {
-      throw new IOException("the cluster does not say it: " + away.getMessage(), away);
+      throw new IOException("cannot list the nodes: " + away.getMessage(), away);
     }
     return others;
   }
 
-  /** The cluster whose directory this is. */
+  /** Returns the cluster that owns this PKI directory. */
   private static Optional<ClusterSpec> cluster(PkiDirectory directory) throws IOException {
     Path root = directory.root().toRealPath();
     Path parent = root.getParent();
@@ -120,7 +121,7 @@ public final class ClusterFollowers implements Followers {
             .filter(spec -> spec.layout().pki().equals(root));
   }
 
-  /** Says who does not follow yet. */
+  /** Lists the nodes or namespaces that have not caught up yet. */
   private interface Question {
     List<String> ask() throws IOException;
   }
@@ -143,11 +144,12 @@ public final class ClusterFollowers implements Followers {
       }
       if (System.nanoTime() > end) {
         throw new IOException(
-            "these have not followed within "
+            "these did not pick up the change within "
                 + LIMIT.toMinutes()
                 + " minutes: "
                 + String.join(", ", behind)
-                + ": start them, or take them out of the cluster, and run this again: it goes on");
+                + ": start them or remove them from the cluster, then run this command again to"
+                + " resume");
       }
       if (!behind.equals(told)) {
         progress.accept("waiting for " + String.join(", ", behind));
@@ -157,7 +159,10 @@ public final class ClusterFollowers implements Followers {
     }
   }
 
-  /** Machines that trust others than this directory, or have certificates of an older authority. */
+  /**
+   * Returns the nodes whose trusted CAs differ from this directory's, or that have certificates
+   * from an older CA.
+   */
   private static Laggards behind(ApiClient api, PkiDirectory directory, CertificateSet set) {
     return Laggards.of(
         api.resource(Node.class).listAll(ListOptions.ALL).items(),
@@ -166,7 +171,7 @@ public final class ClusterFollowers implements Followers {
         Instant.now());
   }
 
-  /** The next phase would shut them out. */
+  /** Fails if there are unmanaged nodes, because the next phase would lock them out. */
   private static void requireNone(List<String> foreign, PkiDirectory directory, CertificateSet set)
       throws IOException {
     if (foreign.isEmpty()) {
@@ -176,16 +181,16 @@ public final class ClusterFollowers implements Followers {
         set == CertificateSet.API_SERVER_NODE
             && !AuthorityFiles.read(directory, set).awaitsSuccessor();
     throw new IOException(
-        "all have followed but nodes that 'join' has not made: "
+        "all nodes are up to date except those not added by 'join': "
             + String.join(", ", foreign)
             + ": "
             + (needCertificates
-                ? "have their kubelets ask for new certificates"
-                : "see that their kubelets trust " + directory.authority(set))
-            + ", and go on with --step");
+                ? "have their kubelets request new certificates"
+                : "make sure their kubelets trust " + directory.authority(set))
+            + ", then continue with --step");
   }
 
-  /** Namespaces whose pods are told of other certificates than those of this directory. */
+  /** Returns the namespaces whose kube-root-ca.crt differs from this directory's CA. */
   private static List<String> untold(ApiClient api, PkiDirectory directory) throws IOException {
     String wanted = Files.readString(directory.authority(CertificateSet.API_SERVER));
     return api

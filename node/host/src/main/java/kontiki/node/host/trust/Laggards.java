@@ -9,21 +9,22 @@ import java.util.Map;
 import kontiki.pki.ca.CertificateSet;
 
 /**
- * The nodes that do not go by a set's authorities yet, by name. Pure.
+ * The names of the nodes that do not use a certificate set's current CAs yet. Does no I/O.
  *
- * @param awaited will follow by themselves
- * @param foreign use the set and never will: their kubelet is Kubernetes' own, or started by hand
+ * @param awaited nodes that will catch up by themselves
+ * @param foreign nodes that use the set but never will, because they run an upstream or manually
+ *     started kubelet
  */
 record Laggards(List<String> awaited, List<String> foreign) {
-  /** A machine of {@code join} has said long before what it goes by. */
+  /** A node added by {@code join} reports its CAs well within this time. */
   private static final Duration FIRST_WORD = Duration.ofMinutes(1);
 
   private static final String CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
   /**
-   * Sorts them out.
+   * Classifies the nodes.
    *
-   * @param digest of what all are to go by
+   * @param digest the digest of the CAs that all nodes should use
    */
   static Laggards of(List<Node> nodes, CertificateSet set, String digest, Instant now) {
     Laggards laggards = new Laggards(new ArrayList<>(), new ArrayList<>());

@@ -30,11 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the authorities of all control planes the same, with their keys and with what they have
- * revoked, by a Secret that only control planes can open: it is sealed with a key that follows from
- * that of the service accounts, which each of them has. Who has changed something since all were
- * last the same hands it on; whoever has not takes it over. It can be interrupted at any point and
- * begins anew. Used by one thread.
+ * Keeps the CAs, CA keys and revocations identical on all control planes through a Secret. The
+ * Secret is encrypted with a key derived from the service account key, which only control planes
+ * have. A control plane that has changed a set since the last agreement publishes it, and the
+ * others adopt it. An interrupted exchange is safe to repeat. Not thread-safe.
  */
 final class SharedAuthorities {
   static final String NAMESPACE = "kube-system";
@@ -54,7 +53,10 @@ final class SharedAuthorities {
     this.clock = clock;
   }
 
-  /** What the others have said, and what is to be said to them. */
+  /**
+   * The state of one exchange: the agreed files, the changes to publish, and whether any were
+   * adopted.
+   */
   private static final class Exchange {
     final Map<String, byte[]> files = new TreeMap<>();
     final List<AuthorityFiles> news = new ArrayList<>();
@@ -62,10 +64,11 @@ final class SharedAuthorities {
   }
 
   /**
-   * Compares once.
+   * Runs one exchange.
    *
-   * @return whether something is new on this machine
-   * @throws ApiException another control plane was faster, or the API server is away: ask again
+   * @return whether this host adopted a change
+   * @throws ApiException if another control plane wrote first or the API server is unavailable;
+   *     retry
    */
   boolean exchange() throws IOException {
     Optional<Secret> found = secrets.find(NAME);
@@ -88,7 +91,7 @@ final class SharedAuthorities {
     return exchange.hasTaken;
   }
 
-  /** What counts for a set from now on. */
+  /** Compares the local and published CAs of a set, and returns the version to use. */
   private AuthorityFiles compare(
       CertificateSet set, @Nullable AuthorityFiles there, Exchange exchange) {
     AuthorityFiles here = AuthorityFiles.read(pki, set);
@@ -116,8 +119,8 @@ final class SharedAuthorities {
       throw new IOException(
           "the Secret "
               + NAME
-              + " was not sealed by a control plane of this cluster: delete it, and the next one"
-              + " writes it again",
+              + " was not encrypted by a control plane of this cluster: delete it, and it will be"
+              + " recreated",
           wrong);
     }
     Map<CertificateSet, AuthorityFiles> all = new EnumMap<>(CertificateSet.class);
@@ -138,7 +141,7 @@ final class SharedAuthorities {
     return all;
   }
 
-  /** What has changed since it was read is not overwritten. */
+  /** Writes the Secret. Fails with a conflict if it has changed since it was read. */
   private void write(Optional<Secret> before, Map<String, String> sealed) {
     Secret unused =
         before.isPresent()
@@ -161,7 +164,7 @@ final class SharedAuthorities {
       mac.init(new SecretKeySpec(secret, HASH));
       return HexFormat.of().formatHex(mac.doFinal(PURPOSE));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no " + HASH, e);
+      throw new IllegalStateException("this JDK does not support " + HASH, e);
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * How the machines of one cluster come to trust the same authorities: what {@code kontiki pki}
- * changes on one control plane goes to all others, and to the nodes.
+ * Distributes CAs within a cluster: changes that {@code kontiki pki} makes on one control plane
+ * reach the other control planes and the workers.
  */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.host.trust;

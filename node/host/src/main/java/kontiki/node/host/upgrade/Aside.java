@@ -17,20 +17,22 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * The API server of this machine stands aside while it restarts: what the machine itself sends to
- * it goes to another one, and so does what pods send to the service {@code kubernetes}. It comes
- * back into the service by itself. For one thread.
+ * Drains this host's API server for a restart. Requests from the host itself, and from pods to the
+ * {@code kubernetes} Service, go to other API servers. The restarted server adds itself back to the
+ * Service. Not thread-safe.
  */
 final class Aside implements AutoCloseable {
-  /** The supervisor looks once a second, and then for a server that is ready. */
+  /** The supervisor checks once per second, and then has to find a ready server. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
-  /** Within this time the rules of all nodes follow, and what is under way ends. */
+  /** The time for all nodes to update their rules and for in-flight requests to finish. */
   private static final Duration SETTLING = Duration.ofSeconds(1);
 
-  /** An API server that lives puts itself back every 15 s. */
+  /**
+   * A running API server adds its endpoint back every 15 s, so the removal may have to be repeated.
+   */
   private static final int TRIES = 10;
 
   private final PlannedRestart announced;
@@ -40,7 +42,7 @@ final class Aside implements AutoCloseable {
   }
 
   /**
-   * Steps aside.
+   * Starts the drain.
    *
    * @param others the URLs of the other API servers
    * @throws IOException if none of them can take over
@@ -57,9 +59,9 @@ final class Aside implements AutoCloseable {
         throw new IOException(
             "no other API server is ready to take over ("
                 + String.join(", ", others)
-                + "): '"
+                + "): check '"
                 + Called.NAME
-                + " status' there says why; the control plane here runs on as it was");
+                + " status' there; the local control plane was not restarted");
       }
       KubeConfig admin = new Kubeconfigs(pki, spec.site()).admin().withServers(others);
       try (ApiClient api = ApiClient.connect(admin)) {
@@ -80,7 +82,10 @@ final class Aside implements AutoCloseable {
     }
   }
 
-  /** Takes the address out, if others remain. */
+  /**
+   * Removes the address from the EndpointSlice if other endpoints remain. Returns whether it
+   * attempted a removal.
+   */
   private static boolean isListed(Resource<EndpointSlice> slices, String own) {
     EndpointSlice slice = slices.get("kubernetes");
     List<Endpoint> others =

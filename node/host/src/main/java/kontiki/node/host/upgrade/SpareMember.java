@@ -5,22 +5,22 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import kontiki.node.host.plane.StoreOutlook;
 
-/** Waits until a store goes on without the member that is to restart. Stateless. */
+/** Waits until the datastore can keep quorum while one member restarts. Stateless. */
 final class SpareMember {
   private static final long INTERVAL_MILLIS = 200;
 
   private SpareMember() {}
 
-  /** Asks the store how it is. */
+  /** Queries the quorum status. */
   interface Question {
     StoreOutlook ask() throws IOException;
   }
 
   /**
-   * Returns when one can be spared. One that gives no answer is asked again, too: on a busy machine
-   * it may need longer than an answer is waited for.
+   * Blocks until a member may restart. Failed queries are retried too, because a member on a busy
+   * host may exceed the request timeout.
    *
-   * @throws IOException that has not come about; says how the store is
+   * @throws IOException on timeout, with the last status in its message
    */
   static void await(Question question, Duration patience) throws IOException, InterruptedException {
     long end = System.nanoTime() + patience.toNanos();
@@ -31,12 +31,12 @@ final class SpareMember {
         if (outlook.sparesOne()) {
           return;
         }
-        state = outlook.text() + " A restart here would end that: start the others first.";
+        state = outlook.text() + " A restart here is not safe: start the other members first.";
       } catch (IOException silent) {
-        state = silent.getMessage() + ". Nobody knows whether the store survives a restart here.";
+        state = silent.getMessage() + ". Cannot tell whether a restart here is safe.";
       }
       if (System.nanoTime() > end) {
-        throw new IOException(state + " What has not restarted runs on as it was");
+        throw new IOException(state + " Components that were not restarted keep running unchanged");
       }
       TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
     }

@@ -26,10 +26,10 @@ import kontiki.node.host.upgrade.UpgradePlan.Part;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Restarts what a plan names, one after another, each when the one before is healthy. The
- * supervisor is the first, because it starts all others. Where other control planes serve, that of
- * this machine stands aside and restarts as a whole; otherwise its parts follow each other, and
- * clients wait for the API server. For one thread.
+ * Restarts the processes in a plan one at a time, each after the previous one is healthy. The
+ * supervisor goes first, because it starts all the others. If other control planes exist, the local
+ * one is drained and restarted as a whole. Otherwise its processes restart in sequence while
+ * clients wait for the API server. Not thread-safe.
  */
 public final class Upgrade {
   private static final Duration ENDING = Duration.ofSeconds(20);
@@ -37,10 +37,10 @@ public final class Upgrade {
   private static final Duration STORE_PATIENCE = Duration.ofSeconds(30);
   private static final long INTERVAL_MILLIS = 200;
 
-  /** For those who have just connected to send their request. */
+  /** The time for clients that have just connected to send their request. */
   private static final Duration SETTLING = Duration.ofSeconds(1);
 
-  /** The one that is wanted, and two that nobody wants. */
+  /** The intended restart plus two crashes. */
   private static final int RESTARTS_LIMIT = 3;
 
   private final ClusterSpec spec;
@@ -49,9 +49,9 @@ public final class Upgrade {
   private final Consumer<String> progress;
 
   /**
-   * Of a machine.
+   * Creates an upgrade for this host.
    *
-   * @param progress is told what is done
+   * @param progress receives a message after each step
    */
   public Upgrade(ClusterSpec spec, PkiDirectory pki, Consumer<String> progress) {
     this.spec = spec;
@@ -60,7 +60,7 @@ public final class Upgrade {
     this.progress = progress;
   }
 
-  /** The URLs of the API servers on other machines, as this one knows them. */
+  /** Returns the URLs of the API servers on other hosts, from the locally stored list. */
   public static List<String> others(ClusterSpec spec) throws IOException {
     return spec.hasControlPlane() && spec.site().isMachine()
         ? ApiServers.read(spec).stream()
@@ -71,10 +71,10 @@ public final class Upgrade {
   }
 
   /**
-   * Does it.
+   * Runs the upgrade.
    *
-   * @throws IOException names what does not come up, with the last line of its log; what comes
-   *     after it runs on as it was
+   * @throws IOException if a component does not become healthy, with its name and last log line;
+   *     later processes keep running unchanged
    */
   public void run(UpgradePlan plan) throws IOException, InterruptedException {
     List<Part> due = plan.due();
@@ -90,7 +90,7 @@ public final class Upgrade {
     if (!others.isEmpty() && !plane.isEmpty()) {
       try (Aside aside = Aside.step(spec, pki, others)) {
         assert aside != null;
-        progress.accept("clients go on with the other API servers");
+        progress.accept("clients are redirected to the other API servers");
         restart(plane);
       }
     } else {
@@ -103,7 +103,10 @@ public final class Upgrade {
     }
   }
 
-  /** The only member of a store restarts with the API server, which can do nothing without it. */
+  /**
+   * Restarts the control plane in sequence. A single etcd member restarts together with the API
+   * server, which cannot work without it.
+   */
   private void restartInTurn(List<Part> plane) throws IOException, InterruptedException {
     List<Part> needed =
         plane.stream()
@@ -126,7 +129,7 @@ public final class Upgrade {
     int before = restarts(parts);
     try (ConnectionHold hold = new ConnectionHold(spec.site().serverPort())) {
       hold.holdAll(SETTLING.plus(ENDING.multipliedBy(parts.size())));
-      progress.accept("clients of the API wait");
+      progress.accept("holding new API connections during the restart");
       Thread.sleep(SETTLING);
       parts.reversed().forEach(part -> end(List.of(part.process())));
       hold.holdUntilListening(LIMIT);
@@ -134,14 +137,14 @@ public final class Upgrade {
     }
   }
 
-  /** A store of several goes on without the member that restarts, if all others are there. */
+  /** Waits until enough etcd members are healthy to keep quorum while one restarts. */
   private void awaitSpareMember() throws IOException, InterruptedException {
     List<String> urls = Addresses.storeEndpoints(spec.members());
     SpareMember.await(() -> StoreMembers.outlook(urls, pki), STORE_PATIENCE);
   }
 
   private void replaceSupervisor(ProcessIdentity old) throws IOException {
-    // The new one is prepared while the old one still looks after everything.
+    // The new supervisor's JVM starts while the old one is still supervising.
     try (SupervisorProcess next = SupervisorProcess.start(spec)) {
       end(List.of(old));
       next.begin();
@@ -160,7 +163,7 @@ public final class Upgrade {
             });
     if (!isThere) {
       throw new IOException(
-          "the supervisor does not start with "
+          "the supervisor did not start with "
               + Release.own()
               + "; "
               + LogFile.lastWords(layout.log(Topology.SUPERVISOR))
@@ -209,12 +212,12 @@ public final class Upgrade {
         .toList();
   }
 
-  /** The most often that one of them was started again. */
+  /** Returns the highest restart count among these processes. */
   private int restarts(List<Part> parts) throws IOException {
     return reports(parts).stream().mapToInt(ComponentReport::restarts).max().orElse(0);
   }
 
-  /** One that is not healthy in a new process; empty if all are. */
+  /** Returns a component that is not yet healthy in a new process, or empty if all are. */
   private Optional<ComponentReport> missing(List<Part> parts) throws IOException {
     List<ProcessIdentity> old = parts.stream().map(Part::process).toList();
     return reports(parts).stream()
@@ -227,7 +230,7 @@ public final class Upgrade {
   private String failure(ComponentReport report) {
     String line = LogFile.lastWords(layout.log(report.processName()));
     return report.name()
-        + " does not come up with "
+        + " did not become healthy with "
         + Release.own()
         + " ("
         + report.problem()
@@ -240,6 +243,7 @@ public final class Upgrade {
   }
 
   private static String wayBack() {
-    return "mend that and run this again, or install the release before and run it with that";
+    return "fix the problem and run this command again, or roll back: install the previous release"
+               + " and run it with that";
   }
 }

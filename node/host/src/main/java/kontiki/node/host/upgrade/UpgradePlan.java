@@ -13,23 +13,23 @@ import kontiki.node.host.supervise.ProcessSpec;
 import kontiki.node.host.supervise.Topology;
 
 /**
- * Which processes of a machine run another release than the installed one.
+ * Lists the processes on a host that run a release other than the installed one.
  *
- * @param installed the release that they are to run
- * @param parts all that are of a release, in the order in which they restart
+ * @param installed the release to upgrade to
+ * @param parts all Kontiki processes, in restart order
  */
 public record UpgradePlan(Release installed, List<Part> parts) {
-  /** Of a process that was started before releases were told apart. */
+  /** The release shown for a process whose environment does not name one. */
   static final String EARLIER = "an earlier release";
 
   /**
-   * A process.
+   * A running process.
    *
-   * @param roles that live in it; none for the supervisor
-   * @param release of which it is
+   * @param roles the components that it runs; none for the supervisor
+   * @param release the release that it runs
    */
   public record Part(String name, List<String> roles, ProcessIdentity process, String release) {
-    /** Whether it belongs to the control plane. */
+    /** Returns whether the process belongs to the control plane. */
     boolean isOfControlPlane() {
       return !isSupervisor() && !name.contains("/");
     }
@@ -44,9 +44,9 @@ public record UpgradePlan(Release installed, List<Part> parts) {
   }
 
   /**
-   * Looks at what runs.
+   * Builds a plan from the running processes.
    *
-   * @param processes that belong there; a container engine is of no release
+   * @param processes the expected processes; container runtimes have no release and are skipped
    */
   public static UpgradePlan of(ClusterSpec spec, List<ProcessSpec> processes) {
     Map<String, ProcessIdentity> running = new HashMap<>();
@@ -72,7 +72,10 @@ public record UpgradePlan(Release installed, List<Part> parts) {
     }
   }
 
-  /** Of some parts alone. The supervisor stays in it, because it starts all others. */
+  /**
+   * Limits the plan to the control plane, the nodes or both. The supervisor is always included,
+   * because it starts all the others.
+   */
   public UpgradePlan limitedTo(boolean controlPlane, boolean nodes) {
     return new UpgradePlan(
         installed,
@@ -81,7 +84,7 @@ public record UpgradePlan(Release installed, List<Part> parts) {
             .toList());
   }
 
-  /** Those that are to restart. */
+  /** Returns the processes that need a restart. */
   public List<Part> due() {
     return parts.stream().filter(part -> !part.release().equals(installed.toString())).toList();
   }

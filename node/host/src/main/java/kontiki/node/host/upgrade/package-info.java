@@ -1,3 +1,3 @@
-/** A machine's part of a cluster goes on with another release, and its clients with it. */
+/** Rolling upgrades of a host's components to another release, without interrupting clients. */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.host.upgrade;

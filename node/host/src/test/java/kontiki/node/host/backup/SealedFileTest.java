@@ -54,7 +54,10 @@ class SealedFileTest {
         .hasMessageContaining("no backup of a cluster");
   }
 
-  /** Each piece is whole by itself, but pieces may not be missing, doubled or exchanged. */
+  /**
+   * Each chunk is authenticated separately, but chunks must not be dropped, duplicated or
+   * reordered.
+   */
   @Test
   void piecesKeepTheirPlaces() throws IOException {
     byte[] file = seal(content(3 * Passphrase.PIECE_BYTES));
@@ -69,7 +72,7 @@ class SealedFileTest {
     assertThatThrownBy(() -> open(exchanged, PHRASE)).isInstanceOf(IOException.class);
   }
 
-  /** Few, because making a key takes its time on purpose. */
+  /** Only a few cases, because key derivation is deliberately slow. */
   @Test
   void damageIsSeenWhereverItIs() throws IOException {
     Random random = new Random(SEED);

@@ -38,7 +38,7 @@ class ClustersTest {
     assertThat(ClusterSpec.read(new Layout(folder).spec())).contains(spec);
   }
 
-  /** As {@code up} wrote it before processes could be shared. */
+  /** A spec written by a release of {@code up} that had no shared processes. */
   @Test
   void anOlderDescriptionHasChosenNothing() throws IOException {
     Path file = new Layout(folder).spec();
@@ -63,7 +63,7 @@ class ClustersTest {
     assertThatCode(() -> Clusters.checkFolder(folder)).doesNotThrowAnyException();
   }
 
-  /** As {@code kontiki pki import} leaves it for {@code init}. */
+  /** The state that {@code kontiki pki import} leaves for {@code init}. */
   @Test
   void certificatesMayBeThereBefore() throws IOException {
     Files.createDirectories(folder.resolve("pki/apiserver"));

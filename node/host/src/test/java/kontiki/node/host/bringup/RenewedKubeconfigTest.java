@@ -19,7 +19,7 @@ import kontiki.pki.ca.Renewal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code up} on a cluster that runs, after somebody else has issued certificates anew. */
+/** Tests {@code up} on a running cluster after another process has reissued its certificates. */
 class RenewedKubeconfigTest {
   @TempDir Path folder;
 

@@ -55,7 +55,7 @@ class ApiServersTest {
     assertThat(first).hasSize(3);
   }
 
-  /** A balancer is not among those that say that they live. */
+  /** A load balancer is not among the endpoints that API servers publish. */
   @Test
   void theWayByWhichANodeJoinedStaysTheLastResort() throws IOException {
     ClusterSpec spec = machine("n", 0, "k8s.example.org:443");

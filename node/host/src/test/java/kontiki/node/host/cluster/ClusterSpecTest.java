@@ -9,7 +9,7 @@ import kontiki.node.proxy.ProxyMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a cluster is survives its file, and its way to another machine. */
+/** Tests that a cluster spec survives being saved and being moved to another host. */
 class ClusterSpecTest {
   @TempDir Path folder;
 

@@ -18,11 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What people put into a node's folder arrives in its kubelet. */
+/** Tests that files which users put in a node's directory reach its kubelet. */
 class KubeletFolderTest {
   @TempDir Path folder;
 
-  /** As the kubelet reads them, from the command line that the supervisor gives it. */
+  /**
+   * Parses the settings as the kubelet does, from the command line that the supervisor gives it.
+   */
   private static NodeSettings settings(ClusterSpec spec) throws IOException {
     List<String> command =
         new Topology(spec, PkiDirectory.empty(spec.layout().pki()))

@@ -64,7 +64,7 @@ class SiteTest {
     assertThat(site("n1", "fd00:1::/56", "fd00:2::/112").dnsAddress()).isEqualTo("fd00:2::a");
   }
 
-  /** Another release reads what this one has written, and the other way round. */
+  /** Other releases must read what this one writes, and vice versa. */
   @ParameterizedTest
   @EnumSource(IpFamilies.class)
   void aClusterOfUpKeepsItsFamilies(IpFamilies families, @TempDir Path folder) throws IOException {
@@ -109,7 +109,7 @@ class SiteTest {
     assertThat(spec.ports()).containsExactly(10250, 10256);
   }
 
-  /** What is written is read again as it was. */
+  /** Asserts that writing and reading gives the same value. */
   private static void keeps(ClusterSpec spec) throws IOException {
     spec.write(spec.layout().spec());
     assertThat(ClusterSpec.read(spec.layout().spec())).contains(spec);

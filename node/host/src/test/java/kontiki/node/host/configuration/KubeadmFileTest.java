@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that people have from their clusters of kubeadm, saved by their editors. */
+/** Tests configuration files from existing kubeadm clusters, as saved by various editors. */
 class KubeadmFileTest {
   private static final Set<KubeadmKind> INIT = Set.of(KubeadmKind.INIT, KubeadmKind.CLUSTER);
 
@@ -233,7 +233,7 @@ systemReserved: {cpu: 100m}
         .hasMessage("there is no file " + folder.resolve("none.yaml"));
   }
 
-  /** A token is a secret: it does not get into a log with the rest. */
+  /** A token is a secret, and must not be logged with the other fields. */
   @Test
   void valuesAreNotPrinted() throws IOException {
     String all =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** How many pods may be disrupted. */
+/** Conformance tests for PodDisruptionBudgets. */
 @ExtendWith(OnCluster.class)
 class BudgetsTest {
   @Test

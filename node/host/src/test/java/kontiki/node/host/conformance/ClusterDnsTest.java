@@ -7,10 +7,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What pods find by name. */
+/** Conformance tests for cluster DNS. */
 @ExtendWith(OnCluster.class)
 class ClusterDnsTest {
-  /** Resolves as programs do: by /etc/hosts, and by the name server with its search list. */
+  /**
+   * Resolves names as programs do: through /etc/hosts, then the name server with the search list.
+   */
   private static final String RESOLVE =
       """
       for (1 .. 60) {
@@ -21,7 +23,7 @@ class ClusterDnsTest {
       die "$ARGV[0] is not found";
       """;
 
-  /** Asks the pod's name server for an address over TCP. */
+  /** Queries the pod's name server for an address over TCP. */
   private static final String RESOLVE_OVER_TCP =
       """
       use IO::Socket::INET;
@@ -132,7 +134,7 @@ class ClusterDnsTest {
         .isEqualTo("search resolv.conf.local\nnameserver 192.0.2.53\n");
   }
 
-  /** A client, and a pod with a name of its own below a service. */
+  /** Starts a client, and a pod with its own host name under a Service. */
   private static void startNamedPod(Space space) {
     Traffic.client(space);
     Traffic.service(space, "team", "clusterIP: None, selector: {app: writes}, ports: [{port: 80}]");
@@ -147,7 +149,7 @@ class ClusterDnsTest {
     return Traffic.perl(space, "asks", RESOLVE, name);
   }
 
-  /** Waits until the client is told something about a name. */
+  /** Waits until the client's lookup of a name returns the expected record. */
   static void awaitRecord(Space space, String question, String pattern) {
     String ask = "nslookup %s 2>&1 | grep -E \"%s\"".formatted(question, pattern);
     var unused =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What kubectl does with pods that run. */
+/** Conformance tests for kubectl commands on running pods. */
 @ExtendWith(OnCluster.class)
 class CommandLineTest {
   @Test
@@ -199,7 +199,7 @@ class CommandLineTest {
     }
   }
 
-  /** The images of containers that run, as a template of kubectl prints them. */
+  /** Returns the images of the running containers, as printed by a kubectl template. */
   private static List<String> running(Space space) {
     String template =
         "{{range .items}}{{range .status.containerStatuses}}{{if .state.running}}{{.image}}"

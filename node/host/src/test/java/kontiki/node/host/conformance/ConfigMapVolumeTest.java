@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Volumes with the files of a ConfigMap. */
+/** Conformance tests for ConfigMap volumes. */
 @ExtendWith(OnCluster.class)
 class ConfigMapVolumeTest {
   private static final KeyedVolume VOLUME = KeyedVolume.CONFIG_MAP;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What a container runs: the image's entry point and arguments, or the pod's. */
+/** Conformance tests for overriding an image's entry point and arguments. */
 @ExtendWith(OnCluster.class)
 class ContainersTest {
   @Test
@@ -35,7 +35,7 @@ class ContainersTest {
     assertThat(program(space, "command: [sleep]\n  args: ['600']")).isEqualTo("sleep 600 ");
   }
 
-  /** The words of the container's first process. */
+  /** Returns the command line of the container's first process. */
   private static String program(Space space, String fields) {
     space.pod("main", "containers:\n- name: main\n  image: kontiki/kubia\n  " + fields);
     var unused = space.awaitReady("main");

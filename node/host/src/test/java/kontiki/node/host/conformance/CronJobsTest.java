@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Jobs that start each minute, and what becomes of those that still run then. */
+/** Conformance tests for CronJob scheduling and concurrency policies. */
 @ExtendWith(OnCluster.class)
 @Tag("long")
 class CronJobsTest {
@@ -80,7 +80,7 @@ class CronJobsTest {
                 .formatted(name, policy, Workloads.IDLE));
   }
 
-  /** The names of the jobs that run, once there are so many. */
+  /** Waits for this many active Jobs and returns their names. */
   private static List<String> awaitActive(Space space, int count) {
     return Workloads.awaitAll(
             space,

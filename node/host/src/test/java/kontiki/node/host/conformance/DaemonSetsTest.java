@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A pod on each node that a DaemonSet is for. */
+/** Conformance tests for DaemonSets. */
 @ExtendWith(OnCluster.class)
 class DaemonSetsTest {
   private static final String HASH = "controller-revision-hash";

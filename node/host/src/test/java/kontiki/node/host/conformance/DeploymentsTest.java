@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** How a Deployment leads its pods from one template to the next. */
+/** Conformance tests for Deployment rollouts. */
 @ExtendWith(OnCluster.class)
 class DeploymentsTest {
   private static final String REVISION = "deployment.kubernetes.io/revision";
@@ -177,7 +177,7 @@ class DeploymentsTest {
     return Workloads.image(pod).equals(image);
   }
 
-  /** Waits until all pods are of the newest template and available. */
+  /** Waits until all pods use the newest template and are available. */
   static Deployment awaitRollout(Space space, String name, int replicas) {
     return space.await(
         Deployment.class,

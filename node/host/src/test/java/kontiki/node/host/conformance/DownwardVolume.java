@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 
-/** A volume with fields of the pod and of its container, and what is asked of every such volume. */
+/** Shared checks for volumes that expose pod and container fields through the downward API. */
 enum DownwardVolume {
   DIRECT("downwardAPI: {%sitems: [%s]}"),
   PROJECTED("projected: {%ssources: [{downwardAPI: {items: [%s]}}]}");
@@ -18,15 +18,18 @@ enum DownwardVolume {
   }
 
   /**
-   * The content of the file {@code it} and its mode.
+   * Returns the content and mode of the file {@code it}.
    *
-   * @param mode a field of the volume that ends in a comma, or nothing
+   * @param mode a field of the volume followed by a comma, or an empty string
    */
   String file(Space space, String item, String mode) {
     return read(space, item, mode, "stat -L -c \" %a\" /etc/pod/it", "{}");
   }
 
-  /** A resource of a container that requests 1 CPU and 32 MiB, and may use twice that. */
+  /**
+   * Returns a resource value of a container that requests 1 CPU and 32 MiB, with limits twice as
+   * high.
+   */
   String resource(Space space, String resource) {
     return read(
         space,
@@ -36,13 +39,13 @@ enum DownwardVolume {
         "{requests: {cpu: 10m, memory: 32Mi}, limits: {cpu: 1200m, memory: 64Mi}}");
   }
 
-  /** A container without a limit has that of its node. */
+  /** Asserts that a container without a limit sees the node's allocatable amount. */
   void hasAllOfTheNode(Space space, String resource) {
     String limit = read(space, resourceItem("limits." + resource), "", "true", "{}");
     assertThat(limit).isEqualTo(space.allocatable("main", resource));
   }
 
-  /** A change of the pod's labels or annotations comes to the file. */
+  /** Asserts that a change to the pod's labels or annotations reaches the file. */
   void follows(Space space, String field) {
     var unused =
         space.create(

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Volumes with what a pod wants to know of itself. */
+/** Conformance tests for downward API volumes. */
 @ExtendWith(OnCluster.class)
 class DownwardVolumeTest {
   private static final DownwardVolume VOLUME = DownwardVolume.DIRECT;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Empty directories, on disk and in memory. */
+/** Conformance tests for emptyDir volumes, on disk and in memory. */
 @ExtendWith(OnCluster.class)
 class EmptyDirTest {
   private static final String ROOT = "0";

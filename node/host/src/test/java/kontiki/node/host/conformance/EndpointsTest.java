@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Endpoints and EndpointSlices of services that have no pods. */
+/** Conformance tests for the Endpoints and EndpointSlices of Services without pods. */
 @ExtendWith(OnCluster.class)
 class EndpointsTest {
   private static final String SLICES = "kubernetes.io/service-name=web";

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The environment that containers get, from objects and from the pod itself. */
+/** Conformance tests for container environment variables. */
 @ExtendWith(OnCluster.class)
 class EnvironmentTest {
   private static final String FIELD = "[{name: IT, valueFrom: {fieldRef: {fieldPath: %s}}}]";

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Containers that come to a pod that runs. */
+/** Conformance tests for ephemeral containers. */
 @ExtendWith(OnCluster.class)
 class EphemeralContainerTest {
   @Test

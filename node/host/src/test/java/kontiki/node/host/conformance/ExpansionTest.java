@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Variables in what a container runs, in its environment and in the paths that it mounts. */
+/** Conformance tests for variable expansion in commands, environment variables and subpaths. */
 @ExtendWith(OnCluster.class)
 class ExpansionTest {
   private static final String BY_ANNOTATION =

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What a Job makes of pods that fail. */
+/** Conformance tests for how Jobs handle failed pods. */
 @ExtendWith(OnCluster.class)
 class FailingJobsTest {
   private static final String INDEXED = "completionMode: Indexed, ";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What goes with its owner, and what stays. */
+/** Conformance tests for the garbage collector. */
 @ExtendWith(OnCluster.class)
 class GarbageTest {
   private static final int PODS = 10;

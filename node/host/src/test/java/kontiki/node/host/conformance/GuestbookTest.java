@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application of three tiers that find each other by name. */
+/** Conformance test with a three-tier application whose tiers find each other through DNS. */
 @ExtendWith(OnCluster.class)
 class GuestbookTest {
   private static final String SCRIPTS =

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Whose {@code /etc/hosts} a container sees. */
+/** Conformance tests for a container's {@code /etc/hosts}. */
 @ExtendWith(OnCluster.class)
 class HostsFileTest {
   private static final String OURS = "# Kubernetes-managed hosts file.";

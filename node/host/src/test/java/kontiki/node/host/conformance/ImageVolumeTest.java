@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The files of an image as a volume. */
+/** Tests image volumes. */
 @ExtendWith(OnCluster.class)
 class ImageVolumeTest {
 

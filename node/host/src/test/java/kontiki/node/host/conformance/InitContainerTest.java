@@ -10,7 +10,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Containers that run before a pod's own. */
+/** Conformance tests for init containers. */
 @ExtendWith(OnCluster.class)
 class InitContainerTest {
   @Test

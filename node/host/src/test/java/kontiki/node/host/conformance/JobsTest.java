@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Jobs that succeed, and whose their pods are. */
+/** Conformance tests for Job completion and pod ownership. */
 @ExtendWith(OnCluster.class)
 class JobsTest {
   static final String FOREVER = "exec sleep 3600";
@@ -159,7 +159,7 @@ class JobsTest {
     assertThat(succeeded(space)).isEqualTo("0");
   }
 
-  /** Which indexes had succeeded when the success policy ended the Job. */
+  /** Returns the indexes that had succeeded when the success policy completed the Job. */
   private static String succeeded(Space space) {
     Job done = awaitCondition(space, "Complete");
     assertThat(condition(done, "SuccessCriteriaMet").map(JobCondition::getReason))

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import kontiki.orchestrator.client.DeleteOptions;
 
-/** A volume with a file for each key of an object, and what is asked of every such volume. */
+/** Shared checks for volumes that have a file for each key of a ConfigMap or Secret. */
 enum KeyedVolume {
   CONFIG_MAP(ConfigMap.class, "configMap: {%1$s%2$sname: %3$s}"),
   SECRET(Secret.class, "secret: {%1$s%2$ssecretName: %3$s}"),
@@ -15,7 +15,7 @@ enum KeyedVolume {
       ConfigMap.class, "projected: {%2$ssources: [{configMap: {%1$sname: %3$s}}]}"),
   PROJECTED_SECRET(Secret.class, "projected: {%2$ssources: [{secret: {%1$sname: %3$s}}]}");
 
-  /** Which keys go to which files, and the mode of these; both as fields that end in a comma. */
+  /** The key-to-path mappings and the file mode, each as a YAML field followed by a comma. */
   record Files(String items, String mode) {}
 
   static final Files ALL = new Files("", "");
@@ -26,7 +26,7 @@ enum KeyedVolume {
       new Files("items: [{key: data-2, path: path/to/data-2, mode: 0400}], ", "");
   private static final Files OPTIONAL = new Files("optional: true, ", "");
 
-  /** Security contexts of a pod. */
+  /** Pod security contexts. */
   static final String AS_1000 = "{runAsUser: 1000}";
 
   static final String AS_1000_WITH_1001 = "{runAsUser: 1000, fsGroup: 1001}";
@@ -46,12 +46,12 @@ enum KeyedVolume {
         space.create(type, "metadata: {name: %s}\n%s: {%s}".formatted(object, field, entries));
   }
 
-  /** The content of a file, as root sees it, and its mode. */
+  /** Returns the content and mode of a file, as seen by root. */
   String file(Space space, Files files, String path) {
     return file(space, files, path, "{}");
   }
 
-  /** The content of a file and its mode, in a pod with this security context. */
+  /** Returns the content and mode of a file, in a pod with this security context. */
   String file(Space space, Files files, String path, String securityContext) {
     create(space, "keys", "data-1: value-1, data-2: value-2, data-3: value-3");
     return space
@@ -143,7 +143,7 @@ enum KeyedVolume {
     assertThat(space.output("main")).isEqualTo("value-1value-1.\nvalue-3\nvalue-1\n");
   }
 
-  /** The source of a volume as YAML. */
+  /** Returns the volume source as YAML. */
   String volume(Files files, String object) {
     return source.formatted(files.items, files.mode, object);
   }

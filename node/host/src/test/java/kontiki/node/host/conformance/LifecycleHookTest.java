@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What a container does when it has started and before it ends, as another pod sees it. */
+/** Conformance tests for postStart and preStop hooks, observed from another pod. */
 @ExtendWith(OnCluster.class)
 class LifecycleHookTest {
   private static final String LISTENER =
@@ -70,7 +70,7 @@ class LifecycleHookTest {
     space.awaitLines("listener", "/told", 1);
   }
 
-  /** Starts a pod with a hook that tells a listener. */
+  /** Starts a pod with a hook that calls a listener. */
   private static void start(Space space, String hook) {
     space.once("listener", LISTENER);
     String address = space.awaitReady("listener").getStatus().getPodIP();

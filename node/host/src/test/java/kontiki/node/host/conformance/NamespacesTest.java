@@ -14,7 +14,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What comes with a namespace, and goes with it. */
+/** Conformance tests for the objects that are created and deleted with a namespace. */
 @ExtendWith(OnCluster.class)
 class NamespacesTest {
   private static final String CA = "kube-root-ca.crt";
@@ -111,7 +111,7 @@ class NamespacesTest {
                     .anyMatch(c -> c.getType().equals(type) && c.getStatus().equals("True")));
   }
 
-  /** Deletes the namespace, waits for its end, and makes another of the same name. */
+  /** Deletes the namespace, waits until it is gone, and creates another with the same name. */
   private static void renew(Space space) {
     space.admin().resource(Namespace.class).delete(space.name(), DeleteOptions.DEFAULT);
     space.awaitEnd(Namespace.class, space.name());

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Keeps the part of docs/conformance.md about tests that need nodes: which are written here, and by
- * which test. A test shows a row by bearing its name.
+ * Checks the table in docs/conformance.md that maps the conformance tests which need nodes to the
+ * tests in this package. A test covers a row by using its name as the display name.
  */
 class NodeConformanceListTest {
   private static final Path PAGE =
@@ -52,7 +52,7 @@ class NodeConformanceListTest {
     assertThat(Files.readString(PAGE)).isEqualTo(wanted);
   }
 
-  /** Tests by the conformance test whose name they bear. */
+  /** Returns the test methods, keyed by the name of their conformance test. */
   private static Map<String, String> tests() {
     Map<String, String> tests = new TreeMap<>();
     for (Class<?> type :

@@ -6,7 +6,10 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import kontiki.orchestrator.client.ListOptions;
 
-/** So much of a resource that only this test knows, on one node: what asks for it goes there. */
+/**
+ * Advertises a test-specific extended resource on one node, so that pods which request it are
+ * scheduled there.
+ */
 final class NodeOffer implements AutoCloseable {
   private final Space space;
   private final String resource;
@@ -29,7 +32,7 @@ final class NodeOffer implements AutoCloseable {
     return node;
   }
 
-  /** Creates a pod with the label {@code app} of its name that asks for so much. */
+  /** Creates a pod that requests this amount, with its name as the {@code app} label. */
   Pod pod(String name, int amount, String spec) {
     return space.create(
         Pod.class,

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives each test a {@link Space}, or several, on the cluster that {@code .ci/conformance} names.
- * Without one the test is skipped, and says so.
+ * Gives each test one or more {@link Space} instances on the cluster that {@code .ci/conformance}
+ * names. Without a cluster the test is skipped with a message.
  */
 final class OnCluster implements ExecutionCondition, ParameterResolver {
   private static final String KUBECONFIG = System.getProperty("conformance.kubeconfig", "");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The number of a pod's changes, and whether its node has seen them. */
+/** Conformance tests for a pod's generation and observedGeneration. */
 @ExtendWith(OnCluster.class)
 class PodGenerationTest {
   @Test
@@ -62,7 +62,7 @@ class PodGenerationTest {
     awaitSeen(space, 500);
   }
 
-  /** Creates a pod that claims another generation; the one that it has. */
+  /** Creates a pod with a custom generation, and returns the generation that it actually gets. */
   private static long start(Space space) {
     var unused =
         space.create(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Pods from their creation to their end, and what is changed of them meanwhile. */
+/** Conformance tests for the pod lifecycle and pod updates. */
 @ExtendWith(OnCluster.class)
 class PodTest {
   private static final String POD =

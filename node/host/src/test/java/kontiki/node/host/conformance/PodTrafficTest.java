@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Packets between pods, and between nodes and pods, each with each. */
+/** Conformance tests for pod-to-pod and node-to-pod traffic, between all pairs. */
 @ExtendWith(OnCluster.class)
 class PodTrafficTest {
   private static final int HOST_PORT = 54323;
@@ -70,7 +70,7 @@ class PodTrafficTest {
     Traffic.toolsWithPort(space, name, name, Traffic.at(node), ports);
   }
 
-  /** A pod on each node. */
+  /** Starts a server pod on each node. */
   private static Map<String, String> startServers(Space space) {
     Map<String, String> nodes = Traffic.nodes(space);
     nodes.keySet().forEach(node -> Traffic.tools(space, "pod-" + node, "pod", Traffic.at(node)));

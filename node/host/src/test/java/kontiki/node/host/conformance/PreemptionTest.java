@@ -13,10 +13,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Pods that make room for more important ones. */
+/** Conformance tests for scheduler preemption. */
 @ExtendWith(OnCluster.class)
 class PreemptionTest {
-  /** Classes of priority 1 to 4, of this test alone. */
+  /** PriorityClasses with values 1 to 4, private to this test. */
   private record Priorities(Space space) implements AutoCloseable {
     Priorities {
       for (int i = 1; i <= 4; i++) {
@@ -51,7 +51,7 @@ class PreemptionTest {
     preempts(space, "priorityClassName: system-cluster-critical,");
   }
 
-  /** A pod gets the room of the least important one, and the others stay. */
+  /** Asserts that a pod preempts only the pod with the lowest priority. */
   private static void preempts(Space space, String criticalClass) {
     try (Priorities priorities = new Priorities(space);
         NodeOffer offer = new NodeOffer(space, 4)) {
@@ -114,7 +114,7 @@ class PreemptionTest {
     }
   }
 
-  /** Whether the pod that takes the place of another in its ReplicaSet has a node. */
+  /** Waits for a pod's replacement in its ReplicaSet, and returns whether it is scheduled. */
   private static boolean awaitSuccessor(Space space, String app, String uid) {
     List<Pod> pods =
         Workloads.awaitAll(
@@ -126,7 +126,7 @@ class PreemptionTest {
     return !Pods.nodeName(pods.getFirst()).isEmpty();
   }
 
-  /** Creates a ReplicaSet of one pod, and gives the uid of that once it is ready. */
+  /** Creates a ReplicaSet with one pod, and returns the pod's UID once it is ready. */
   private static String replicaSet(Space space, String app, String podSpec) {
     var unused =
         space.create(

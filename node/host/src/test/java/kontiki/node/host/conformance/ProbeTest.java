@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Containers whose health is looked at. */
+/** Conformance tests for liveness and readiness probes. */
 @ExtendWith(OnCluster.class)
 class ProbeTest {
   private static final String WEB =
@@ -22,7 +22,7 @@ class ProbeTest {
       "touch /tmp/index.html /tmp/health; (sleep 4; rm /tmp/health) & exec httpd -f -p 8080 -h"
           + " /tmp";
 
-  /** Answers grpc.health.v1.Health/Check of one HTTP/2 connection with SERVING. */
+  /** Responds to grpc.health.v1.Health/Check with SERVING, on one HTTP/2 connection. */
   private static final String GRPC =
       """
       metadata: {name: grpc}
@@ -142,7 +142,9 @@ class ProbeTest {
     assertThat(Pods.isReady(stays(space, "probed"))).isFalse();
   }
 
-  /** Starts a container; its probe, an open brace, is made every second. */
+  /**
+   * Starts a container that is probed every second. The probe is given without its closing brace.
+   */
   private static void start(Space space, String script, String probe) {
     space.pod(
         "main",
@@ -177,7 +179,9 @@ class ProbeTest {
             .formatted(port));
   }
 
-  /** The pod after five probes that its log tells of; it runs on as it did before. */
+  /**
+   * Waits until the log shows five probes, asserts that the pod was not restarted, and returns it.
+   */
   private static Pod stays(Space space, String probed) {
     space.awaitLines("main", probed, 5);
     Pod pod = space.of(Pod.class).get("main");
@@ -187,7 +191,7 @@ class ProbeTest {
     return pod;
   }
 
-  /** Waits for another restart than those before; their number, which never falls. */
+  /** Waits for another restart and returns the restart count, which must never decrease. */
   private static int awaitRestart(Space space, int before) {
     Pod pod =
         space.await(

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Projected volumes with the files of a ConfigMap. */
+/** Conformance tests for projected ConfigMap volumes. */
 @ExtendWith(OnCluster.class)
 class ProjectedConfigMapTest {
   private static final KeyedVolume VOLUME = KeyedVolume.PROJECTED_CONFIG_MAP;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Projected volumes with what a pod wants to know of itself. */
+/** Conformance tests for projected downward API volumes. */
 @ExtendWith(OnCluster.class)
 class ProjectedDownwardTest {
   private static final DownwardVolume VOLUME = DownwardVolume.PROJECTED;

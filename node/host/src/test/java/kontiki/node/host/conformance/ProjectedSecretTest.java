@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Projected volumes with the files of a Secret. */
+/** Conformance tests for projected Secret volumes. */
 @ExtendWith(OnCluster.class)
 class ProjectedSecretTest {
   private static final KeyedVolume VOLUME = KeyedVolume.PROJECTED_SECRET;

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * What a ResourceQuota counts, and when it stops. Its pods are for no scheduler: they only count.
+ * Conformance tests for ResourceQuotas. The pods are never scheduled, and only count against the
+ * quota.
  */
 @ExtendWith(OnCluster.class)
 class QuotasTest {
@@ -226,7 +227,7 @@ class QuotasTest {
             ResourceQuota.class, "metadata: {name: %s}\nspec: {%s}\n".formatted(name, spec));
   }
 
-  /** One object more, and one less. */
+  /** Asserts that the usage follows the creation and deletion of an object. */
   private static <T extends HasMetadata> void counts(
       Space space, Class<T> type, String resource, int before, String body) {
     awaitUsed(space, "quota", Map.of(resource, String.valueOf(before)));

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** ReplicaSets and ReplicationControllers: so many pods, and which are theirs. */
+/**
+ * Conformance tests for the replicas and pod ownership of ReplicaSets and ReplicationControllers.
+ */
 @ExtendWith(OnCluster.class)
 class ReplicasTest {
   @Test
@@ -214,7 +216,7 @@ class ReplicasTest {
         space.await(Pod.class, "orphan", "was adopted", pod -> Owners.isControlledBy(pod, owner));
   }
 
-  /** A pod that no longer matches has no owner, and another one comes for it. */
+  /** Asserts that a pod which no longer matches loses its owner and is replaced. */
   private static void releases(Space space, Pod pod) {
     assertThat(
             Workloads.patch(

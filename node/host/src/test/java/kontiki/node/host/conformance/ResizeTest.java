@@ -15,13 +15,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Containers that get more or less while they run. */
+/** Conformance tests for in-place pod resize. */
 @ExtendWith(OnCluster.class)
 class ResizeTest {
   private static final String PREFIX = "Pod InPlace Resize Container ";
   private static final String THREE = PREFIX + "guaranteed pods with multiple containers ";
 
-  /** What a container asks for and may use; CPU in thousandths, memory in MiB, 0 for nothing. */
+  /** A container's requests and limits: CPU in millicores, memory in MiB, 0 for unset. */
   private record Size(int cpu, int cpuLimit, int memory, int memoryLimit) {
     static Size guaranteed(int cpu, int memory) {
       return new Size(cpu, cpu, memory, memory);
@@ -157,7 +157,10 @@ class ResizeTest {
         "{\"spec\": {\"containers\": " + containers + "}}");
   }
 
-  /** Waits until the node says that all is done, and looks into the containers, which run on. */
+  /**
+   * Waits until the node reports the resize as complete, then checks the containers, which must not
+   * restart.
+   */
   private static void awaitSizes(Space space, Pod started, List<Size> sizes) {
     Pod pod =
         space.await(
@@ -183,7 +186,7 @@ class ResizeTest {
     }
   }
 
-  /** What the kernel holds a container to, in version 1 of cgroups or version 2. */
+  /** Returns the container's cgroup limits, for cgroup v1 or v2. */
   private static String cgroup(Space space, int container, String file, String unified) {
     String script = "cd /sys/fs/cgroup; cat %s 2>/dev/null || cat %s".formatted(file, unified);
     return space.kubectl("exec", "main", "-c", "c" + container, "--", "sh", "-c", script).strip();

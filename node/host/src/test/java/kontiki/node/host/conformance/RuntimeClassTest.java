@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Pods that name how they are to be run. */
+/** Conformance tests for RuntimeClasses. */
 @ExtendWith(OnCluster.class)
 class RuntimeClassTest {
   @Test
@@ -29,7 +29,7 @@ class RuntimeClassTest {
         .isEqualTo(Map.of("cpu", new Quantity("10m"), "memory", new Quantity("1Mi")));
   }
 
-  /** What a pod of a new class is charged with when it has a node. */
+  /** Returns the overhead of a scheduled pod that uses a new RuntimeClass. */
   private static Map<String, Quantity> overhead(Space space, String fields) {
     var made =
         space.create(

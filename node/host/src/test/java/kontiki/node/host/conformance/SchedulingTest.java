@@ -11,7 +11,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Where pods go, and which go nowhere. */
+/** Conformance tests for scheduling predicates. */
 @ExtendWith(OnCluster.class)
 class SchedulingTest {
   @Test

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Volumes with the files of a Secret. */
+/** Conformance tests for Secret volumes. */
 @ExtendWith(OnCluster.class)
 class SecretVolumeTest {
   private static final KeyedVolume VOLUME = KeyedVolume.SECRET;

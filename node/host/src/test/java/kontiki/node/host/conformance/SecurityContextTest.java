@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** As whom a container runs, and what it may do. */
+/** Conformance tests for security contexts. */
 @ExtendWith(OnCluster.class)
 class SecurityContextTest {
   @Test

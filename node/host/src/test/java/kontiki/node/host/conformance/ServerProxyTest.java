@@ -12,13 +12,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Pods and services that are asked through the API server. */
+/** Conformance tests for proxying to pods and Services through the API server. */
 @ExtendWith(OnCluster.class)
 class ServerProxyTest {
   private static final List<String> BACKENDS = List.of("pods/web:8080", "services/web");
   private static final List<String> WRITES = List.of("DELETE", "OPTIONS", "PATCH", "POST", "PUT");
 
-  /** The sample, and a server on port 8443 whose page tells about the connection. */
+  /** Runs the sample server, and a TLS server on port 8443 whose page describes the connection. */
   private static final String PLAIN_AND_TLS =
       "/app/kubia & cd /tmp && /usr/bin/openssl genrsa -out key 2048"
           + " && /usr/bin/openssl x509 -new -key key -subj /CN=web -out certificate"
@@ -65,7 +65,7 @@ class ServerProxyTest {
         "selector: {app: web}, ports: [{name: plain, port: 80, targetPort: 8080},"
             + " {name: tls, port: 443, targetPort: 8443}]");
     var _ = space.awaitReady("web");
-    // By the name alone a pod finds itself.
+    // The pod can resolve itself by its short name.
     Traffic.awaitPods(space, "web", "http://web." + space.name() + "/", "web");
     var unused = space.shell("web", "until netstat -ltn | grep 8443; do sleep 1; done");
     for (String backend :

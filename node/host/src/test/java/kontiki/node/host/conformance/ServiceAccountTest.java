@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What a pod holds to speak to the API server as its service account. */
+/** Conformance tests for service account tokens in pods. */
 @ExtendWith(OnCluster.class)
 class ServiceAccountTest {
   private static final String MOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -117,7 +117,7 @@ class ServiceAccountTest {
     assertThat(signed.verify(verifier)).isTrue();
   }
 
-  /** Whether a new pod has the account's token. */
+  /** Returns whether a new pod mounts the service account's token. */
   private static boolean mounts(Space space, String account, String wanted) {
     String name = account + "-" + wanted;
     space.pod(

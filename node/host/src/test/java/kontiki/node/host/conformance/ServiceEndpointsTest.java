@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Which pods a service has, in its objects and for who asks it. */
+/** Conformance tests for a Service's endpoints, both in the API and as clients see them. */
 @ExtendWith(OnCluster.class)
 class ServiceEndpointsTest {
   @Test
@@ -135,7 +135,7 @@ class ServiceEndpointsTest {
                 .formatted(pod, port, Traffic.address(space, pod)));
   }
 
-  /** Two pods that call different ports by one name, and three services. */
+  /** Starts three Services and two pods that use the same name for different ports. */
   private static Map<Integer, Set<String>> startNamedPorts(Space space) {
     idle(space, "a", "{name: web, containerPort: 100}");
     idle(space, "b", "{name: web, containerPort: 200}");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** How soon a new service has its pods. */
+/** Conformance test for how quickly a new Service gets its endpoints. */
 @ExtendWith(OnCluster.class)
 class ServiceLatencyTest {
   private static final int SERVICES = 100;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Services of each type, and those that change theirs. */
+/** Conformance tests for Service types and changes between them. */
 @ExtendWith(OnCluster.class)
 class ServiceTypesTest {
   private static final String PORTS =

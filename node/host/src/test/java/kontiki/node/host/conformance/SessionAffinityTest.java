@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Whether a client stays with the pod that answered it first. */
+/** Conformance tests for Service session affinity. */
 @ExtendWith(OnCluster.class)
 class SessionAffinityTest {
   @Test
@@ -47,7 +47,7 @@ class SessionAffinityTest {
     assertThat(Workloads.patch(space, Service.class, "web", patch)).isNotNull();
   }
 
-  /** Three pods behind a service, all of which have answered a client. */
+  /** Starts three pods behind a Service, and waits until each has responded to a client. */
   private static String start(Space space, String type, String affinity) {
     Traffic.client(space);
     for (String name : new String[] {"web-a", "web-b", "web-c"}) {

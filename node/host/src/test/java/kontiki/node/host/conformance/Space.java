@@ -37,12 +37,15 @@ import kontiki.orchestrator.client.Watch;
 import kontiki.orchestrator.client.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
-/** A namespace of its own on a running cluster, for one test; its objects go with it. */
+/**
+ * A namespace on a running cluster that belongs to one test, and is deleted with its objects
+ * afterwards.
+ */
 final class Space implements AutoCloseable {
-  /** Has a shell and what one finds in busybox, and a web server on port 8080. */
+  /** An image with busybox and a web server on port 8080. */
   static final String IMAGE = "kontiki/kubia";
 
-  /** The longest wait for something to happen: a loaded machine takes its time. */
+  /** The timeout for every wait. It is long because a loaded host is slow. */
   private static final int PATIENCE_SECONDS = 150;
 
   private static final AtomicInteger COUNT = new AtomicInteger();
@@ -68,12 +71,12 @@ final class Space implements AutoCloseable {
     return admin;
   }
 
-  /** How the administrator reaches the API server. */
+  /** Returns the administrator's connection settings for the API server. */
   Connection connection() throws IOException {
     return KubeConfig.load(kubeconfig).connection();
   }
 
-  /** What the API server answers to whoever has a token. */
+  /** Returns the API server's response to a GET request with a bearer token. */
   byte[] getAs(String token, String path) throws IOException {
     String authority = connection().authority().pem();
     KubeConfig holder =
@@ -95,12 +98,12 @@ final class Space implements AutoCloseable {
     }
   }
 
-  /** The objects of a kind in this namespace, or of a kind that has none. */
+  /** Returns the client for a kind in this namespace, or for a cluster-scoped kind. */
   <T extends HasMetadata> Resource<T> of(Class<T> type) {
     return admin.resource(type).inNamespace(name);
   }
 
-  /** Creates what the YAML says; its kind and version may be left out. */
+  /** Creates an object from YAML, in which kind and apiVersion are optional. */
   <T extends HasMetadata> T create(Class<T> type, String yaml) {
     Resource<T> all = of(type);
     String head =
@@ -124,7 +127,7 @@ final class Space implements AutoCloseable {
     }
   }
 
-  /** Creates a pod of this spec that ends soon after it is asked to. */
+  /** Creates a pod with this spec and a short termination grace period. */
   void pod(String pod, String spec) {
     var unused =
         create(
@@ -133,29 +136,29 @@ final class Space implements AutoCloseable {
                 .formatted(pod, spec.indent(2)));
   }
 
-  /** The same for a pod that ends by itself, and after two minutes at the latest. */
+  /** Creates a pod that runs to completion, with a deadline of two minutes. */
   void once(String pod, String spec) {
     pod(pod, "restartPolicy: Never\nactiveDeadlineSeconds: 120\n" + spec);
   }
 
-  /** Runs a pod of this spec to its good end; what its only container has written. */
+  /** Runs a pod with this spec until it succeeds, and returns the log of its only container. */
   String run(String spec) {
     once("main", spec);
     return output("main");
   }
 
-  /** Merges a change, in JSON, into an object. */
+  /** Applies a JSON merge patch to an object. */
   void merge(Class<? extends HasMetadata> type, String object, String json) {
     merge(type, object, json, null);
   }
 
-  /** Merges a change into a part of an object, such as its status. */
+  /** Applies a JSON merge patch to a subresource, such as status. */
   void merge(Class<? extends HasMetadata> type, String object, String json, @Nullable String part) {
     var unused =
         of(type).patch(object, PatchType.MERGE, json.getBytes(StandardCharsets.UTF_8), part);
   }
 
-  /** Waits until an object is as wanted; fails with what it was last. */
+  /** Waits until an object satisfies a condition. Fails with the object's last state. */
   <T extends HasMetadata> T await(Class<T> type, String object, String what, Predicate<T> wanted) {
     ListOptions one = ListOptions.fields("metadata.name=" + object);
     ResourceList<T> now = of(type).list(one);
@@ -178,7 +181,7 @@ final class Space implements AutoCloseable {
         "%s never %s: %s".formatted(object, what, last.map(Json::text).orElse("there is none")));
   }
 
-  /** Whether a container of the pod is held back for this reason. */
+  /** Returns whether a container of the pod is waiting with this reason. */
   static boolean waitsFor(Pod pod, String reason) {
     return pod.getStatus().getContainerStatuses().stream()
         .map(status -> status.getState().getWaiting())
@@ -213,7 +216,10 @@ final class Space implements AutoCloseable {
     return await(Pod.class, pod, "got ready", Pods::isReady);
   }
 
-  /** Waits until so many lines of a pod's log have a text in them; fails when the log ends. */
+  /**
+   * Waits until this many lines of a pod's log contain a text. Fails if the log stream closes
+   * first.
+   */
   void awaitLines(String pod, String text, int count) {
     var _ = await(Pod.class, pod, "began", one -> !Pods.phase(one).equals("Pending"));
     StringBuilder seen = new StringBuilder();
@@ -236,12 +242,12 @@ final class Space implements AutoCloseable {
         "%s wrote %s %d times and not %d: %s".formatted(pod, text, found, count, seen));
   }
 
-  /** What a script prints in the first container of a pod. */
+  /** Runs a script in the first container of a pod and returns its output. */
   String shell(String pod, String script) {
     return kubectl("exec", "--quiet", pod, "--", "sh", "-c", script);
   }
 
-  /** Waits until a pod has ended well, and returns what its only container has written. */
+  /** Waits until a pod has succeeded, and returns the log of its only container. */
   String output(String pod) {
     Pod ended = await(Pod.class, pod, "ended", Pods::isFinished);
     String log = kubectl("logs", pod);
@@ -251,7 +257,7 @@ final class Space implements AutoCloseable {
     return log;
   }
 
-  /** How much of a resource the node of a pod has for pods, in CPUs or bytes. */
+  /** Returns the allocatable amount of a resource on a pod's node, in CPUs or bytes. */
   String allocatable(String pod, String resource) {
     Node node = admin.resource(Node.class).get(Pods.nodeName(of(Pod.class).get(pod)));
     return node.getStatus()
@@ -262,7 +268,7 @@ final class Space implements AutoCloseable {
         .toPlainString();
   }
 
-  /** What kubectl prints in this namespace; it must succeed. */
+  /** Runs kubectl in this namespace and returns its output. The command must succeed. */
   String kubectl(String... arguments) {
     List<String> command = new ArrayList<>();
     command.addAll(List.of("kubectl", "--kubeconfig", kubeconfig.toString(), "--namespace", name));
@@ -284,7 +290,7 @@ final class Space implements AutoCloseable {
     }
   }
 
-  /** Asks for the end of the namespace, and does not wait for it. */
+  /** Deletes the namespace without waiting for it to disappear. */
   @Override
   public void close() {
     var unused = admin.resource(Namespace.class).deleteIfPresent(name, DeleteOptions.DEFAULT);

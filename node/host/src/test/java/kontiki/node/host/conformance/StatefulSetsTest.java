@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The order in which a StatefulSet's pods come, change and go. */
+/** Conformance tests for the order in which a StatefulSet creates, updates and deletes pods. */
 @ExtendWith(OnCluster.class)
 class StatefulSetsTest {
   private static final String REVISION = "controller-revision-hash";
@@ -224,7 +224,7 @@ class StatefulSetsTest {
                 + Workloads.spec("web", Space.IMAGE, "serviceName: web, " + more));
   }
 
-  /** Pods that are ready as long as they have a certain file. */
+  /** Creates a StatefulSet whose pods are ready while a certain file exists. */
   private static void createWithHealth(Space space, String more) {
     var unused =
         space.create(
@@ -255,7 +255,9 @@ class StatefulSetsTest {
     patch(space, "{\"spec\":{\"replicas\":%d}}".formatted(replicas));
   }
 
-  /** Scales a set that has an ill pod, and sees that its controller leaves it at that. */
+  /**
+   * Scales a StatefulSet that has an unready pod, and checks that the controller makes no progress.
+   */
   private static void scaleAndSettle(Space space, int wanted, int left) {
     scale(space, wanted);
     StatefulSet settled =
@@ -285,7 +287,7 @@ class StatefulSetsTest {
             .formatted(partition));
   }
 
-  /** Changes the image, and sees that no pod is replaced before those after it. */
+  /** Changes the image, and checks that pods are replaced in reverse ordinal order. */
   private static void updates(Space space, String image) {
     setImage(space, image);
     await(

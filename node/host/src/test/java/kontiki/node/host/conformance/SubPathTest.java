@@ -6,7 +6,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Single files of volumes whose content is replaced as a whole. */
+/** Conformance tests for subpaths of atomic writer volumes. */
 @ExtendWith(OnCluster.class)
 class SubPathTest {
 

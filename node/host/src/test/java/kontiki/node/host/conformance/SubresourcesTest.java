@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
-/** The subresources scale and status of workloads, while their controllers write them too. */
+/**
+ * Conformance tests for the scale and status subresources of workloads, while controllers also
+ * write them.
+ */
 @ExtendWith(OnCluster.class)
 class SubresourcesTest {
   private static final String RC =
@@ -138,7 +141,7 @@ class SubresourcesTest {
     Workloads.awaitReady(space, "web", 4);
   }
 
-  /** What others write into the status is there, and changes no other part of the object. */
+  /** Asserts that a client's status update is stored and changes no other part of the object. */
   private static <T extends HasMetadata> void takesConditions(Space space, Class<T> type) {
     String condition =
         """

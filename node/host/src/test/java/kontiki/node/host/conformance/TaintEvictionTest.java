@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Pods on a node that gets a taint; no other test has pods there meanwhile. */
+/**
+ * Conformance tests for taint-based eviction. No other test may have pods on the node meanwhile.
+ */
 @Isolated
 @Tag("long")
 @ExtendWith(OnCluster.class)
@@ -46,7 +48,7 @@ class TaintEvictionTest {
     assertThat(Pods.isActive(space.of(Pod.class).get("main"))).isTrue();
   }
 
-  /** Starts a pod that bears the taint for some seconds; its node. */
+  /** Starts a pod that tolerates the taint for some seconds, and returns its node. */
   private static String start(Space space, String name, String node, int seconds) {
     space.pod(
         name,

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What is known of containers that have ended, and what becomes of their pods. */
+/** Conformance tests for the status and termination messages of containers that have exited. */
 @ExtendWith(OnCluster.class)
 class TerminationTest {
   private static final String MESSAGES =
@@ -59,7 +59,7 @@ class TerminationTest {
       "Container Runtime blackbox test when starting a container that exits should run with the"
           + " expected status")
   void thePolicySaysWhetherItStartsAgain(Space space) {
-    // Fails at first, then succeeds, then stays.
+    // The container first fails, then succeeds, then keeps running.
     String script =
         "echo >> /runs/count; case $(wc -l < /runs/count) in 1) exit 1 ;; 2) exit 0 ;; esac; exec"
             + " sleep 600";

@@ -10,14 +10,14 @@ import java.util.TreeMap;
 import kontiki.orchestrator.client.ListOptions;
 
 /**
- * Pods that answer and pods that ask. Everything is asked from inside of the cluster, and asked
- * again until it is as wanted: rules and names follow the objects a moment later.
+ * Server and client pods for network tests. Requests come from inside the cluster and are retried
+ * until the result is as expected, because proxy rules and DNS lag slightly behind the objects.
  */
 final class Traffic {
-  /** The pod that asks, where a test needs no other. */
+  /** The name of the default client pod. */
   static final String CLIENT = "client";
 
-  /** Where {@link #tools} answers over UDP. */
+  /** The UDP port of a {@link #tools} pod. */
   static final int UDP_PORT = 8081;
 
   private static final String HTTP =
@@ -51,37 +51,37 @@ final class Traffic {
 
   private Traffic() {}
 
-  /** A web server on port 8080 that answers with its name. */
+  /** Creates a web server on port 8080 that responds with its name. */
   static void web(Space space, String name, String app, String moreSpec) {
     create(space, name, app, moreSpec, "");
   }
 
-  /** A pod that only asks. */
+  /** Creates a client pod. */
   static void client(Space space) {
     create(space, CLIENT, CLIENT, "", ", command: [sleep, '900']");
     var unused = space.awaitReady(CLIENT);
   }
 
   /**
-   * A pod with the programs of its node, for what the sample image cannot do. It answers with its
-   * name at {@link #UDP_PORT} and, as the sample, over HTTP.
+   * Creates a pod with its node's programs, for tasks that the sample image cannot do. It responds
+   * with its name at {@link #UDP_PORT} and, like the sample, over HTTP.
    */
   static void tools(Space space, String name, String app, String moreSpec) {
     toolsWithPort(space, name, app, moreSpec, "");
   }
 
-  /** The same, with a port that its node has for it. */
+  /** Creates a tools pod with a host port. */
   static void toolsWithPort(Space space, String name, String app, String moreSpec, String port) {
     String run = "sh, -c, '/app/kubia & exec /usr/bin/perl -e \"$0\"', '" + UDP_SERVER + "'";
     createTools(space, name, app, moreSpec, run, ", ports: [" + port + "]");
   }
 
-  /** The same with a script of its own. */
+  /** Creates a tools pod that runs a custom script. */
   static void toolsThatRun(Space space, String name, String script) {
     createTools(space, name, name, "", "sh, -c, '" + script + "'", "");
   }
 
-  /** A pod on a node's own network that only asks. */
+  /** Creates a client tools pod in a node's host network. */
   static void toolsOfNode(Space space, String name, String node) {
     createTools(space, name, "asks", "hostNetwork: true, " + at(node), "sleep, '900'", "");
   }
@@ -120,17 +120,17 @@ final class Traffic {
         space.create(Service.class, "metadata: {name: %s}\nspec: {%s}\n".formatted(name, spec));
   }
 
-  /** Waits until exactly these pods answer at an URL. */
+  /** Waits until exactly these pods respond at a URL. */
   static void awaitPods(Space space, String client, String url, String... pods) {
     var unused = until(space, client, url, "[ \"$*\" = \"%s\" ]".formatted(String.join(" ", pods)));
   }
 
-  /** Waits until one and the same pod answers twenty times. */
+  /** Waits until the same pod responds twenty times. */
   static void awaitOne(Space space, String client, String url) {
     var unused = until(space, client, url, "[ $# = 1 ] && [ $1 != nobody ]");
   }
 
-  /** Waits until different pods answer one client. */
+  /** Waits until different pods respond to one client. */
   static void awaitSeveral(Space space, String client, String url) {
     var unused = until(space, client, url, "[ $# -gt 1 ] && [ $1 != nobody ]");
   }
@@ -139,12 +139,12 @@ final class Traffic {
     return space.shell(client, HTTP.formatted(url, wanted));
   }
 
-  /** Which {@link #tools} answer a pod of the same kind at an address over UDP. */
+  /** Sends UDP requests from a tools pod, and returns which {@link #tools} pods respond. */
   static String askOverUdp(Space space, String client, String host, int port) {
     return perl(space, client, UDP_CLIENT, host, Integer.toString(port));
   }
 
-  /** What a program prints in a pod of {@link #tools}. */
+  /** Runs a Perl program in a {@link #tools} pod and returns its output. */
   static String perl(Space space, String pod, String program, String... arguments) {
     String[] command = new String[7 + arguments.length];
     List<String> words = List.of("exec", "--quiet", pod, "--", "/usr/bin/perl", "-e", program);
@@ -153,7 +153,7 @@ final class Traffic {
     return space.kubectl(command);
   }
 
-  /** The nodes that take pods, with their addresses within the cluster. */
+  /** Returns the schedulable nodes with their internal addresses. */
   static Map<String, String> nodes(Space space) {
     Map<String, String> nodes = new TreeMap<>();
     for (Node node : space.of(Node.class).list(ListOptions.ALL).items()) {
@@ -168,7 +168,7 @@ final class Traffic {
     return nodes;
   }
 
-  /** The part of a pod's spec that lets it run on one node only. */
+  /** Returns the part of a pod spec that pins it to one node. */
   static String at(String node) {
     return "nodeSelector: {kubernetes.io/hostname: '%s'}, tolerations: [{operator: Exists}]"
         .formatted(node);

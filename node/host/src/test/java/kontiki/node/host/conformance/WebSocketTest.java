@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Commands and logs as a browser asks for them. */
+/** Conformance tests for exec and logs over WebSockets. */
 @ExtendWith(OnCluster.class)
 class WebSocketTest {
   private static final String POD =
@@ -33,7 +33,7 @@ class WebSocketTest {
     space.pod("main", POD);
     var unused = space.awaitReady("main");
     String query = "exec?stdout=1&stderr=1&container=main&command=echo&command=remote%20test";
-    // Each message begins with the number of its stream; 1 is standard output.
+    // Each message starts with its stream number, where 1 is standard output.
     assertThat(receive(space, query, "channel.k8s.io").replaceAll("[\0\2\3]", ""))
         .startsWith("\1")
         .contains("remote test\n");
@@ -48,7 +48,7 @@ class WebSocketTest {
         .isEqualTo("container is alive\n");
   }
 
-  /** All that comes until the server ends the connection. */
+  /** Returns all data received until the server closes the connection. */
   private static String receive(Space space, String part, String protocol) throws Exception {
     ByteArrayOutputStream received = new ByteArrayOutputStream();
     CompletableFuture<Integer> closed = new CompletableFuture<>();

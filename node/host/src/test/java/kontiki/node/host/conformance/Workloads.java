@@ -18,7 +18,7 @@ import kontiki.orchestrator.client.ResourceList;
 import kontiki.orchestrator.client.Watch;
 import kontiki.orchestrator.client.WatchEvent;
 
-/** What tests of workloads ask of a {@link Space} beyond one object. */
+/** Templates and multi-object waits that workload tests use on top of {@link Space}. */
 final class Workloads {
   /** An image that does nothing, for pods that only have to run. */
   static final String IDLE = "kontiki/pause:1";
@@ -27,27 +27,27 @@ final class Workloads {
 
   private Workloads() {}
 
-  /** A spec with a template whose pods bear the label {@code app}. */
+  /** Returns a workload spec whose pods have the label {@code app}. */
   static String spec(String app, String image, String more) {
     return "spec: {%sselector: {matchLabels: {app: %s}}, template: %s}\n"
         .formatted(more.isEmpty() ? "" : more + ", ", app, template(app, image));
   }
 
-  /** A template of pods that bear the label {@code app} and end soon. */
+  /** Returns a pod template with the label {@code app} and a short termination grace period. */
   static String template(String app, String image) {
     return ("{metadata: {labels: {app: %s}}, spec: {terminationGracePeriodSeconds: 1,"
             + " containers: [{name: main, image: '%s', imagePullPolicy: IfNotPresent}]}}")
         .formatted(app, image);
   }
 
-  /** The same, where a pod is ready only when its web server answers. */
+  /** Returns a pod template with a readiness probe on the web server. */
   static String answering(String template) {
     return template.replace(
         "imagePullPolicy:",
         "readinessProbe: {httpGet: {port: 8080}, periodSeconds: 1}, imagePullPolicy:");
   }
 
-  /** A pod with a label that does nothing until it is deleted. */
+  /** Creates a labeled pod that does nothing until it is deleted. */
   static Pod idlePod(Space space, String name, String app, String moreSpec) {
     return space.create(
         Pod.class,
@@ -58,7 +58,7 @@ final class Workloads {
             .formatted(name, app, moreSpec.isEmpty() ? "" : moreSpec + ", ", IDLE));
   }
 
-  /** Patches an object, or a subresource of it, with JSON by merging. */
+  /** Applies a JSON merge patch to an object or one of its subresources. */
   static <T extends HasMetadata> T patch(
       Space space, Class<T> type, String name, String json, String... subresource) {
     byte[] patch = json.getBytes(StandardCharsets.UTF_8);
@@ -76,8 +76,8 @@ final class Workloads {
   }
 
   /**
-   * Waits until the objects with some labels are together as wanted, and gives them by name. The
-   * predicate sees every state from now on, one change after the other.
+   * Waits until the objects with some labels together satisfy a condition, and returns them by
+   * name. The predicate sees every state from now on, one change at a time.
    */
   static <T extends HasMetadata> List<T> awaitAll(
       Space space, Class<T> type, String labels, String what, Predicate<List<T>> wanted) {
@@ -110,7 +110,7 @@ final class Workloads {
   }
 
   /**
-   * Waits until there are so many pods of a label {@code app}, all ready and none on its way out.
+   * Waits until this many pods have the given {@code app} label, all ready and none terminating.
    */
   static List<Pod> awaitReady(Space space, String app, int count) {
     return awaitAll(
@@ -127,7 +127,7 @@ final class Workloads {
     assertThat(awaitAll(space, type, labels, "were gone", List::isEmpty)).isEmpty();
   }
 
-  /** The container of an {@link #template}, as JSON to patch it with. */
+  /** Returns a JSON patch for the container of a {@link #template}. */
   static String containers(String image, String policy) {
     return "\"containers\":[{\"name\":\"main\",\"image\":\"%s\",\"imagePullPolicy\":\"%s\"}]"
         .formatted(image, policy);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Many volumes, or volumes of many sources, in one pod. */
+/** Conformance tests for pods with many volumes, or a volume with many sources. */
 @ExtendWith(OnCluster.class)
 class WrapperVolumeTest {
   private static final int VOLUMES = 50;

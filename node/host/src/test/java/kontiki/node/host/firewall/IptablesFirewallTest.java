@@ -8,7 +8,7 @@ import kontiki.node.host.firewall.IptablesFirewall.Chain;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.junit.jupiter.api.Test;
 
-/** Where the jump goes. The end-to-end test sends packets through such rules. */
+/** Tests the position of the jump rule. The end-to-end test sends packets through these rules. */
 class IptablesFirewallTest {
   private static String change(Chain chain, String... lines) {
     return IptablesFirewall.change(chain, List.of(lines), List.of("-i cni0 -j ACCEPT"), true);
@@ -75,7 +75,7 @@ class IptablesFirewallTest {
     assertThat(guarded)
         .allMatch(rule ->
             rule.matches("-i cni0 .*|-s 10.244.0.0/16 -d 10.244.*|.*RELATED,ESTABLISHED -j.*"));
-    // The supervisor tells the variants apart by their number of rules.
+    // The supervisor distinguishes the variants by their number of rules.
     assertThat(IptablesFirewall.rules(machine, IpFamily.IPV4, Chain.FORWARD, false))
         .contains("-d 10.244.0.0/16 -j ACCEPT")
         .hasSize(guarded.size() + 1);

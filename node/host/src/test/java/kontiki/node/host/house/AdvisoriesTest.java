@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The tables of docs/advisories.md name tests that exist, and its counts are those of the rows. */
+/**
+ * Checks that the tests named in docs/advisories.md exist, and that its totals match its tables.
+ */
 class AdvisoriesTest {
   private static final Path PAGE = House.ROOT.resolve("docs/advisories.md");
   private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|Contract))(?:\\.(\\w+))?`");
@@ -55,7 +57,7 @@ class AdvisoriesTest {
                 .formatted(all.size(), apply, failed));
   }
 
-  /** The identifiers of the rows with such a result. */
+  /** Returns the advisory IDs of the rows with this result. */
   private static List<String> advisories(Predicate<String> result) throws IOException {
     return Files.readAllLines(PAGE).stream()
         .map(line -> line.split("\\|", -1))

@@ -9,7 +9,9 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Reads the class files and fails on an import against the arrows of the design. */
+/**
+ * Reads the class files and fails on any dependency between modules that the design does not allow.
+ */
 class ArrowsTest {
   static List<House.Module> modules() {
     return House.MODULES;

@@ -7,13 +7,13 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What the build made of each module, read once for all tests. */
+/** The compiled classes of each module, read once for all tests. */
 public final class ClassFiles {
   private static final Map<House.Module, JavaClasses> READ = new ConcurrentHashMap<>();
 
   private ClassFiles() {}
 
-  /** The classes of the module in a folder, such as {@code node/proxy}. */
+  /** Returns the classes of the module in a directory such as {@code node/proxy}. */
   public static JavaClasses of(String folder) {
     return of(
         House.MODULES.stream()

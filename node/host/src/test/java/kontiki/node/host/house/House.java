@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The modules of the house and what each may import: the table of the design, as data. An arrow
- * that is not here is an error; to add one, write a record in docs/decisions first.
+ * The project's modules and the packages that each may import. Any other dependency is an error. To
+ * add one, first write a record in docs/decisions.
  */
 final class House {
-  /** The folder above every module. */
+  /** The repository root. */
   static final Path ROOT = Path.of(System.getProperty("kontiki.root"));
 
   private static final Set<String> PKI = Set.of("kontiki.pki.ca", "kontiki.pki.transport");
@@ -25,11 +25,11 @@ final class House {
   /**
    * One module.
    *
-   * @param folder below the root, for example {@code pki/ca}
-   * @param mayImport packages of other modules that its classes may name
+   * @param folder the directory below the root, for example {@code pki/ca}
+   * @param mayImport the packages of other modules that its classes may use
    */
   record Module(String folder, Set<String> mayImport) {
-    /** The package that the folder's name stands for: {@code pki/ca} is {@code kontiki.pki.ca}. */
+    /** Returns the package that matches the directory: {@code pki/ca} is {@code kontiki.pki.ca}. */
     String rootPackage() {
       return folder.equals("tests/chaos") ? "kontiki.chaos" : "kontiki." + folder.replace('/', '.');
     }
@@ -91,12 +91,12 @@ final class House {
     return Stream.concat(some.stream(), Stream.of(more)).collect(Collectors.toSet());
   }
 
-  /** Whether {@code packageName} is {@code root} or lies below it. */
+  /** Returns whether {@code packageName} is {@code root} or one of its subpackages. */
   static boolean isIn(String packageName, String root) {
     return packageName.equals(root) || packageName.startsWith(root + ".");
   }
 
-  /** Every Java source below {@code folder}, sorted; none where the folder is absent. */
+  /** Returns all Java sources below a directory, sorted, or none if the directory is absent. */
   static List<Path> javaFiles(Path folder) {
     if (!Files.isDirectory(folder)) {
       return List.of();

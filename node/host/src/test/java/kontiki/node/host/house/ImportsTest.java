@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Code names classes by their imports; only of two with one name must one be written in full. */
+/** Checks that code imports classes, and uses a qualified name only when two simple names clash. */
 class ImportsTest {
   private static final Pattern NO_CODE =
       Pattern.compile(

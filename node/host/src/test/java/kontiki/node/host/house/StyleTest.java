@@ -14,31 +14,31 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The rules of style that a machine can check, at error level. */
+/** Enforces the style rules that can be checked automatically. */
 class StyleTest {
   /** Packages and classes that may open a TCP listener, and why. */
   private static final Set<String> LISTENERS =
       Set.of(
-          // The one server: every listener of the product is made here, so none can be plaintext.
+          // The shared server. All product listeners are created here, so none can be plaintext.
           "kontiki.pki.transport",
-          // Resolvers in pods know DNS without TLS only: docs/decisions/0012-cluster-dns.md.
+          // Resolvers in pods support only plaintext DNS: docs/decisions/0012-cluster-dns.md.
           "kontiki.node.proxy.dns.TcpServer",
-          // Connections that the kernel leads there, on loopback:
+          // Accepts connections that the kernel redirects to loopback:
           // docs/decisions/0020-userspace-proxy.md.
           "kontiki.node.proxy.relay.TcpRelay",
-          // Strangers come in there, with and without TLS: docs/decisions/0018-gateway.md.
+          // Accepts external traffic, with and without TLS: docs/decisions/0018-gateway.md.
           "kontiki.node.gateway.wire.GatewayServer",
           // The local ports of 'ctl port-forward' carry the user's own protocol, on loopback by
           // default.
           "kontiki.orchestrator.cli.PortForwarder",
-          // A unix socket, where a container engine is pretended while AOT caches are recorded.
+          // The Unix socket of the fake container runtime used while recording AOT caches.
           "kontiki.node.host.record.PretendedEngine",
           // A byte-level proxy between members, on loopback, that cuts and delays their traffic.
           "kontiki.chaos.fault",
-          // The ends of that proxy on loopback and in the containers' network.
+          // The endpoints of that proxy, on loopback and in the containers' network.
           "kontiki.chaos.container");
 
-  /** Suppressions that were read and found right; nothing else may be suppressed. */
+  /** The reviewed suppressions. Nothing else may be suppressed. */
   private static final Set<String> REVIEWED_SUPPRESSIONS = Set.of();
 
   private static final Pattern SLEEP =
@@ -117,7 +117,10 @@ class StyleTest {
         .isEmpty();
   }
 
-  /** No port is open, and no peer believed, by accident: an operator of the store asks for it. */
+  /**
+   * Plaintext ports and unverified peers must be explicit choices, made by the datastore's
+   * operator.
+   */
   @Test
   void onlyTheStoreDoesWithoutTlsOrProofs() {
     Set<String> without = Set.of("listenPlain", "believing");
@@ -128,9 +131,10 @@ class StyleTest {
                         && House.isIn(target.getOwner().getName(), "kontiki.pki.transport"),
                 one ->
                     !one.startsWith("kontiki.kvstore.server.ClientListeners")
-                        // Load balancers outside ask there as Kubernetes says, without TLS.
+                        // External load balancers call health check node ports without TLS, as
+                        // Kubernetes specifies.
                         && !one.startsWith("kontiki.node.proxy.HealthCheckPorts")
-                        // Asked for by --insecure-skip-tls-verify.
+                        // Enabled by --insecure-skip-tls-verify.
                         && !one.equals("kontiki.kvstore.cli.Connection")
                         && !one.startsWith("kontiki.kvstore.server.MemberCertificates")))
         .isEmpty();
@@ -160,7 +164,7 @@ class StyleTest {
         .isEmpty();
   }
 
-  /** What classes of all modules do that they must not. */
+  /** Returns the forbidden accesses in the classes of all modules. */
   private static List<String> accesses(
       Predicate<AccessTarget> forbidden, Predicate<String> isForbiddenTo) {
     return House.MODULES.stream()

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Drop-ins that need a real containerd are in .ci/e2e-images. */
+/**
+ * Tests containerd's generated configuration. Drop-ins that need a real containerd are tested in
+ * .ci/e2e-images.
+ */
 class ContainerdConfigurationTest {
   @TempDir Path root;
 

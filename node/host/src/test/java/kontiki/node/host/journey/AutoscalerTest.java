@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * An autoscaler in a whole control plane: the controllers may read and write the scale, read the
- * metrics and write the status. There is no kubelet, so that no metric has a value.
+ * Tests an HPA on a full control plane: the controllers may read and write the scale, read the
+ * metrics and write the status. There is no kubelet, so no metric has a value.
  */
 @ExtendWith(SharedHouse.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)

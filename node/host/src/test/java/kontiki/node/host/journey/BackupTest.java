@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a cluster was is there again, on a machine that has nothing but the file. */
+/** Tests restoring a cluster on a host that has only the backup file. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class BackupTest {
   private static final Map<String, String> DATA = Map.of("a", "aHVudGVyMg==");
@@ -112,7 +112,7 @@ class BackupTest {
     pki(pki, "issue", "apiserver", "alice", "--out=" + folder);
     pki(pki, "issue", "apiserver", "eve", "--out=" + folder);
     pki(pki, "revoke", "apiserver/eve");
-    // What is signed elsewhere must be good for the next machine, too.
+    // Externally signed certificates must be valid for the new host too.
     ClusterPlan.Member both = new ClusterPlan.Member("m1", List.of("127.0.8.1", "127.0.8.2"));
     PkiDirectory.create(
         pki.root(),
@@ -168,7 +168,7 @@ class BackupTest {
     pki(again, "verify");
     try (RoleProcess member = PlanesTest.start(after, again)) {
       PlanesTest.awaitServing(member, "127.0.8.2");
-      // Who was let in before is let in now.
+      // Clients that were accepted before the backup are still accepted.
       try (KvClient store = StoreMembers.client(client(after), pki)) {
         assertThat(new StoredSecrets(store).count()).containsOnlyKeys("key1");
       }

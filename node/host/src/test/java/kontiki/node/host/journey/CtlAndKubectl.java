@@ -21,7 +21,7 @@ final class CtlAndKubectl {
     ctl("create ns " + namespace).ok();
   }
 
-  /** Words are separated by spaces; a tilde stands for a space within a word. */
+  /** Splits a command line at spaces. A tilde stands for a space within an argument. */
   private static List<String> words(String line) {
     return Stream.of(line.split(" ")).map(word -> word.replace('~', ' ')).toList();
   }
@@ -45,20 +45,20 @@ final class CtlAndKubectl {
     kubectl.feed(manifest, "apply", "--validate=false", "-f", "-").ok();
   }
 
-  /** Both succeed and print the same text, which is returned. */
+  /** Asserts that both succeed and print the same text, and returns it. */
   String same(String line) throws Exception {
     String expected = kubectl(line).ok().output();
     assertThat(ctl(line).ok().output()).as(line).isEqualTo(expected);
     return expected;
   }
 
-  /** Both fail, and both messages contain the text. */
+  /** Asserts that both fail with a message that contains the text. */
   void bothFail(String line, String message) throws Exception {
     kubectl(line).fails().says(message);
     ctl(line).fails().says(message);
   }
 
-  /** Both build the same object in a client dry run. */
+  /** Asserts that both build the same object in a client dry run. */
   void sameObject(String line) throws Exception {
     String dryRun = line.replaceFirst("( -- |$)", " --dry-run=client -o json$1");
     // Before 1.34, kubectl prints an empty creation time.

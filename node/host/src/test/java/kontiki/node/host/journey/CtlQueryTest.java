@@ -33,7 +33,7 @@ class CtlQueryTest {
       spec: {ports: [{port: 90}], publishNotReadyAddresses: true}
       """;
 
-  /** No scheduler takes its pods. */
+  /** A workload whose pods are never scheduled. */
   private static final String WORKLOAD =
       """
       apiVersion: apps/v1

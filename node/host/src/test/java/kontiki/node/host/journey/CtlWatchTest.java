@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kontiki ctl get -w} in a process of its own, as people run it. */
+/** Tests {@code kontiki ctl get -w} in a separate process, as users run it. */
 @ExtendWith(SharedHouse.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CtlWatchTest {
@@ -49,7 +49,7 @@ class CtlWatchTest {
       names.line(line -> line.equals("secret/two"));
       secrets.delete("two", DeleteOptions.DEFAULT);
 
-      // The headings once, then each change once: the last one is the deletion.
+      // Expects the header once, then each change once. The last change is the deletion.
       assertThat(table.awaitLines(5).stream().map(line -> line.replaceAll(" +", " ")).toList())
           .satisfiesExactly(
               line -> assertThat(line).isEqualTo("NAME TYPE DATA AGE"),

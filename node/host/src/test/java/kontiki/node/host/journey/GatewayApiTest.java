@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The gateway as a process with its own rights, and the Gateway API at a real API server. */
+/**
+ * Tests the Gateway API against a real API server, with the gateway as a process that has its own
+ * RBAC permissions.
+ */
 @Tag("long")
 @ExtendWith(SharedHouse.class)
 class GatewayApiTest {

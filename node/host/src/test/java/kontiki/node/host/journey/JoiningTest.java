@@ -49,7 +49,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A machine comes into a cluster by a token, and keeps its certificates; with the real roles. */
+/**
+ * Tests joining with a bootstrap token and renewing the node's certificates, against real
+ * components.
+ */
 @ExtendWith(SharedHouse.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class JoiningTest {
@@ -134,7 +137,7 @@ class JoiningTest {
     return SignedText.signer("text", signature, house.pki().authority(set), Instant.now());
   }
 
-  /** As {@code init phase upload-certs} does it. */
+  /** Upload the certificates as {@code init phase upload-certs} does. */
   @Test
   void aFurtherControlPlaneGetsTheAuthoritiesSealed(SmallHouse house) throws Exception {
     String server = KubeConfig.load(house.adminKubeconfig()).connection().server().getAuthority();
@@ -179,7 +182,7 @@ class JoiningTest {
           .containsAllEntriesOf(SealedAuthorities.read(house.pki()));
       assertThatThrownBy(() -> secrets.get(owner.getMetadata().getName()))
           .isInstanceOf(ApiException.class);
-      // It goes with the token that is its clock.
+      // The Secret is owned by a token, and is deleted when that token expires.
       boolean unused =
           admin
               .resource(Secret.class)
@@ -192,7 +195,10 @@ class JoiningTest {
     }
   }
 
-  /** By what the control plane says to all nodes. */
+  /**
+   * Asserts that the node learns of revocations from the ConfigMap that the control plane
+   * publishes.
+   */
   private static void hearsWhoIsRevoked(
       SmallHouse house, ClusterSpec spec, PkiDirectory own, ApiClient node) throws Exception {
     InstantSource clock = InstantSource.system();
@@ -216,7 +222,7 @@ class JoiningTest {
     }
   }
 
-  /** With what it has, when two thirds of its time are over. */
+  /** Asserts that the node renews with its current certificate after two thirds of its lifetime. */
   private static void renews(PkiDirectory own, Path kubeconfig) throws IOException {
     Instant due = Instant.now().plus(Duration.ofDays(250));
     String client = Files.readString(own.key(NODES, "n1-client"));

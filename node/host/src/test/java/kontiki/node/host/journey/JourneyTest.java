@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Keeps docs/journey.md true: follows one request by its id, and what comes of it by revision, from
- * room to room through what the roles answer and log.
+ * Verifies docs/journey.md: traces one request by its audit ID, and its effects by revision,
+ * through the responses and logs of all components.
  */
 @ExtendWith(SharedHouse.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -61,7 +61,7 @@ class JourneyTest {
     }
   }
 
-  /** What the API server answered to a request that creates something. */
+  /** The API server's response to a create request. */
   private record Created(String auditId, String uid, String revision) {}
 
   @Test
@@ -70,7 +70,7 @@ class JourneyTest {
     Node node = readyNode();
     String id = "journey-" + UUID.randomUUID();
 
-    // Into the API server, under an id of the client's choice.
+    // The request reaches the API server with an ID chosen by the client.
     Created replicaSet = create(id, "kubia");
     assertThat(replicaSet.auditId()).isEqualTo(id);
     LogLine access = accessLine(id);
@@ -79,12 +79,12 @@ class JourneyTest {
     assertThat(access.value("path")).isEqualTo(COLLECTION);
     assertThat(access.value("code")).isEqualTo("201");
 
-    // Into the store, in one transaction whose revision is the object's version.
+    // The datastore applies it in one transaction, whose revision is the resourceVersion.
     LogLine transaction = transaction("request=" + id);
     assertThat(transaction.value("key")).endsWith("replicasets/default/kubia");
     assertThat(transaction.value("revision")).isEqualTo(replicaSet.revision());
 
-    // Out again to whoever watches, under that revision.
+    // Watchers receive the event with that revision.
     ReplicaSet seen =
         await(
             admin.resource(ReplicaSet.class).inNamespace(NAMESPACE),
@@ -92,7 +92,7 @@ class JourneyTest {
             one -> one.getMetadata().getUid().equals(replicaSet.uid()));
     assertThat(seen.getMetadata().getResourceVersion()).isEqualTo(replicaSet.revision());
 
-    // The controllers make a pod that names its owner; its revision leads back to their request.
+    // The controllers create a pod with an owner reference. Its revision identifies their request.
     Resource<Pod> pods = admin.resource(Pod.class).inNamespace(NAMESPACE);
     Pod pod = await(pods, node, one -> isOwnedBy(one, replicaSet.uid()));
     assertThat(pod.getSpec().getNodeName()).isNull();
@@ -132,7 +132,7 @@ class JourneyTest {
         .isEqualTo(replaced.revision());
   }
 
-  /** The access line of the request that wrote the object as it is here. */
+  /** Returns the access log line of the request that wrote this version of the object. */
   private static LogLine writerOf(HasMetadata object) throws InterruptedException {
     LogLine transaction = transaction("revision=" + object.getMetadata().getResourceVersion());
     return accessLine(transaction.value("request"));
@@ -164,7 +164,7 @@ class JourneyTest {
     }
   }
 
-  /** Watches from after an earlier write until an object fits. */
+  /** Watches from an earlier write until an object matches. */
   private static <T extends HasMetadata> T await(
       Resource<T> resource, HasMetadata after, Predicate<T> wanted) {
     String from = after.getMetadata().getResourceVersion();
@@ -201,7 +201,7 @@ class JourneyTest {
         .anyMatch(owner -> owner.getUid().equals(uid));
   }
 
-  /** A node without a kubelet: pods may be bound to it, and nothing runs them. */
+  /** Creates a node without a kubelet. Pods can be bound to it, but never run. */
   private static Node readyNode() {
     Map<String, Quantity> resources =
         Map.of("cpu", new Quantity("4"), "memory", new Quantity("4Gi"), "pods", new Quantity("9"));

@@ -9,7 +9,7 @@ record LogLine(String text) {
     return Arrays.asList(text.split(" ")).containsAll(List.of(words));
   }
 
-  /** The value of a key, without quotes. */
+  /** Returns the value of a key, without quotes. */
   String value(String key) {
     return Arrays.stream(text.split(" "))
         .filter(word -> word.startsWith(key + "="))

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the API server needs of a store, asked of Kontiki's own. */
+/** Runs the API server's storage contract tests against Kontiki's own datastore. */
 class OwnStorageTest extends StorageContract {
   @TempDir static Path folder;
 

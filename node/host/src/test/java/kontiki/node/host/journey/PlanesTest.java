@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Members of the store come and go with the flags that control planes give them. Each machine is an
- * address of the loopback interface here.
+ * Tests adding and removing etcd members with the flags that control planes use. Each host is
+ * simulated by a loopback address.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class PlanesTest {
@@ -57,10 +57,10 @@ class PlanesTest {
             "cluster.local"));
   }
 
-  /** The process of the store's member, as the supervisor would start it. */
+  /** Starts the process of an etcd member as the supervisor would. */
   static RoleProcess start(ClusterSpec spec, PkiDirectory pki) throws IOException {
     List<String> command = new Topology(spec, pki).processes().getFirst().command();
-    // These machines have one 127.0.0.1 together.
+    // The simulated hosts all share 127.0.0.1.
     List<String> arguments =
         command.subList(command.indexOf("etcd"), command.size()).stream()
             .map(word -> word.replace("=https://127.0.0.1:2379,", "="))
@@ -106,7 +106,7 @@ class PlanesTest {
       PkiDirectory pkiOfTwo = certificates(two, pki);
       try (StoreMembers members = StoreMembers.connect(client(one), pkiOfTwo)) {
         String all = members.admit("n2", peer(two));
-        // In the order of their numbers, which are drawn by lot.
+        // Members are ordered by their IDs, which are random.
         assertThat(all.split(",")).containsExactlyInAnyOrder("m1=" + peer(one), "n2=" + peer(two));
         Optional<String> through = members.onlyVoter();
         assertThat(through).contains(client(one).getFirst());
@@ -115,7 +115,7 @@ class PlanesTest {
           awaitServing(second);
           assertThat(members.settle(peer(two))).as("two would both be needed").isFalse();
         }
-        // It is dead, and the store serves.
+        // The member is down, and the datastore still serves requests.
         assertThat(voters(members.all())).isOne();
       }
       try (RoleProcess second = start(two, pkiOfTwo)) {
@@ -146,7 +146,7 @@ class PlanesTest {
           .startsWith("Store: 3 members, ")
           .contains("m1", "n2", "n3")
           .endsWith("It survives the loss of 1.");
-      // The machine where the store began leaves; one that is gone for good is replaced.
+      // The first host leaves, and a permanently lost host is replaced.
       try (StoreMembers members = StoreMembers.connect(client(three), pkiOfThree)) {
         assertThat(members.leave(peer(one))).isTrue();
         assertThat(members.all()).extracting(Member::getName).containsExactlyInAnyOrder("n2", "n3");

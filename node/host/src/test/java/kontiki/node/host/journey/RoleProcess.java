@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import kontiki.node.host.Main;
 
-/** A command of the executable in a process of its own, and the lines that it has written. */
+/** Runs a Kontiki command in a separate process and captures its log. */
 final class RoleProcess implements AutoCloseable {
-  /** Long, because a busy machine is slow; nothing waits longer than it must. */
+  /** Long because a busy host is slow. Waits return as soon as their condition holds. */
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private static final CountDownLatch NEVER = new CountDownLatch(1);
@@ -34,7 +34,7 @@ final class RoleProcess implements AutoCloseable {
   }
 
   /**
-   * @param levels of the log, as in KONTIKI_LOG
+   * @param levels the log levels, as in KONTIKI_LOG
    */
   static RoleProcess start(Path folder, String levels, List<String> arguments) throws IOException {
     String name = arguments.getFirst();
@@ -60,7 +60,7 @@ final class RoleProcess implements AutoCloseable {
     return new RoleProcess(name, log, builder.start());
   }
 
-  /** The port that the role says, in a line with these words, that it listens on. */
+  /** Returns the port that the component logs in a line with these words. */
   int port(String words) throws InterruptedException {
     return PORT.matcher(line(each -> each.contains(words)))
         .results()
@@ -69,12 +69,12 @@ final class RoleProcess implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** Waits for the first line of the log that fits. */
+  /** Waits for the first log line that matches. */
   String line(Predicate<String> wanted) throws InterruptedException {
     return await(lines -> lines.stream().filter(wanted).findFirst());
   }
 
-  /** Waits until there are so many lines, and gives them all. */
+  /** Waits until the log has this many lines, and returns them all. */
   List<String> awaitLines(int count) throws InterruptedException {
     return await(lines -> lines.size() < count ? Optional.empty() : Optional.of(lines));
   }
@@ -95,12 +95,12 @@ final class RoleProcess implements AutoCloseable {
     }
   }
 
-  /** Waits for the first line of the log that has every one of these words. */
+  /** Waits for the first log line that contains all these words. */
   LogLine line(String... words) throws InterruptedException {
     return new LogLine(line(each -> LogLine.hasWords(each, words)));
   }
 
-  /** What was logged so far with every one of these words. */
+  /** Returns the lines logged so far that contain all these words. */
   List<LogLine> linesWith(String... words) {
     return lines().stream()
         .filter(each -> LogLine.hasWords(each, words))

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A cluster whose secrets were plain encrypts them, and gets another key, with the real roles. */
+/**
+ * Tests enabling encryption for existing Secrets and then rotating the key, against real
+ * components.
+ */
 @ExtendWith(SharedHouse.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class SecretsTest {

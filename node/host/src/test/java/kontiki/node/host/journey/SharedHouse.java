@@ -9,7 +9,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** One {@link SmallHouse} for all tests that ask for it as a parameter; it ends after the last. */
+/**
+ * Provides one {@link SmallHouse} to all tests that take it as a parameter, and stops it after the
+ * last test.
+ */
 final class SharedHouse implements ParameterResolver {
   private record Built(Path folder, SmallHouse house) implements AutoCloseable {
     static Built begin() {

@@ -39,16 +39,19 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code kontiki pki} changes on one control plane is so on the others, by the real API. */
+/**
+ * Tests that changes made by {@code kontiki pki} on one control plane reach the others through a
+ * real API server.
+ */
 @ExtendWith(SharedHouse.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class SharedTrustTest {
-  /** No role of the house uses it. */
+  /** A set that no component of the test control plane uses. */
   private static final CertificateSet SET = CertificateSet.NODE;
 
   private static final InstantSource CLOCK = InstantSource.system();
 
-  /** A control plane: its certificates, and what its supervisor does about them. */
+  /** A control plane's certificates, and the supervisor tasks that maintain them. */
   private record Plane(PkiDirectory pki, CertificateRenewal keeper, AuthorityWatch watch) {
     static Plane of(String name, Path folder, PkiDirectory pki) {
       Site site =
@@ -77,7 +80,7 @@ class SharedTrustTest {
       assertThat(Main.run(out, out, words)).as(said.toString()).isZero();
     }
 
-    /** As the supervisor does it every moment. */
+    /** Runs the supervisor's periodic work. */
     void live(ApiClient api) throws IOException {
       watch.step(api);
       keeper.tick(CLOCK.instant());
@@ -98,7 +101,7 @@ class SharedTrustTest {
   private Plane first;
   private Plane second;
 
-  /** The second one has got what {@code join --control-plane} gives. */
+  /** The second control plane starts with the files that {@code join --control-plane} provides. */
   @BeforeEach
   void begin(SmallHouse house) throws Exception {
     first = Plane.of("first", folder.resolve("first"), house.pki());
@@ -148,7 +151,7 @@ class SharedTrustTest {
             .isEqualTo(CertificateEnds.of(second.pki).text());
         second.run("verify");
       }
-      // As a store has it that was restored from a backup.
+      // Simulates a datastore that was restored from a backup.
       String present = first.digest();
       Secret unused = secrets.mergePatch("kontiki-authorities", Map.of("data", earlier));
       second.live(api);
@@ -159,7 +162,7 @@ class SharedTrustTest {
     assertThat(second.pki.root().resolve("node/next/ca.key")).doesNotExist();
   }
 
-  /** Both at the same time: neither is lost. */
+  /** Both change at the same time, and neither change is lost. */
   @Test
   void whatIsRevokedOnOneIsRevokedOnAll(SmallHouse house) throws Exception {
     first.run("revoke", SET.directory(), "--serial", "a1");

@@ -14,8 +14,8 @@ import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * The roles of a control plane as people run them: one process each, mutual TLS between them, on
- * free ports of the loopback interface.
+ * A control plane for tests, run as in production: one process per component, with mutual TLS, on
+ * free loopback ports.
  */
 final class SmallHouse implements AutoCloseable {
   private final Path folder;
@@ -57,7 +57,7 @@ final class SmallHouse implements AutoCloseable {
                   signing("kubelet-serving-key", pki.authorityKey(CertificateSet.API_SERVER_NODE)),
                   signing("node-to-node-cert", pki.authority(CertificateSet.NODE)),
                   signing("node-to-node-key", pki.authorityKey(CertificateSet.NODE)),
-                  // No kubelet reports in this house.
+                  // This control plane has no kubelet that reports node status.
                   "--node-monitor-grace-period=1h"));
       this.scheduler =
           role(
@@ -89,7 +89,7 @@ final class SmallHouse implements AutoCloseable {
     return scheduler;
   }
 
-  /** A client with the administrator's certificate. */
+  /** Returns a client with the administrator's certificate. */
   ApiClient admin() throws IOException, InterruptedException {
     return ApiClient.connect(KubeConfig.load(adminKubeconfig()));
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
-/** How the only member of a store is started, on free ports of the loopback interface. */
+/** The flags that start a single etcd member on free loopback ports. */
 final class StoreMember {
   static final String NAME = "m1";
 
@@ -14,9 +14,9 @@ final class StoreMember {
   private StoreMember() {}
 
   /**
-   * The command line, for {@link RoleProcess#start}.
+   * Returns the command line for {@link RoleProcess#start}.
    *
-   * @param pki has certificates for the member {@link #NAME}
+   * @param pki a directory with certificates for the member {@link #NAME}
    */
   static List<String> flags(Path data, PkiDirectory pki) {
     return List.of(

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real systemctl and the package's unit, in a folder that stands for a machine. */
+/**
+ * Runs the real systemctl on the packaged unit, in a directory that stands in for the host's root.
+ */
 class BootServiceTest {
   @TempDir Path root;
 

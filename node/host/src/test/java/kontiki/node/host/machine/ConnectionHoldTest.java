@@ -18,11 +18,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** With the kernel's rules, for a port on loopback that is this test's own. */
+/** Uses real nftables rules on a loopback port that this test owns. */
 class ConnectionHoldTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 
-  /** Keeps the port from others, and does not listen. */
+  /** Reserves the port without listening on it. */
   private final SocketChannel reserved = SocketChannel.open();
 
   private final SocketChannel client = SocketChannel.open();
@@ -47,7 +47,10 @@ class ConnectionHoldTest {
     reserved.close();
   }
 
-  /** On loopback the kernel has answered when the call returns, unless it is kept from that. */
+  /**
+   * On loopback the kernel has responded by the time the call returns, unless a rule drops the
+   * packet.
+   */
   private void connectAndWait() throws IOException {
     client.configureBlocking(false);
     assertThat(client.connect(address) || client.finishConnect()).as("connected").isFalse();

@@ -42,7 +42,7 @@ class MachineTest {
     assertThat(identity.isAlive()).isFalse();
   }
 
-  /** As a JVM writes down its threads. */
+  /** Handles SIGQUIT without exiting, like a JVM that dumps its threads. */
   @Test
   void aProcessIsAskedWhatItDoes() throws Exception {
     String script = "trap 'echo waiting; exit' QUIT; echo ready; while :; do sleep 0.1; done";

@@ -13,7 +13,7 @@ import kontiki.node.proxy.peers.Sight;
 import kontiki.pki.transport.Reach.Obstacle;
 import org.junit.jupiter.api.Test;
 
-/** What people read about the ways between nodes. */
+/** Tests the text of the node connectivity report. */
 class NetworkOutlookTest {
   private static final Instant NOON = Instant.parse("2026-12-01T12:00:00Z");
   private static final Peer ALPHA = new Peer("alpha", "10.0.0.1");

@@ -34,7 +34,7 @@ class SealedAuthoritiesTest {
 
   @TempDir private Path folder;
 
-  /** What arrives is as good as the original: certificates of both are trusted by all. */
+  /** The copy is equivalent to the original: both sides trust each other's certificates. */
   @Test
   void theOtherControlPlaneHasTheSameAuthorities() throws IOException {
     ClusterPlan plan = ClusterPlan.of(List.of(), List.of(), List.of("10.0.0.1"));

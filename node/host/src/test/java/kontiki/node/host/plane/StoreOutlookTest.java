@@ -41,7 +41,7 @@ class StoreOutlookTest {
         .endsWith("There is no majority: nothing can be written until 1 more are back.");
   }
 
-  /** One that was added and has never run is no vote that the store waits for. */
+  /** A member that was added but has never started does not count towards quorum. */
   @Test
   void whoHasNeverRunIsNotCounted() {
     Member expected = Member.newBuilder().setID(4).addPeerURLs("https://10.0.0.4:2380").build();

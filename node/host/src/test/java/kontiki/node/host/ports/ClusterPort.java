@@ -21,11 +21,11 @@ import kontiki.node.host.machine.ClusterProcesses;
 import kontiki.node.host.machine.ProcessIdentity;
 
 /**
- * A TCP port on which a cluster listens, as the kernel says it.
+ * A TCP port on which a cluster listens, as reported by the kernel.
  *
- * @param process one that has the port's network namespace
- * @param holder name of the program that listens
- * @param address literal, to be used in that namespace
+ * @param process a process in the port's network namespace
+ * @param holder the name of the listening program
+ * @param address an IP literal that is valid in that namespace
  */
 record ClusterPort(long process, String holder, String address, int port) {
   /** Fields of proc_net(5). */
@@ -36,29 +36,33 @@ record ClusterPort(long process, String holder, String address, int port) {
 
   private static final String LISTENS = "0A";
 
-  /** From here on the kernel chooses (ip_local_port_range): the number says nothing. */
+  /**
+   * The start of ip_local_port_range. The kernel assigns these ports, so the number identifies
+   * nothing.
+   */
   private static final int FIRST_CHOSEN = 32_768;
 
-  /** Where it is, as those see it who are in its network namespace. */
+  /** Returns the address and port, as seen from the port's network namespace. */
   String place() {
     return address + " " + port;
   }
 
-  /** The network namespace that it is in. */
+  /** Returns the port's network namespace. */
   String namespace() throws IOException {
     return namespace(Long.toString(process));
   }
 
   /**
-   * What the documentation calls it: its number, or the program where that is another each time.
+   * Returns the name used in the documentation: the port number, or the program for an ephemeral
+   * port.
    */
   String name() {
     return port < FIRST_CHOSEN ? Integer.toString(port) : holder;
   }
 
   /**
-   * Every port on which a process of the cluster listens, and every one that is open in the network
-   * namespaces that the cluster has for itself, whoever listens there.
+   * Returns every port on which a cluster process listens, and every open port in the cluster's own
+   * network namespaces regardless of its owner.
    */
   static List<ClusterPort> all(String cluster) throws IOException {
     Map<String, ClusterPort> found = new TreeMap<>();
@@ -97,7 +101,7 @@ record ClusterPort(long process, String holder, String address, int port) {
     return Files.readSymbolicLink(Path.of("/proc", pid, "ns", "net")).toString();
   }
 
-  /** The inodes of a process's sockets. */
+  /** Returns the inodes of a process's sockets. */
   private static Set<String> sockets(String pid) throws IOException {
     Set<String> inodes = new HashSet<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of("/proc", pid, "fd"))) {
@@ -111,7 +115,10 @@ record ClusterPort(long process, String holder, String address, int port) {
     return inodes;
   }
 
-  /** Four bytes at a time in the machine's order; any address becomes loopback. */
+  /**
+   * Parses an address in four-byte groups of host byte order. The wildcard address becomes
+   * loopback.
+   */
   private static String address(String digits) throws IOException {
     ByteBuffer words = ByteBuffer.wrap(HexFormat.of().parseHex(digits));
     ByteBuffer octets = ByteBuffer.allocate(words.capacity()).order(ByteOrder.nativeOrder());

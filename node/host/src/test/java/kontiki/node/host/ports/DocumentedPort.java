@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
 import kontiki.pki.ca.CertificateSet;
 
 /**
- * A row of the table of ports in docs/security.md.
+ * A row of the port table in docs/security.md.
  *
- * @param sets whose certificates are let in
- * @param anyName whether the authority's signature is enough
- * @param signed what is told to whom the authority has signed, whatever their name
- * @param open what everybody is told
- * @param isPlain whether it speaks without TLS
+ * @param sets the certificate sets that the port accepts
+ * @param anyName whether any certificate signed by the CA is authorized
+ * @param signed the paths served to any certificate signed by the CA
+ * @param open the paths served to every client
+ * @param isPlain whether the port serves without TLS
  */
 record DocumentedPort(
     Set<CertificateSet> sets,
@@ -35,7 +35,7 @@ record DocumentedPort(
       Path.of(System.getProperty("kontiki.root"), "docs", "security.md");
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
-  /** By port, or program where the port is another each time. */
+  /** Returns the rows, keyed by port, or by program for an ephemeral port. */
   static Map<String, DocumentedPort> all() throws IOException {
     String page = Files.readString(PAGE);
     String table = page.substring(page.indexOf("| port | who listens |"));
@@ -66,7 +66,7 @@ record DocumentedPort(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** What differs from the page in the answers to certificates, a line each. */
+  /** Returns one line for each response that differs from the documentation. */
   List<String> differences(Map<String, Set<String>> answers) {
     List<String> differences = new ArrayList<>();
     answers.forEach((certificate, answered) -> {
@@ -82,7 +82,7 @@ record DocumentedPort(
     return differences;
   }
 
-  /** Whether what a certificate got is what the page says. */
+  /** Returns whether the documentation allows the access that a certificate got. */
   boolean permits(String certificate, Set<String> answered) {
     if (answered.isEmpty() || (certificate.equals(Visitor.IN_THE_CLEAR) && isPlain)) {
       return true;

@@ -8,7 +8,7 @@ import kontiki.node.host.ports.Passes.Kind;
 import kontiki.pki.ca.CertificateSet;
 import org.junit.jupiter.api.Test;
 
-/** What the table of ports in docs/security.md permits, and what it does not. */
+/** Tests what the port table in docs/security.md permits and forbids. */
 class DocumentedPortTest {
   private static final Set<String> HEALTH = Set.of("/healthz");
   private static final Set<String> SECRETS = Set.of("/api/v1/secrets");

@@ -19,21 +19,22 @@ import kontiki.pki.ca.RequestSigner;
 import picocli.CommandLine;
 
 /**
- * Certificates of each set of a cluster, right ones and all kinds of wrong ones, in one folder:
- * {@code SET.KIND.crt} and its key. All but the misnamed bear a name that may do everything.
+ * Valid and invalid client certificates for each certificate set of a cluster, stored in one
+ * directory as {@code SET.KIND.crt} with their keys. All but the misnamed one have a fully
+ * privileged subject.
  */
 final class Passes {
-  /** What is right or wrong with a certificate. */
+  /** The kinds of valid and invalid certificates. */
   enum Kind {
     RIGHT,
-    /** Signed by the set's authority for somebody whom the cluster does not know. */
+    /** Signed by the set's CA for a subject that the cluster does not know. */
     MISNAMED,
     EXPIRED,
     NOT_YET_VALID,
     REVOKED,
-    /** A server's, shown by a client. */
+    /** A server certificate presented by a client. */
     SERVERS,
-    /** Of another cluster, whose authority has the same name. */
+    /** From another cluster whose CA has the same name. */
     ANOTHER_CLUSTERS,
     SELF_SIGNED;
 
@@ -42,7 +43,7 @@ final class Passes {
     }
   }
 
-  /** The set of a certificate, by its name. */
+  /** Returns the set of a certificate, given its name. */
   static String setOf(String name) {
     return name.substring(0, name.indexOf('.'));
   }
@@ -61,14 +62,14 @@ final class Passes {
     this.cluster = cluster;
   }
 
-  /** Makes all; the revoked ones are so from now on. */
+  /** Generates all certificates, and revokes those of the revoked kind. */
   void make() throws IOException {
     Path strange = folder.resolveSibling("another-cluster");
     PkiDirectory other =
         PkiDirectory.create(
             strange, ClusterPlan.of(List.of(), List.of(), List.of()), InstantSource.system());
     Instant now = Instant.now();
-    // Those first whose lists have to come around.
+    // Revoke first, so that the CRLs have time to propagate.
     for (CertificateSet set : CertificateSet.values()) {
       issue(set, Kind.REVOKED, cluster, now);
       revoke(folder.resolve(Kind.REVOKED.of(set) + ".crt"));
@@ -102,14 +103,14 @@ final class Passes {
     String certificate =
         new RequestSigner(by.authority(set), by.authorityKey(set))
             .sign(CertificateRequest.parse(made.pem()), usages, DAY, from);
-    // It is the directory that knows how to write the key.
+    // Only the PKI directory can write the key.
     PkiDirectory drawer = PkiDirectory.empty(folder.resolveSibling("drawer"));
     drawer.install(set, kind.of(set), certificate, made);
     copy(drawer.certificate(set, kind.of(set)), kind.of(set) + ".crt");
     copy(drawer.key(set, kind.of(set)), kind.of(set) + ".key");
   }
 
-  /** Whom the servers of a set know, where they look at names. */
+  /** Returns the user name that a set's servers accept, if they check names. */
   private static String user(CertificateSet set) {
     return switch (set) {
       case STORE_PEER, NODE -> "localhost";

@@ -28,25 +28,25 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * No port of a running cluster speaks to strangers, but for what docs/security.md says: right and
- * wrong certificates of each set are taken to every port that the kernel knows of. {@code
- * .ci/ports} has a cluster for it.
+ * Checks that no port of a running cluster serves untrusted clients, except as documented in
+ * docs/security.md. It presents valid and invalid certificates of each set to every listening port.
+ * {@code .ci/ports} provides the cluster.
  */
 @EnabledIfSystemProperty(named = "ports.cluster", matches = ".+")
 class PortsTest {
-  /** Within this time every listener honours a list of revoked certificates. */
+  /** Every listener must honor a new CRL within this time. */
   private static final Duration HONOURED = Duration.ofMinutes(1);
 
   private static final long PATIENCE_MINUTES = 10;
 
   private final Layout layout = new Layout(Path.of(System.getProperty("ports.cluster", "")));
 
-  /** What each port answered last, by certificate. */
+  /** The latest result of each port, by certificate. */
   private final Map<ClusterPort, Map<String, Set<String>>> matrix = new HashMap<>();
 
   @TempDir Path folder;
 
-  /** Somebody who knocks at the ports of one network namespace. */
+  /** A process that probes the ports of one network namespace. */
   private record Visit(List<ClusterPort> ports, Process process, Path said) {}
 
   @Test
@@ -92,7 +92,7 @@ class PortsTest {
         "%-34s%s%n", name, cells.map(" %5.5s"::formatted).collect(Collectors.joining()));
   }
 
-  /** What differs from the documentation, for each port where something does. */
+  /** Returns the differences from the documentation, for each port that has any. */
   private Map<ClusterPort, List<String>> wrong(
       Collection<ClusterPort> ports, Map<String, DocumentedPort> documented, Path passes)
       throws IOException, InterruptedException {
@@ -109,7 +109,7 @@ class PortsTest {
     return wrong;
   }
 
-  /** For each port, and each certificate, the paths for which there is an answer. */
+  /** Returns the paths that are served, for each port and certificate. */
   private Map<ClusterPort, Map<String, Set<String>>> visit(
       Collection<ClusterPort> ports, Map<String, DocumentedPort> documented, Path passes)
       throws IOException, InterruptedException {

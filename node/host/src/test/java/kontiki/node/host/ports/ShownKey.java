@@ -7,7 +7,10 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** Shows one certificate to every server, whatever that asks for; or none. */
+/**
+ * A key manager that presents the same certificate, or none, regardless of what the server
+ * requests.
+ */
 final class ShownKey extends X509ExtendedKeyManager {
   static final ShownKey NONE = new ShownKey(null, null);
 

@@ -34,28 +34,28 @@ import kontiki.pki.ca.Pem;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * Knocks at ports from inside their network namespace, at all at once: in the clear, without a
- * certificate, and with those of a folder that tell something there. For each of these it prints a
- * line: the port, the name, and what it was told.
+ * Probes ports concurrently from inside their network namespace: in plaintext, with TLS but no
+ * certificate, and with each relevant certificate from a directory. Prints one line per attempt
+ * with the port, the certificate name and the paths served.
  *
- * <p>Arguments: the folder of the certificates, that of the cluster's sets, and for each port its
- * address, its number, and the sets whose certificates are let in, with commas.
+ * <p>Arguments: the directory of the certificates, the cluster's PKI directory, and for each port
+ * its address, its number and a comma-separated list of the sets that it accepts.
  */
 final class Visitor {
   static final String NOBODY = "none";
   static final String IN_THE_CLEAR = "clear";
 
-  /** Instead of paths: the handshake was enough for a protocol that is not HTTP. */
+  /** Printed instead of paths when a non-HTTP server accepts the handshake. */
   static final String LET_IN = "let-in";
 
-  /** Paths that tell somebody something, at one server or another. */
+  /** Paths that reveal information on at least one of the servers. */
   private static final List<String> PATHS =
       List.of("/", "/metrics", "/healthz", "/version", "/api/v1/secrets", "/pods");
 
   private static final Set<Integer> REFUSALS = Set.of(401, 403, 404);
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /** Whoever says nothing for so long waits for another protocol. */
+  /** A server that sends nothing for this long is waiting for another protocol. */
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
   private static final byte[] REQUEST =
@@ -105,7 +105,8 @@ final class Visitor {
     try (DirectoryStream<Path> found = Files.newDirectoryStream(passes, "*.crt")) {
       for (Path certificate : found) {
         String name = certificate.getFileName().toString().replace(".crt", "");
-        // Where a set's right certificate is a stranger's, its wrong ones are no less.
+        // If a port does not trust a set's valid certificate, its invalid ones need no separate
+        // test.
         if (Passes.isRight(name) || sets.contains(Passes.setOf(name))) {
           Path key = certificate.resolveSibling(name + ".key");
           X509Certificate[] chain =
@@ -155,7 +156,7 @@ final class Visitor {
     return socket;
   }
 
-  /** Whether there is anything but silence when a client says hello. */
+  /** Returns whether the server replies to a TLS ClientHello at all. */
   boolean speaksTls() throws Exception {
     try (Socket plain = connect();
         SSLSocket socket = over(plain, context(ShownKey.NONE))) {
@@ -164,15 +165,15 @@ final class Visitor {
     } catch (SocketTimeoutException silence) {
       return false;
     } catch (IOException ended) {
-      // With a word of TLS at least, or without any.
+      // A TLS alert counts as a reply. A timeout or a closed connection does not.
       return !(ended.getCause() instanceof SocketTimeoutException)
           && !(ended.getCause() instanceof EOFException);
     }
   }
 
   /**
-   * Whether the server goes on after it has seen the certificate. In TLS 1.3 the client's own
-   * handshake is over by then, and only the next bytes tell.
+   * Returns whether the server continues after receiving the certificate. In TLS 1.3 the client's
+   * handshake is already complete by then, so only the next bytes show the result.
    */
   private boolean isLetIn(SSLContext context) throws IOException {
     try (Socket plain = connect();
@@ -192,7 +193,7 @@ final class Visitor {
     return (SSLSocket) context.getSocketFactory().createSocket(plain, host, port, true);
   }
 
-  /** Whether the answer to a request without TLS is anything but that TLS is wanted. */
+  /** Returns whether a plaintext request gets any response other than a demand for TLS. */
   private boolean speaksPlainly() throws IOException {
     try (Socket socket = connect()) {
       socket.getOutputStream().write(REQUEST);

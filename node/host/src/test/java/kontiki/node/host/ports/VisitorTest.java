@@ -7,12 +7,12 @@ import java.net.ServerSocket;
 import kontiki.pki.transport.TlsIdentity;
 import org.junit.jupiter.api.Test;
 
-/** Who is silent when a client says hello waits for another protocol, as DNS does. */
+/** Tests that a server which ignores a ClientHello, as DNS does, is not taken for a TLS server. */
 class VisitorTest {
   @Test
   void silenceIsNoTls() throws Exception {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    // The kernel takes the connection, and nobody reads from it.
+    // The kernel accepts the connection, but nothing reads from it.
     try (ServerSocket silent = new ServerSocket(0, 5, loopback)) {
       Visitor visitor =
           new Visitor(

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that runs for longer than its certificates last. */
+/** Tests a cluster that runs for longer than the lifetime of its certificates. */
 class CertificateRenewalTest {
   private static final ClusterPlan PLAN =
       ClusterPlan.of(
@@ -60,7 +60,7 @@ class CertificateRenewalTest {
     return new Kubeconfigs(pki, Site.DEVELOPMENT).admin();
   }
 
-  /** The person's kubeconfig holds what is valid now, and the rest of it is as it was. */
+  /** Asserts that the user's kubeconfig has the current certificate and is otherwise unchanged. */
   private void requireTold() throws IOException {
     KubeConfig now = KubeConfig.load(config);
     assertThat(now.currentContext()).isEqualTo("work");
@@ -84,7 +84,7 @@ class CertificateRenewalTest {
     requireTold();
   }
 
-  /** It would keep others waiting while their certificates end. */
+  /** Generating a slow key first would delay the other renewals while their certificates expire. */
   @Test
   void makesTheKeyThatTakesLongLast() throws IOException {
     Renewal renewal = new Renewal(pki, clock);
@@ -103,7 +103,7 @@ class CertificateRenewalTest {
     return Files.getLastModifiedTime(pki.certificate(leaf.set(), leaf.name()));
   }
 
-  /** By {@code kontiki pki}, or whoever else writes the files. */
+  /** Covers renewal by {@code kontiki pki} or any other writer of the files. */
   @Test
   void tellsPeopleWhatOthersHaveRenewed() throws IOException {
     CertificateRenewal keeper = new CertificateRenewal(spec.layout(), pki, clock);
@@ -114,7 +114,7 @@ class CertificateRenewalTest {
     requireTold();
   }
 
-  /** A new certificate is good for as long as the one before it: here for a minute. */
+  /** A renewed certificate has the same lifetime as its predecessor, here one minute. */
   @Test
   void keepsUpWithShortLives() throws IOException {
     Renewal renewal = new Renewal(pki, clock);
@@ -122,7 +122,7 @@ class CertificateRenewalTest {
     CertificateRenewal keeper = new CertificateRenewal(spec.layout(), pki, clock);
     clock.advance(CertificateRenewal.LOOK.dividedBy(2));
     keeper.tick(clock.instant());
-    // By somebody else, long before the next look.
+    // Reissued by another process, long before the next scheduled check.
     leaves.forEach(leaf -> renewal.renew(leaf, Optional.of(Duration.ofMinutes(1))));
     Set<Instant> ends = new HashSet<>();
     for (int second = 0; second < 200; second++) {

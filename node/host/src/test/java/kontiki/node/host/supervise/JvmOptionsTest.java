@@ -11,12 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JvmOptionsTest {
-  /** Paths of the supervisor's. */
+  /** Options with paths that only the supervisor knows. */
   private static final List<String> NOT_BY_HAND = List.of("-XX:ErrorFile=", "-Djava.io.tmpdir=");
 
   @TempDir Path installation;
 
-  /** The launcher cannot ask this class: Java would have to run for it first. */
+  /**
+   * The launcher script duplicates the options, because querying this class would need a JVM first.
+   */
   @Test
   void aStoreThatIsStartedByHandHasTheOptionsOfASupervisedOne()
       throws IOException, InterruptedException {
@@ -27,7 +29,7 @@ class JvmOptionsTest {
     assertThat(launched("etcd")).containsExactlyInAnyOrderElementsOf(supervised);
   }
 
-  /** What the launcher gives to Java before the class path. */
+  /** Returns the JVM options that the launcher passes before the class path. */
   private List<String> launched(String role) throws IOException, InterruptedException {
     Path launcher = installation.resolve("kontiki");
     Files.copy(Path.of(System.getProperty("kontiki.root"), "kontiki"), launcher);

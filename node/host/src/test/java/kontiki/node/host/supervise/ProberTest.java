@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is made of the answers of a server, and of their absence. */
+/** Tests how probe responses, and missing responses, are classified. */
 class ProberTest {
 
   @TempDir private static Path folder;
@@ -84,7 +84,7 @@ class ProberTest {
     assertThat(askServer(CertificateSet.NODE, 500, 500)).isInstanceOf(Finding.Silent.class);
   }
 
-  /** Or else an expired certificate of the supervisor's own would end the whole cluster. */
+  /** Otherwise an expired supervisor certificate would get every component killed. */
   @Test
   void whoRefusesTheSupervisorsCertificateIsAlive() throws IOException {
     assertThat(askServer(CertificateSet.STORE_PEER, 200, 200)).isInstanceOf(Finding.Unready.class);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Supervises small processes of the system. */
+/** Tests the supervisor with small system processes. */
 class SupervisorTest {
 
   @TempDir private Path folder;
@@ -149,7 +149,7 @@ class SupervisorTest {
     assertThat(first.isAlive()).isFalse();
   }
 
-  /** An RSA key may take a minute on a machine that has too much to do. */
+  /** Generating an RSA key can take a minute on an overloaded host. */
   @Test
   void aCertificateThatTakesLongHoldsNothingUp() throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
@@ -222,7 +222,7 @@ class SupervisorTest {
     assertThat(report("kn1/kubelet").restarts()).isZero();
   }
 
-  /** As the API server of a control plane whose own member of the store has got its vote. */
+  /** This happens to the API server when its local etcd member becomes a voter. */
   @Test
   void aProcessGetsOtherFlagsAndNoOtherIsTouched() {
     ProcessSpec store = process("store-m1", "exec sleep 1000");

@@ -16,7 +16,7 @@ class TrackerTest {
   private Instant now = Instant.EPOCH;
   private final Tracker tracker = new Tracker(now);
 
-  /** Seconds until a component that has just ended is started again. */
+  /** Returns the seconds until a component that has just exited is restarted. */
   private long secondsUntilDue() {
     Instant end = now;
     while (!tracker.isDue(now)) {

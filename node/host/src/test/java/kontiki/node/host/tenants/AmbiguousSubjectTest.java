@@ -11,7 +11,10 @@ import kontiki.pki.ca.Pem;
 import kontiki.pki.transport.GrpcPeer;
 import org.junit.jupiter.api.Test;
 
-/** A trusted certificate with two common names is no user to the API server or to the store. */
+/**
+ * Tests that neither the API server nor the datastore derives a user from a trusted certificate
+ * with two common names.
+ */
 class AmbiguousSubjectTest {
   /** Self-signed, for O=system:nodes, CN=kube-apiserver-kubelet-client, CN=system:node:kn1. */
   private static final String TWO_COMMON_NAMES =

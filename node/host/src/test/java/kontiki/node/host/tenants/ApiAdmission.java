@@ -19,7 +19,7 @@ import kontiki.orchestrator.apiserver.TestClient;
 import kontiki.orchestrator.apiserver.TestClient.Answer;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 
-/** A real API server on loopback that says whether it accepts an object, and in what form. */
+/** A real API server on loopback that shows whether it accepts an object, and in what form. */
 final class ApiAdmission implements AutoCloseable {
   private final TestApiServer server;
   private final TestClient client;
@@ -55,7 +55,7 @@ final class ApiAdmission implements AutoCloseable {
     return created;
   }
 
-  /** The response to creating an object, which is not kept. */
+  /** Returns the response to creating an object, without keeping the object. */
   Answer tryCreate(JsonObject object) throws IOException, InterruptedException {
     if (!object.string("kind").equals("Service")) {
       return post(object, "?dryRun=All");

@@ -37,7 +37,7 @@ final class FrozenApi implements ApiTransport {
     this.objects = objects;
   }
 
-  /** The writes to a namespace, without the random suffixes of names. */
+  /** Returns the writes to a namespace, without the random suffixes of names. */
   List<String> writes(String namespace) {
     return writes.stream()
         .filter(request -> request.path().contains("/namespaces/" + namespace + "/"))

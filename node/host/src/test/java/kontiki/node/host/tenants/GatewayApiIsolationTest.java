@@ -28,9 +28,9 @@ import kontiki.node.gateway.route.Router;
 import kontiki.orchestrator.client.Json;
 
 /**
- * The tenant has its own Gateway, and may attach routes to one listener of the bystander's. The
- * CRDs check only the lengths of the outermost lists, so much that the published ones refuse gets
- * through.
+ * The tenant has its own Gateway, and may attach routes to one of the bystander's listeners. The
+ * CRDs validate only the lengths of the outermost lists, so they accept many objects that the
+ * published CRDs reject.
  */
 class GatewayApiIsolationTest extends IsolationProperty {
   private static final String GROUP = "gateway.networking.k8s.io";
@@ -197,7 +197,7 @@ class GatewayApiIsolationTest extends IsolationProperty {
     List<Object> result = new ArrayList<>();
     for (Translation.Status status : translation.statuses()) {
       if (BYSTANDER.equals(status.object().getMetadata().getNamespace())) {
-        // The tenant's routes count at the open listener.
+        // The tenant's routes are counted in the status of the open listener.
         result.add(Json.text(status.wanted()).replaceAll("\"attachedRoutes\":\\d+", ""));
       }
     }

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The gateway stores the owners of hosts in a real API server, with its own rights. */
+/**
+ * Tests that the gateway persists host name ownership in a real API server, with its own RBAC
+ * permissions.
+ */
 @Timeout(60)
 class HostOwnersRestartTest {
   private static final HostPattern SHOP = new HostPattern(HostPattern.Kind.EXACT, "shop.test");

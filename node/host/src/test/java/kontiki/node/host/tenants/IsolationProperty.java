@@ -69,12 +69,12 @@ abstract class IsolationProperty {
     return List.of();
   }
 
-  /** The most that one call of {@link #plan} may allocate, garbage included. */
+  /** Returns the maximum that one call of {@link #plan} may allocate, including garbage. */
   long memoryBudgetBytes() {
     return 128L << 20;
   }
 
-  /** The number of changes that one seed tries. */
+  /** Returns the number of changes that one seed tries. */
   int attempts() {
     return 250;
   }
@@ -85,7 +85,7 @@ abstract class IsolationProperty {
       return all.stream().filter(object -> kind.equals(object.string("kind"))).toList();
     }
 
-    /** The objects of the kind that has this class's name, decoded as an informer does it. */
+    /** Returns the objects of the kind that has this class's name, decoded as an informer would. */
     <T> List<T> of(Class<T> model) {
       return ofKind(model.getSimpleName()).stream()
           .map(object -> kontiki.orchestrator.client.Json.read(Json.write(object), model))
@@ -198,7 +198,9 @@ abstract class IsolationProperty {
     return example.has("status") ? response.put("status", example.get("status")) : response;
   }
 
-  /** The subclass's words and every short text of the examples, the bystander's included. */
+  /**
+   * Returns the subclass's words and every short string in the examples, including the bystander's.
+   */
   private List<String> vocabulary() {
     Set<String> texts = new TreeSet<>(words());
     examplesIn(BYSTANDER).forEach(object -> collectTexts(object, texts));

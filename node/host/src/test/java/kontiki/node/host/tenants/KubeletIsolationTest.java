@@ -57,8 +57,8 @@ import kontiki.orchestrator.client.Json;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Takes each pod through the kubelet's planners, from admission to running containers. Only the
- * documented exceptions may come out: the kubelet turns them into an event of that pod.
+ * Runs each pod through the kubelet's planners, from admission to running containers. Only the
+ * documented exceptions may be thrown, which the kubelet turns into events on that pod.
  */
 class KubeletIsolationTest extends IsolationProperty {
   private static final Instant NOW = Instant.parse("2026-01-03T00:00:00Z");
@@ -202,7 +202,7 @@ class KubeletIsolationTest extends IsolationProperty {
               .or(() ->
                   PodAdmission.noRoom(
                       needs, admitted, needs.offered(PodNeeds.amounts(ALLOCATABLE))));
-      // The shared loops see refused pods too.
+      // The shared loops also see rejected pods.
       List<Object> results = new ArrayList<>(List.of(PodResources.qos(pod.getSpec()), limits(pod)));
       results.add(status(pod, PodRuns.NONE, Map.of(), refusal));
       if (refusal.isEmpty()) {
@@ -242,7 +242,7 @@ class KubeletIsolationTest extends IsolationProperty {
     try {
       sandbox = new SandboxSpec(config, paths, DNSConfig::getDefaultInstance).of(pod, 0);
     } catch (IllegalArgumentException documented) {
-      // A subclass would be an accident.
+      // A subclass of the documented exception would be unintended.
       assertThat(documented).isExactlyInstanceOf(IllegalArgumentException.class);
       return;
     }
@@ -303,7 +303,7 @@ class KubeletIsolationTest extends IsolationProperty {
         pod, PodAdmission.withAppArmorAnnotation(pod, container), around, config -> config);
   }
 
-  /** An init container has succeeded; any other runs. */
+  /** Init containers have succeeded, and all others are running. */
   private static ContainerRun started(Pod pod, Container container) {
     boolean done =
         !Containers.sidecar(container) && pod.getSpec().getInitContainers().contains(container);

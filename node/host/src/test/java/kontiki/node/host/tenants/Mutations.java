@@ -150,7 +150,7 @@ final class Mutations {
     this.words = words;
   }
 
-  /** A copy of the object with one change. */
+  /** Returns a copy of the object with one change. */
   JsonObject of(JsonObject original) {
     JsonObject object = original.deepCopy();
     StructType type = BuiltinSchemas.forKind(object.string("apiVersion"), object.string("kind"));
@@ -254,7 +254,7 @@ final class Mutations {
     }
   }
 
-  /** A copy whose names, ports and addresses differ, so that a long list can be valid. */
+  /** Returns a copy with different names, ports and addresses, so that a long list can be valid. */
   private static Object numbered(Object value, int number, boolean allTexts) {
     if (value instanceof JsonObject object) {
       JsonObject copy = new JsonObject();

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The isolation property finds each kind of fault in a planner that has it on purpose. */
+/** Tests that the isolation property detects each kind of fault injected into a planner. */
 class PlantedFaultsTest {
   @TempDir Path folder;
 
@@ -29,7 +29,10 @@ class PlantedFaultsTest {
     assertFinds("the bystander's result", spec -> spec.getExternalIPs().contains("10.96.0.2"));
   }
 
-  /** The fault gets the tenant's Service, and what it returns counts as the bystander's result. */
+  /**
+   * The fault receives the tenant's Service, and its return value is used as the bystander's
+   * result.
+   */
   private void assertFinds(String message, Function<ServiceSpec, Object> fault) {
     IsolationProperty property =
         new IsolationProperty() {

@@ -52,7 +52,7 @@ class PodSchemaTest {
         .implementedIn(
             ADMISSION + "ServiceAccountAdmission.java", "PodSpec.automountServiceAccountToken")
         .implementedIn(API + "defaults/PodDefaults.java", "PodSpec.serviceAccount")
-        // Validation refuses these.
+        // Validation rejects these.
         .implementedIn(
             API + "validation/ContainerValidation.java",
             "EphemeralContainer.lifecycle",

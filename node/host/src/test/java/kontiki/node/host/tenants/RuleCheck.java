@@ -12,7 +12,7 @@ import kontiki.node.proxy.program.Program;
 import kontiki.node.proxy.rules.RuleSet;
 import kontiki.orchestrator.api.value.Sha256;
 
-/** Has the real programs check rules, each time in a new network namespace. */
+/** Validates rules with the real nft and iptables, each time in a new network namespace. */
 final class RuleCheck {
   private final Set<String> accepted = new HashSet<>();
 

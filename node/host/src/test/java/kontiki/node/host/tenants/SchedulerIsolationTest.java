@@ -22,8 +22,8 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.Snapshot.Storage;
 
 /**
- * Places every pending pod. The tenant's running pods stay on their own node: taking room and
- * repelling pods there is what Kubernetes lets them do.
+ * Schedules every pending pod. The tenant's running pods stay on their own node, because Kubernetes
+ * allows them to use resources and repel other pods there.
  */
 class SchedulerIsolationTest extends IsolationProperty {
   private static final StorageClass LOCAL = new StorageClass();

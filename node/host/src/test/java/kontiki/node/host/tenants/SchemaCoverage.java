@@ -82,7 +82,7 @@ final class SchemaCoverage {
     return this;
   }
 
-  /** The fields that are neither read nor reported. */
+  /** Returns the fields that are neither read nor reported. */
   Set<String> ignoredFields() {
     Set<String> ignored = new TreeSet<>();
     walk(kind.find("spec").schema(), new HashSet<>(), ignored);

@@ -88,7 +88,7 @@ class ServiceIsolationTest extends IsolationProperty {
     check.nft(nft);
     String iptables = iptables(plans);
     check.run(iptables, "iptables-restore", "--test");
-    // Every line that names the bystander, or one of the addresses at which it is reached.
+    // Returns every line that names the bystander or one of its addresses.
     return Stream.concat(nft.replacement().lines(), iptables.lines())
         .map(line -> line.strip().replaceFirst(",$", ""))
         .filter(line ->

@@ -13,7 +13,7 @@ import kontiki.kvstore.api.pb.Member;
 import kontiki.node.host.plane.StoreOutlook;
 import org.junit.jupiter.api.Test;
 
-/** Nothing restarts before the store can do without it. */
+/** Tests that no member restarts until the datastore can keep quorum without it. */
 class SpareMemberTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 

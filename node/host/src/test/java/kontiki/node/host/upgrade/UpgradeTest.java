@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Small processes of the system restart under a supervisor. */
+/** Tests upgrades with small system processes under a supervisor. */
 class UpgradeTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 
