@@ -13,22 +13,22 @@ import kontiki.node.kubelet.settings.NodeSettings;
 import kontiki.node.kubelet.volume.LinuxMounts;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** A kubelet whose engine is in memory, as is its API server. */
+/** A kubelet with an in-memory container runtime and an in-memory API server. */
 public record FakeNode(
     Path directory, FakeRuntime engine, RuntimeCalls calls, KubeletUnderTest kubelet)
     implements AutoCloseable {
-  /** Of the image that is there. */
+  /** The name of the preloaded image. */
   public static final String IMAGE = "docker.io/kontiki/kubia:latest";
 
-  /** Of this process alone: closing removes all that is below it. */
+  /** Unique to this process, because closing removes everything below it. */
   private static final String CGROUP = "/kontiki-test-" + ProcessHandle.current().pid();
 
-  /** Starts one with these fields of a KubeletConfiguration; no disk is too full for it. */
+  /** Starts a node with these KubeletConfiguration fields and without disk pressure thresholds. */
   public static FakeNode start(Path directory, Object... fields) throws IOException {
     return startWith(InstantSource.system(), directory, fields);
   }
 
-  /** The same, for which time passes as this clock says. */
+  /** Starts a node that uses the given clock. */
   public static FakeNode startWith(InstantSource clock, Path directory, Object... fields)
       throws IOException {
     FakeRuntime engine = new FakeRuntime(clock);
@@ -51,12 +51,12 @@ public record FakeNode(
             clock));
   }
 
-  /** A container that runs until it is stopped. */
+  /** Returns a container that runs until it is stopped. */
   public static ContainerBuilder container() {
     return new ContainerBuilder().withName("c").withImage(IMAGE);
   }
 
-  /** Creates a pod of one container and waits until it is ready. */
+  /** Creates a single-container pod and waits until it is ready. */
   public Pod ready(String name, Container container) {
     kubelet.create(name, new PodSpecBuilder().addToContainers(container).build());
     return kubelet.await(name, "ready", KubeletUnderTest::ready);

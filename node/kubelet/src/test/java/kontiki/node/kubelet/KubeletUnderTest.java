@@ -42,7 +42,7 @@ import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * A kubelet on an API server in memory, with certificates of its own and a client of its server.
+ * A kubelet with an in-memory API server, its own certificates, and a client for the kubelet API.
  */
 public final class KubeletUnderTest implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -57,7 +57,9 @@ public final class KubeletUnderTest implements AutoCloseable {
   private final HttpsClient https;
   private Kubelet kubelet;
 
-  /** Certificates of a cluster with one node, whose engine has an address of its own. */
+  /**
+   * Creates the certificates of a single-node cluster whose container runtime has its own address.
+   */
   public static PkiDirectory certificates(Path directory, String engine) {
     return PkiDirectory.create(
         directory,
@@ -74,7 +76,7 @@ public final class KubeletUnderTest implements AutoCloseable {
     this(directory, pki, cgroupRoot, runtime, NodeSettings.DEFAULT);
   }
 
-  /** The same for a kubelet with settings of its own. */
+  /** Starts a kubelet with custom settings. */
   public KubeletUnderTest(
       Path directory,
       PkiDirectory pki,
@@ -129,12 +131,12 @@ public final class KubeletUnderTest implements AutoCloseable {
     return TlsIdentity.load(pki.certificate(set, name), pki.key(set, name), pki.authority(set));
   }
 
-  /** Who the API server is to kubelets. */
+  /** Returns the API server's kubelet client identity. */
   public TlsIdentity apiServer() {
     return apiServer;
   }
 
-  /** A node's, good for the API server only. */
+  /** Returns a node's identity, which is valid only for the API server. */
   public TlsIdentity aNode() {
     return node;
   }
@@ -147,18 +149,18 @@ public final class KubeletUnderTest implements AutoCloseable {
     return config;
   }
 
-  /** Ends the kubelet as a kill does, and starts another one on the same directories. */
+  /** Stops the kubelet as if it were killed, and starts a new one on the same directories. */
   public void restart() throws IOException {
     kubelet.close();
     kubelet = Kubelet.start(config, around);
   }
 
-  /** Whether no request reaches the API server. */
+  /** Sets whether the API server is unreachable. */
   public void serverAway(boolean away) {
     api.faults(away ? (method, path) -> MemoryApi.Fault.LOST_REQUEST : MemoryApi.Faults.NONE);
   }
 
-  /** As when its process is told to end, while systemd says this of the machine. */
+  /** Simulates SIGTERM while systemd reports the given system state. */
   public void shutDown(String state) {
     kubelet.shutDown(new MachineEnd(List.of("echo", state)));
   }
@@ -178,12 +180,12 @@ public final class KubeletUnderTest implements AutoCloseable {
     client.close();
   }
 
-  /** Asks the kubelet's server. */
+  /** Sends a GET request to the kubelet API. */
   public HttpResponse<InputStream> get(String path) throws IOException, InterruptedException {
     return https.send(HttpRequest.newBuilder(address(path)).build());
   }
 
-  /** Where the kubelet's server has this path. */
+  /** Returns the URL of a path on the kubelet API. */
   public URI address(String path) {
     InetSocketAddress address = kubelet.addresses().getFirst();
     return URI.create("https://127.0.0.1:" + address.getPort() + path);
@@ -199,7 +201,7 @@ public final class KubeletUnderTest implements AutoCloseable {
     return client.resource(Pod.class).inNamespace("default");
   }
 
-  /** A container of the sample image that runs a line of shell. */
+  /** Returns a container of the sample image that runs a shell command. */
   public static Container shell(String name, String line) {
     return new ContainerBuilder()
         .withName(name)
@@ -208,7 +210,7 @@ public final class KubeletUnderTest implements AutoCloseable {
         .build();
   }
 
-  /** Creates a pod, bound to the node. */
+  /** Creates a pod that is bound to the node. */
   public Pod create(String name, PodSpec spec) {
     return pods()
         .create(
@@ -233,7 +235,7 @@ public final class KubeletUnderTest implements AutoCloseable {
     pods().delete(name, DeleteOptions.DEFAULT);
   }
 
-  /** Waits until the pod is so. */
+  /** Waits until the pod matches the condition. */
   public Pod await(String name, String what, Predicate<Pod> condition) {
     Pod[] last = new Pod[1];
     await(
@@ -267,7 +269,7 @@ public final class KubeletUnderTest implements AutoCloseable {
     boolean holds() throws Exception;
   }
 
-  /** Waits until the condition holds; fails with the message after the patience. */
+  /** Waits until the condition holds, and fails with the message on timeout. */
   public static void await(Supplier<String> message, Condition condition) {
     Instant deadline = Instant.now().plus(PATIENCE);
     CountDownLatch never = new CountDownLatch(1);

@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 
-/** Records the calls to a container runtime, and holds chosen ones to fix an interleaving. */
+/** Records the calls to a container runtime, and blocks chosen calls to force an interleaving. */
 public final class RuntimeCalls {
   private final CriRuntime target;
   private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
@@ -18,7 +18,7 @@ public final class RuntimeCalls {
 
   private record Call(String method, List<Object> arguments) {}
 
-  /** Calls wait until it is released. */
+  /** Blocks matching calls until it is released. */
   public record Hold(String method, Object argument, CountDownLatch released) {
     public void release() {
       released.countDown();
@@ -37,24 +37,24 @@ public final class RuntimeCalls {
             (_, method, arguments) -> call(method, arguments == null ? new Object[0] : arguments));
   }
 
-  /** Holds the calls of a method that have this argument. */
+  /** Blocks the calls of a method that have this argument. */
   public Hold hold(String method, Object argument) {
     Hold hold = new Hold(method, argument, new CountDownLatch(1));
     holds.add(hold);
     return hold;
   }
 
-  /** The arguments of each call of a method so far. */
+  /** Returns the arguments of each call of a method so far. */
   public List<List<Object>> of(String method) {
     return calls.stream().filter(call -> call.method.equals(method)).map(Call::arguments).toList();
   }
 
-  /** The arguments of each call of a method so far that has this argument. */
+  /** Returns the arguments of each call of a method so far that has this argument. */
   public List<List<Object>> of(String method, Object argument) {
     return of(method).stream().filter(arguments -> arguments.contains(argument)).toList();
   }
 
-  /** Waits for such a call to begin, and returns its arguments. */
+  /** Waits for a matching call to start, and returns its arguments. */
   public List<Object> await(String method, Object argument) {
     KubeletUnderTest.await(
         () -> "no " + method + " with " + argument, () -> !of(method, argument).isEmpty());

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the API server last said of the node's pods and what they refer to, so that a kubelet that
- * starts while the server is away goes on with it. It is in files of a file system in memory,
- * because secrets never reach a disk, and is there while the node has pods. Thread-safe.
+ * Checkpoints the node's pods and the objects they reference, so that a kubelet that starts while
+ * the API server is unreachable can keep running them. The files are on a tmpfs, because Secrets
+ * must never be written to disk. The tmpfs is mounted only while the node has pods. Thread-safe.
  */
 public final class Told {
   private static final Logger LOG = LoggerFactory.getLogger(Told.class);
@@ -33,7 +33,7 @@ public final class Told {
   private final Path directory;
   private final Mounts mounts;
 
-  /** Looking it up takes a reading of all mounts of the machine. Guarded by this. */
+  /** Cached, because checking requires reading the host's whole mount table. Guarded by this. */
   private boolean mounted;
 
   public Told(Path directory, Mounts mounts) {
@@ -41,7 +41,7 @@ public final class Told {
     this.mounts = mounts;
   }
 
-  /** The pods that the node had when it last heard of them. */
+  /** Returns the pods that were last known to be assigned to the node. */
   public List<Pod> pods() {
     return List.copyOf(all(PODS, Pod.class).values());
   }
@@ -50,7 +50,7 @@ public final class Told {
     put(PODS, pod.getMetadata().getUid(), pod);
   }
 
-  /** The pod is no longer the node's. With the last one all is forgotten. */
+  /** Removes a pod's checkpoint. Removing the last pod discards the whole store. */
   public synchronized void gone(String uid) {
     remove(PODS, uid);
     try {
@@ -59,11 +59,11 @@ public final class Told {
         mounts.unmountBelow(directory);
       }
     } catch (IOException busy) {
-      LOG.warn("path={} event=still-mounted error={}", directory, busy.toString());
+      LOG.warn("path={} event=unmount-failed error={}", directory, busy.toString());
     }
   }
 
-  /** Keeps the newest value; what cannot be kept has to be asked for again by the next kubelet. */
+  /** Stores the latest value. If the write fails, the next kubelet must fetch the value again. */
   synchronized void put(String kind, String key, Object value) {
     try {
       Path file = file(kind, key);
@@ -79,7 +79,7 @@ public final class Told {
       Files.write(fresh, Json.write(Map.of("key", key, "value", value)));
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException full) {
-      LOG.warn("kind={} key={} event=not-kept error={}", kind, key, full.toString());
+      LOG.warn("kind={} key={} event=checkpoint-write-failed error={}", kind, key, full.toString());
     }
   }
 
@@ -87,11 +87,12 @@ public final class Told {
     try {
       Files.deleteIfExists(file(kind, key));
     } catch (IOException kept) {
-      LOG.warn("kind={} key={} event=still-kept error={}", kind, key, kept.toString());
+      LOG.warn(
+          "kind={} key={} event=checkpoint-delete-failed error={}", kind, key, kept.toString());
     }
   }
 
-  /** All values of a kind, by their keys. */
+  /** Returns all values of a kind, by key. */
   synchronized <T> Map<String, T> all(String kind, Class<T> type) {
     Map<String, T> values = new LinkedHashMap<>();
     try {
@@ -102,7 +103,7 @@ public final class Told {
             Json.read(Json.write(Objects.requireNonNull(entry.get("value"))), type));
       }
     } catch (IOException unreadable) {
-      LOG.warn("kind={} event=not-read error={}", kind, unreadable.toString());
+      LOG.warn("kind={} event=checkpoint-read-failed error={}", kind, unreadable.toString());
     }
     return values;
   }
@@ -119,7 +120,7 @@ public final class Told {
     }
   }
 
-  /** A key can be longer than the name of a file. */
+  /** Hashes the key, which can be too long for a file name. */
   private Path file(String kind, String key) {
     try {
       byte[] hash =

@@ -1,4 +1,4 @@
-/** The threads that bring pods to what they should be: one a pod, woken by changes. */
+/** Pod workers: one thread per pod that syncs the pod to its desired state whenever it changes. */
 @NullMarked
 package kontiki.node.kubelet.pod;
 

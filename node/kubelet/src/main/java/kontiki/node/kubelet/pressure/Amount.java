@@ -4,17 +4,17 @@ import java.math.BigDecimal;
 import kontiki.orchestrator.api.value.Quantity;
 
 /**
- * So much, and a share of the whole.
+ * An eviction threshold value: a fixed quantity plus a fraction of the capacity.
  *
- * @param share of 1
+ * @param share from 0 to 1
  */
 public record Amount(long fixed, double share) {
   static final Amount NONE = new Amount(0, 0);
 
   /**
-   * Reads {@code 100Mi} or {@code 10%}.
+   * Parses a value such as {@code 100Mi} or {@code 10%}.
    *
-   * @throws IllegalArgumentException for anything else
+   * @throws IllegalArgumentException if the text is neither a quantity nor a percentage
    */
   static Amount parse(String text) {
     if (text.endsWith("%")) {
@@ -22,7 +22,7 @@ public record Amount(long fixed, double share) {
       try {
         percent = new BigDecimal(text.substring(0, text.length() - 1));
       } catch (NumberFormatException none) {
-        throw new IllegalArgumentException("\"" + text + "\" is no percentage", none);
+        throw new IllegalArgumentException("\"" + text + "\" is not a valid percentage", none);
       }
       if (percent.signum() < 0 || percent.compareTo(BigDecimal.valueOf(100)) > 0) {
         throw new IllegalArgumentException("\"" + text + "\" is not between 0% and 100%");
@@ -31,12 +31,12 @@ public record Amount(long fixed, double share) {
     }
     Quantity quantity = Quantity.parse(text);
     if (quantity.signum() < 0) {
-      throw new IllegalArgumentException("\"" + text + "\" is less than nothing");
+      throw new IllegalArgumentException("\"" + text + "\" must not be negative");
     }
     return new Amount(quantity.units(), 0);
   }
 
-  /** Of a whole that is so large. */
+  /** Returns the absolute value for the given capacity. */
   public long of(long capacity) {
     return fixed + (long) (capacity * share);
   }

@@ -12,21 +12,21 @@ import kontiki.node.kubelet.plan.Containers;
 import kontiki.orchestrator.api.value.Quantity;
 
 /**
- * Pods that have written more than they may, and what they are told, in Kubernetes' order and words
- * (kubernetes, pkg/kubelet/eviction). Pure.
+ * Finds pods that exceed their ephemeral storage limits. The order of the checks and the messages
+ * match Kubernetes (pkg/kubelet/eviction). Pure.
  */
 final class DiskLimits {
   private static final String RESOURCE = "ephemeral-storage";
 
   private DiskLimits() {}
 
-  /** Whether anything that the pod writes has a limit. */
+  /** Returns whether any of the pod's containers or emptyDir volumes has a storage limit. */
   static boolean has(Pod pod) {
     return volumes(pod.getSpec()).stream().anyMatch(volume -> limit(volume).isPresent())
         || Containers.all(pod.getSpec()).stream().anyMatch(one -> limit(one).isPresent());
   }
 
-  /** Why the pod has to end; empty where it keeps to its limits. */
+  /** Returns the eviction message, or empty if the pod is within its limits. */
   static Optional<String> breach(PodUse use) {
     PodSpec spec = use.pod().getSpec();
     for (Volume volume : volumes(spec)) {
@@ -79,8 +79,8 @@ final class DiskLimits {
   }
 
   /**
-   * The limits of what runs together, or that of an init container where it is larger; empty where
-   * no container has one.
+   * Returns the sum of the limits of the containers that run concurrently, or the peak during
+   * initialization if that is larger. Empty if no container has a limit.
    */
   private static Optional<Quantity> limit(PodSpec spec) {
     Optional<Quantity> together = Optional.empty();

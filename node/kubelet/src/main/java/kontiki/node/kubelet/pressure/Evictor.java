@@ -28,23 +28,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks every {@link #PERIOD} whether the node runs short of something, on one virtual thread. When
- * it does, what nobody uses goes first where that helps, and then one pod after the other. Pods
- * that have written more than they may end at any time. What it says of the node is for any thread.
+ * Checks for node pressure every {@link #PERIOD}, on one virtual thread. Under pressure it first
+ * removes unused containers and images if that can help, then evicts pods one at a time. Pods that
+ * exceed their ephemeral storage limits are evicted regardless of pressure. Any thread may read the
+ * node conditions.
  */
 public final class Evictor implements NodeGate, AutoCloseable {
   static final Duration PERIOD = Duration.ofSeconds(10);
 
-  /** How often it looks while something is being done. */
+  /** The check interval while resources are being reclaimed. */
   private static final Duration SHORT_PERIOD = Duration.ofSeconds(1);
 
-  /** After that long the next pod is ended too. */
+  /** How long to wait for an evicted pod to stop before evicting the next. */
   private static final Duration LEAVING_PATIENCE = Duration.ofSeconds(30);
 
   /** How long an eviction for disk space waits for large volumes to be counted. */
   static final Duration COUNT_TIMEOUT = Duration.ofSeconds(30);
 
-  /** A hard threshold leaves no time to end in peace. */
+  /** A hard eviction threshold allows no graceful termination. */
   private static final long HARD_GRACE_SECONDS = 1;
 
   private static final String REASON = "Evicted";
@@ -56,31 +57,31 @@ public final class Evictor implements NodeGate, AutoCloseable {
   private final InstantSource clock;
   private final Rounds rounds = new Rounds("evictor", this::round);
 
-  /** Uids of pods that this node has ended, while it still has them. */
+  /** UIDs of pods that were evicted for node pressure and have not terminated yet. */
   private final Set<String> ended = new LinkedHashSet<>();
 
-  /** The same of pods that have written more than they may. */
+  /** UIDs of pods that were evicted for exceeding a storage limit and have not terminated yet. */
   private final Set<String> beyondLimits = new LinkedHashSet<>();
 
   private Instant endedAt = Instant.MIN;
   private @Nullable Instant countingSince;
   private volatile PressurePlan plan = PressurePlan.NONE;
 
-  /** What the machine says; each call looks anew. */
+  /** Provides node and pod stats. Each call reads fresh values. */
   public interface Figures {
-    /** What is left of each thing; without those that nobody can say. */
+    /** Returns the current observation of each signal, omitting signals that cannot be measured. */
     Map<Signal, Supply> supplies();
 
-    /** The pods among these that have not ended. */
+    /** Returns the usage of the non-terminal pods that match the filter. */
     List<PodUse> pods(Predicate<Pod> which);
 
     /** Whether large volumes are still being counted, so that pods may use more than reported. */
     boolean isCounting();
   }
 
-  /** What can be done about a shortage. */
+  /** The actions that reclaim resources under pressure. */
   public interface Relief {
-    /** Removes the containers of pods that have ended, and the images that no container has. */
+    /** Removes the containers of terminated pods, and unused images. */
     void removeUnused();
 
     void end(Pod pod, EarlyEnd end);
@@ -93,7 +94,7 @@ public final class Evictor implements NodeGate, AutoCloseable {
     this.clock = clock;
   }
 
-  /** The node's conditions are known when this returns. */
+  /** Starts monitoring. The node conditions are initialized when this returns. */
   public void start() {
     look();
     rounds.start();
@@ -104,7 +105,7 @@ public final class Evictor implements NodeGate, AutoCloseable {
     rounds.close();
   }
 
-  /** What the node is short of. */
+  /** Returns the node's current pressure conditions. */
   public Set<Pressure> pressures() {
     return plan.pressures();
   }
@@ -137,7 +138,7 @@ public final class Evictor implements NodeGate, AutoCloseable {
                         && (one.getKey() == null || one.getKey().isEmpty())));
   }
 
-  /** Looks once, and returns how long to wait for the next look. */
+  /** Runs one check and returns the delay until the next. */
   Duration round() {
     look();
     try {
@@ -151,7 +152,7 @@ public final class Evictor implements NodeGate, AutoCloseable {
       Instant now = clock.instant();
       return plan.due(now).isBefore(now.plus(PERIOD)) ? SHORT_PERIOD : PERIOD;
     } catch (CriException | UncheckedIOException failure) {
-      LOG.warn("event=pressure-not-relieved error={}", failure.toString());
+      LOG.warn("event=reclaim-failed error={}", failure.toString());
       return PERIOD;
     }
   }
@@ -161,16 +162,16 @@ public final class Evictor implements NodeGate, AutoCloseable {
     try {
       plan = plan.next(settings, figures.supplies(), clock.instant());
     } catch (CriException | UncheckedIOException unknown) {
-      LOG.warn("event=pressure-unknown error={}", unknown.toString());
+      LOG.warn("event=pressure-check-failed error={}", unknown.toString());
     }
     if (!before.equals(pressures())) {
       LOG.warn("event=pressure-changed before={} now={}", before, pressures());
     }
   }
 
-  /** Does something about a shortage; whether to look again soon. */
+  /** Reclaims resources for a crossed threshold, and returns whether to check again soon. */
   private boolean isRelieved(Breach breach) {
-    // A count that ends during the next call may be missing from its result.
+    // A count that finishes during the next call may be missing from its result.
     boolean wasCounting = figures.isCounting();
     List<PodUse> pods = figures.pods(_ -> true);
     ended.retainAll(pods.stream().map(Evictor::uid).toList());
@@ -207,7 +208,9 @@ public final class Evictor implements NodeGate, AutoCloseable {
     return countingSince != null && now.isBefore(countingSince.plus(COUNT_TIMEOUT));
   }
 
-  /** Ends the pods that have written more than they may; whether there were any. */
+  /**
+   * Evicts the pods that exceed their ephemeral storage limits, and returns whether there were any.
+   */
   private boolean endedBeyondLimits() {
     List<PodUse> limited = figures.pods(pod -> DiskLimits.has(pod) && !PodOrigin.isCritical(pod));
     beyondLimits.retainAll(limited.stream().map(Evictor::uid).toList());

@@ -10,9 +10,9 @@ import kontiki.node.kubelet.plan.Containers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a running pod uses of its node.
+ * The resource usage of a running pod.
  *
- * @param volumes the bytes in each volume that lies on the node, by name
+ * @param volumes the bytes used in each node-local volume, by name
  */
 public record PodUse(
     Pod pod,
@@ -27,7 +27,7 @@ public record PodUse(
     volumes = Map.copyOf(volumes);
   }
 
-  /** What one of its containers uses. */
+  /** The resource usage of one container. */
   public record OfContainer(String name, long memoryBytes, long diskBytes) {}
 
   long of(Signal signal) {
@@ -39,7 +39,7 @@ public record PodUse(
     };
   }
 
-  /** What the pod has asked for; nobody can ask for inodes or processes. */
+  /** Returns the pod's request for the signal's resource. Inodes and PIDs cannot be requested. */
   long requested(Signal signal) {
     Quantity own =
         pod.getSpec().getResources() == null

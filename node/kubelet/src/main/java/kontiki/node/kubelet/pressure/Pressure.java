@@ -1,6 +1,6 @@
 package kontiki.node.kubelet.pressure;
 
-/** The conditions of a node that tell of a shortage. */
+/** The node conditions that report resource pressure. */
 public enum Pressure {
   MEMORY("MemoryPressure"),
   DISK("DiskPressure"),
@@ -12,7 +12,7 @@ public enum Pressure {
     this.condition = condition;
   }
 
-  /** The condition's type. */
+  /** Returns the node condition type. */
   public String condition() {
     return condition;
   }

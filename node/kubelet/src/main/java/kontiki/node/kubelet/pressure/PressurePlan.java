@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Says of what there is too little. Pure.
+ * Tracks the crossed eviction thresholds and the resulting node conditions. Pure.
  *
- * @param crossed since when each threshold is crossed
- * @param seen when each pressure was last there
- * @param worst what is to be had again now, for which things may be taken away; empty for nothing
+ * @param crossed when each threshold was first crossed
+ * @param seen when each condition was last observed
+ * @param worst the most urgent breach that requires reclaiming resources now, if any
  */
 record PressurePlan(
     Map<Threshold, Instant> crossed, Map<Pressure, Instant> seen, Optional<Breach> worst) {
@@ -28,20 +28,20 @@ record PressurePlan(
     seen = Map.copyOf(seen);
   }
 
-  /** Too little of something. */
+  /** A crossed threshold, with the observation that crossed it. */
   record Breach(Threshold threshold, Supply supply) {
     Signal signal() {
       return threshold.signal();
     }
 
-    /** Whether there is enough by now. */
+    /** Returns whether enough of the resource has been reclaimed. */
     boolean isOver(Map<Signal, Supply> supplies) {
       Supply now = supplies.get(signal());
       return now == null || !threshold.isUnresolved(now);
     }
   }
 
-  /** What holds now, after what held before. */
+  /** Returns the state that follows from this state and the new observations. */
   PressurePlan next(PressureSettings settings, Map<Signal, Supply> supplies, Instant now) {
     Map<Threshold, Instant> since = new LinkedHashMap<>();
     List<Breach> breaches = new ArrayList<>();
@@ -72,7 +72,10 @@ record PressurePlan(
     return new PressurePlan(since, pressures, worst);
   }
 
-  /** When a threshold that is crossed comes to count; far away where none is. */
+  /**
+   * Returns when the next grace period of a crossed threshold expires, or {@code Instant.MAX} if
+   * none is pending.
+   */
   Instant due(Instant now) {
     return crossed.entrySet().stream()
         .map(one -> one.getValue().plus(one.getKey().patience()))
@@ -81,7 +84,7 @@ record PressurePlan(
         .orElse(Instant.MAX);
   }
 
-  /** What the node says that it is under. */
+  /** Returns the pressure conditions that the node reports. */
   Set<Pressure> pressures() {
     return seen.isEmpty() ? Set.of() : EnumSet.copyOf(seen.keySet());
   }

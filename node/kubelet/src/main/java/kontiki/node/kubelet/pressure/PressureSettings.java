@@ -10,10 +10,10 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.GoDuration;
 
 /**
- * When a node is under pressure.
+ * The kubelet's node-pressure eviction settings.
  *
- * @param transition how long a condition stays after its cause has gone
- * @param softGraceSeconds the most that pods get to end because of a soft threshold
+ * @param transition how long a condition is still reported after the pressure is gone
+ * @param softGraceSeconds the maximum termination grace period for a soft eviction
  */
 public record PressureSettings(
     List<Threshold> thresholds, Duration transition, long softGraceSeconds) {
@@ -25,7 +25,7 @@ public record PressureSettings(
           "imagefs.available", "15%",
           "imagefs.inodesFree", "5%");
 
-  /** They switch a threshold off. */
+  /** Values that disable a threshold. */
   private static final Set<String> NEVER = Set.of("0%", "100%");
 
   public PressureSettings {
@@ -33,9 +33,9 @@ public record PressureSettings(
   }
 
   /**
-   * Takes the fields that it knows out of a KubeletConfiguration.
+   * Parses the eviction fields of a KubeletConfiguration and removes them from it.
    *
-   * @throws IllegalArgumentException naming the field that is wrong
+   * @throws IllegalArgumentException naming the invalid field
    */
   public static PressureSettings of(JsonObject fields) {
     Map<Signal, String> hard =
@@ -81,7 +81,7 @@ public record PressureSettings(
     return switch (value) {
       case JsonObject object -> signals(name, object);
       case null -> Map.of();
-      default -> throw new IllegalArgumentException(name + ": a mapping is expected");
+      default -> throw new IllegalArgumentException(name + ": must be a map");
     };
   }
 
@@ -112,12 +112,12 @@ public record PressureSettings(
   private static Duration duration(String field, String text) {
     Long nanos = GoDuration.parse(text);
     if (nanos == null || nanos < 0) {
-      throw new IllegalArgumentException(field + ": \"" + text + "\" is no duration");
+      throw new IllegalArgumentException(field + ": \"" + text + "\" is not a valid duration");
     }
     return Duration.ofNanos(nanos);
   }
 
-  /** The least that must be left of something so that no pod is ended at once. */
+  /** Returns the amount of a resource that must stay available to avoid a hard eviction. */
   public long hardLeast(Signal signal, long capacity) {
     return thresholds.stream()
         .filter(threshold -> threshold.isHard() && threshold.signal() == signal)

@@ -3,7 +3,7 @@ package kontiki.node.kubelet.pressure;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What can run short on a node, those first that hurt first. */
+/** The eviction signals, most urgent first. */
 public enum Signal {
   MEMORY("memory.available", "memory", Pressure.MEMORY),
   NODE_DISK("nodefs.available", "ephemeral-storage", Pressure.DISK),
@@ -22,12 +22,12 @@ public enum Signal {
     this.pressure = pressure;
   }
 
-  /** As in the fields of a KubeletConfiguration. */
+  /** Returns the name used in a KubeletConfiguration. */
   public String apiName() {
     return apiName;
   }
 
-  /** As messages call it. */
+  /** Returns the resource name used in messages. */
   String resource() {
     return resource;
   }

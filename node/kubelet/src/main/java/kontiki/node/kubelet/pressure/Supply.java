@@ -1,4 +1,4 @@
 package kontiki.node.kubelet.pressure;
 
-/** How much there is of something, and how much of it is left: bytes, inodes or processes. */
+/** The available amount and the capacity of a resource, in bytes, inodes or PIDs. */
 public record Supply(long available, long capacity) {}

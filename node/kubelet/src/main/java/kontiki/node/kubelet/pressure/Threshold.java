@@ -3,11 +3,11 @@ package kontiki.node.kubelet.pressure;
 import java.time.Duration;
 
 /**
- * When there is too little of something.
+ * An eviction threshold for one signal.
  *
- * @param least less is too little
- * @param patience how long too little may last; zero for a hard threshold
- * @param reclaim so much more than the least must be there before the shortage is over
+ * @param least the threshold is crossed when less than this is available
+ * @param patience how long it may stay crossed before eviction; zero for a hard threshold
+ * @param reclaim how much must be available above the threshold before the pressure is resolved
  */
 public record Threshold(Signal signal, Amount least, Duration patience, Amount reclaim) {
   public boolean isHard() {
@@ -18,7 +18,7 @@ public record Threshold(Signal signal, Amount least, Duration patience, Amount r
     return supply.available() < least.of(supply.capacity());
   }
 
-  /** Whether a threshold that was crossed still counts. */
+  /** Returns whether a crossed threshold has not yet reached its minimum reclaim. */
   boolean isUnresolved(Supply supply) {
     return supply.available() < least.of(supply.capacity()) + reclaim.of(supply.capacity());
   }

@@ -8,13 +8,13 @@ import kontiki.node.kubelet.plan.PodOrigin;
 import kontiki.node.kubelet.pressure.PressurePlan.Breach;
 import kontiki.orchestrator.api.value.Quantity;
 
-/** Which pods end for the others, and what they are told. Pure. */
+/** Ranks pods for eviction and builds the eviction message. Pure. */
 final class Victims {
   private Victims() {}
 
   /**
-   * The pods that may be ended, in their order: first those that use more than they asked for, then
-   * those of less priority, then those that use the most beyond their request. Critical ones stay.
+   * Returns the evictable pods in eviction order: those whose usage exceeds their request first,
+   * then by lowest priority, then by highest usage above the request. Critical pods are excluded.
    */
   static List<PodUse> of(Signal signal, List<PodUse> pods) {
     Comparator<PodUse> modest = Comparator.comparing(use -> beyond(use, signal) <= 0);
@@ -32,7 +32,7 @@ final class Victims {
     return use.of(signal) - use.requested(signal);
   }
 
-  /** Why this pod ends, in Kubernetes' words. */
+  /** Returns the eviction message, worded as in Kubernetes. */
   static String message(Breach breach, PodUse victim) {
     Signal signal = breach.signal();
     boolean bytes = signal.resource().equals("memory") || signal.resource().startsWith("eph");

@@ -1,6 +1,6 @@
 /**
- * What a node does when memory, disk or processes run short (docs: "Node-pressure Eviction"): it
- * says so, frees what nobody uses, and ends pods.
+ * Node-pressure eviction (docs: "Node-pressure Eviction"). When memory, disk or PIDs run low, the
+ * kubelet sets a node condition, reclaims unused resources and evicts pods.
  */
 @NullMarked
 package kontiki.node.kubelet.pressure;

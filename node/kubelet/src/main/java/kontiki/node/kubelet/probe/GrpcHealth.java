@@ -19,13 +19,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Asks {@code grpc.health.v1.Health/Check}; SERVING is good. Without TLS, as the API has it. */
+/**
+ * Calls {@code grpc.health.v1.Health/Check}; SERVING is a success. Uses no TLS, as the Kubernetes
+ * API specifies.
+ */
 final class GrpcHealth {
   private static final int SERVING = 1;
   private static final List<String> STATUSES =
       List.of("UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN");
 
-  /** A real response has two bytes. */
+  /** A valid response is only two bytes long. */
   private static final int MAX_RESPONSE_BYTES = 1024;
 
   private static final MethodDescriptor<String, Integer> CHECK =

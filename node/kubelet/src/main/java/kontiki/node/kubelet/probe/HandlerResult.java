@@ -1,8 +1,13 @@
 package kontiki.node.kubelet.probe;
 
-/** The result of a probe or a hook; the message says why it is no plain success. */
+/**
+ * The result of a probe or lifecycle hook. The message explains any outcome other than a plain
+ * success.
+ */
 public record HandlerResult(Outcome outcome, String message) {
-  /** A message is cut to this many characters, because a container chooses it. */
+  /**
+   * Messages are truncated to this many characters, because the container controls their content.
+   */
   static final int MAX_MESSAGE = 1024;
 
   public static final HandlerResult GOOD = new HandlerResult(Outcome.SUCCESS, "");

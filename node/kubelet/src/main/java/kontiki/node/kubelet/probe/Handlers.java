@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the actions of probes and hooks: exec, httpGet, tcpSocket, grpc. Blocks; thread-safe. */
 public final class Handlers {
-  /** The Kubernetes release in the User-Agent header. */
+  /** The Kubernetes version in the User-Agent header. */
   private static final String VERSION =
       KubeletConfig.VERSION.replaceFirst("^v(\\d+\\.\\d+).*", "$1");
 
-  /** Hooks have no time limit of their own but their pod's grace period; this bounds the others. */
+  /** The timeout for hooks that are not bounded by their pod's grace period. */
   private static final Duration HOOK_LIMIT = Duration.ofMinutes(10);
 
   private final CriRuntime runtime;
 
-  /** The container that is asked. */
+  /** The container that a probe or hook runs against. */
   public record Target(Container container, String containerId, String podIp) {}
 
   public Handlers(CriRuntime runtime) {
@@ -77,7 +77,7 @@ public final class Handlers {
     return HandlerResult.bad("the probe has no action");
   }
 
-  /** Runs a hook to its end. */
+  /** Runs a hook and waits for it to finish. */
   public HandlerResult hook(LifecycleHandler hook, Target target) {
     return hook(hook, target, HOOK_LIMIT);
   }
@@ -167,7 +167,7 @@ public final class Handlers {
         });
   }
 
-  /** Runs a check with the host and port that an action means. */
+  /** Resolves the action's host and port, and runs the check against them. */
   private static HandlerResult withAddress(
       @Nullable String askedHost,
       IntOrString askedPort,
@@ -184,7 +184,7 @@ public final class Handlers {
         : HandlerResult.unknown("the container has no port named " + askedPort.getStrVal());
   }
 
-  /** The port's number; a name is looked up in the container's ports. */
+  /** Resolves a port to its number. A named port is looked up in the container's ports. */
   static int port(IntOrString port, Container container) {
     if (port.getIntVal() != null) {
       return port.getIntVal();

@@ -30,11 +30,11 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One GET of a container, for a probe or a hook. A redirect is followed only to the same host
- * (docs: "HTTP probes").
+ * An HTTP GET request to a container, for a probe or a hook. Redirects are followed only to the
+ * same host (docs: "HTTP probes").
  *
- * @param path with its query, percent-encoded
- * @param headers by their canonical names
+ * @param path including the query, percent-encoded
+ * @param headers keyed by canonical name
  */
 record HttpCheck(
     String host, int port, String path, Map<String, List<String>> headers, boolean tls) {
@@ -48,7 +48,7 @@ record HttpCheck(
   /** The characters of a URL that need no encoding, besides letters and digits (RFC 3986). */
   private static final String URL_CHARACTERS = "-._~:/?[]@!$&'()*+,;=";
 
-  /** The request that a pod's spec describes. */
+  /** Creates the request that an httpGet action describes. */
   static HttpCheck of(HTTPGetAction action, String host, int port, String agent) {
     Map<String, List<String>> headers = new TreeMap<>();
     for (HTTPHeader header : action.getHttpHeaders()) {
@@ -61,7 +61,7 @@ record HttpCheck(
     for (String name : List.of("Host", "User-Agent", "Accept")) {
       headers.computeIfPresent(name, (_, values) -> values.getFirst().isEmpty() ? null : values);
     }
-    // The request has no body, whatever these would say.
+    // The request has no body, so these headers are dropped.
     List.of("Content-Length", "Transfer-Encoding", "Trailer").forEach(headers::remove);
     String path = encoded(Objects.requireNonNullElse(action.getPath(), ""), StandardCharsets.UTF_8);
     return new HttpCheck(
@@ -72,7 +72,7 @@ record HttpCheck(
         "HTTPS".equals(action.getScheme()));
   }
 
-  /** A header's name as Go writes it: {@code User-Agent}. */
+  /** Returns a header name in Go's canonical form, such as {@code User-Agent}. */
   private static String canonical(String name) {
     char[] letters = name.toLowerCase(Locale.ROOT).toCharArray();
     for (int i = 0; i < letters.length; i++) {
@@ -83,7 +83,7 @@ record HttpCheck(
     return new String(letters);
   }
 
-  /** Drops the fragment, and percent-encodes what a URL may not contain. */
+  /** Drops the fragment and percent-encodes the characters that are not allowed in a URL. */
   private static String encoded(String url, Charset charset) {
     byte[] bytes = url.split("#", 2)[0].getBytes(charset);
     StringBuilder text = new StringBuilder();
@@ -106,7 +106,7 @@ record HttpCheck(
   /**
    * Sends the request.
    *
-   * @param judge turns the status code of the last response into the result
+   * @param judge maps the status code of the final response to the result
    */
   HandlerResult run(Duration timeout, IntFunction<HandlerResult> judge) {
     for (Map.Entry<String, List<String>> header : headers.entrySet()) {
@@ -183,7 +183,10 @@ record HttpCheck(
     return request;
   }
 
-  /** The request that a redirect leads to; null where it is not followed. */
+  /**
+   * Returns the request for the redirect target, or null if the response is not a redirect to
+   * follow.
+   */
   private @Nullable HttpCheck redirected(ProbeResponse response) {
     if (!REDIRECTS.contains(response.status()) || response.location().isEmpty()) {
       return null;
@@ -211,7 +214,10 @@ record HttpCheck(
         host, there.getPort() < 0 ? defaultPort : there.getPort(), target + query, next, secure);
   }
 
-  /** Probes do not check the certificate (docs: "HTTP probes"): a container has one of its own. */
+  /**
+   * Probes skip certificate verification (docs: "HTTP probes"), because containers bring their own
+   * certificates.
+   */
   private Socket secured(Socket plain) throws IOException, GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[] {new AnyCertificate()}, new SecureRandom());

@@ -5,13 +5,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * How often the probes of the node's pods succeeded and failed, and how long they took.
- * Thread-safe.
- */
+/** Records the results and durations of the probes of the node's pods. Thread-safe. */
 public final class ProbeCounts {
   /**
-   * What is counted together.
+   * The labels of a metric series.
    *
    * @param type Liveness, Readiness or Startup
    */
@@ -29,18 +26,18 @@ public final class ProbeCounts {
     }
   }
 
-  /** The pod is probed no more. */
+  /** Removes the metrics of a pod that is no longer probed. */
   void forget(ObjectMeta pod) {
     counts.keySet().removeIf(key -> key.uid().equals(pod.getUid()));
     durations.keySet().removeIf(key -> key.uid().equals(pod.getUid()));
   }
 
-  /** How long those took that succeeded. */
+  /** Returns the durations of successful probes. */
   public Map<Key, ProbeDurations> durations() {
     return Map.copyOf(durations);
   }
 
-  /** The counts now. */
+  /** Returns a snapshot of the result counters. */
   public Map<Key, Long> counts() {
     return Map.copyOf(counts);
   }

@@ -6,12 +6,12 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * How long probes took.
+ * A histogram of probe durations.
  *
- * @param counts how many took at most so long as the {@link #BOUNDS} say
+ * @param counts the cumulative count for each of the {@link #BOUNDS}
  */
 public record ProbeDurations(List<Long> counts, long count, double seconds) {
-  /** In seconds; Prometheus' usual ones. */
+  /** Prometheus' default bucket bounds, in seconds. */
   public static final List<Double> BOUNDS =
       List.of(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0);
 
@@ -22,7 +22,7 @@ public record ProbeDurations(List<Long> counts, long count, double seconds) {
     counts = List.copyOf(counts);
   }
 
-  /** With one more. */
+  /** Returns a copy with one more observation. */
   ProbeDurations plus(Duration took) {
     double its = took.toNanos() / 1e9;
     List<Long> more = new ArrayList<>();

@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a probe needs of an HTTP response.
+ * The parts of an HTTP response that a probe needs.
  *
- * @param location empty if there is no such header
+ * @param location the Location header; empty if absent
  */
 record ProbeResponse(int status, String location) {
-  /** Only this much of a line is kept; the socket limits how much is read. */
+  /** Longer lines are truncated. The socket limits the total number of bytes read. */
   private static final int MAX_LINE = 8 << 10;
 
-  /** A probe waits for this much of the body, as in Kubernetes. */
+  /** A probe reads at most this much of the body, as in Kubernetes. */
   private static final int MAX_BODY = 10 << 10;
 
   private static final int BUFFER_BYTES = 1024;
@@ -79,7 +79,7 @@ record ProbeResponse(int status, String location) {
     if (digits.isEmpty()
         || digits.length() > 15
         || digits.chars().anyMatch(c -> Character.digit(c, radix) < 0)) {
-      throw new IOException("malformed length of the HTTP response");
+      throw new IOException("malformed length in HTTP response");
     }
     return Long.parseLong(digits, radix);
   }

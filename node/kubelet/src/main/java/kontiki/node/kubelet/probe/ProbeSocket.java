@@ -17,14 +17,17 @@ import java.util.concurrent.TimeoutException;
 import kontiki.orchestrator.api.value.IpAddresses;
 
 /**
- * A connection to a container, which is not trusted: all reads together, those of TLS included, end
- * at one deadline and after {@link #MAX_BYTES}. For one thread.
+ * A connection to an untrusted container. All reads, including those of TLS, share one deadline and
+ * a limit of {@link #MAX_BYTES}. Not thread-safe.
  */
 final class ProbeSocket extends Socket {
   private static final int MAX_BYTES = 256 << 10;
   private static final int LOOKUP_THREADS = 4;
 
-  /** A DNS lookup blocks its carrier, so slow ones would stop all virtual threads of the node. */
+  /**
+   * A DNS lookup blocks its carrier thread, so slow lookups would stall all of the kubelet's
+   * virtual threads.
+   */
   private static final ThreadPoolExecutor LOOKUPS =
       new ThreadPoolExecutor(
           LOOKUP_THREADS,
@@ -47,7 +50,9 @@ final class ProbeSocket extends Socket {
   }
 
   /**
-   * @param deadlineNanos by {@link System#nanoTime}
+   * Creates an unconnected socket.
+   *
+   * @param deadlineNanos in terms of {@link System#nanoTime}
    */
   ProbeSocket(long deadlineNanos) {
     super(Proxy.NO_PROXY);

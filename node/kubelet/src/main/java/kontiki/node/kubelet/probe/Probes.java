@@ -23,15 +23,15 @@ import kontiki.node.kubelet.plan.PodRuns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The probes of one pod: one virtual thread a probe of a running container. Liveness and readiness
- * wait for the startup probe. {@link #update} and {@link #close} belong to the pod's thread; {@link
- * #health} may be called by any.
+ * Runs the probes of one pod, with one virtual thread per probe of each running container. Liveness
+ * and readiness probes wait for the startup probe. Only the pod's thread may call {@link #update}
+ * and {@link #close}; any thread may call {@link #health}.
  */
 public final class Probes implements AutoCloseable {
-  /** One pod runs at most this many checks at once; others wait for their turn. */
+  /** The maximum number of concurrent checks per pod. Further checks wait. */
   static final int MAX_CONCURRENT = 8;
 
-  /** The kinds; the name is the one in messages. */
+  /** The probe types, with the names used in messages. */
   enum Kind {
     STARTUP("startup", "Startup"),
     LIVENESS("liveness", "Liveness"),
@@ -63,11 +63,11 @@ public final class Probes implements AutoCloseable {
   private boolean onlyReadiness;
 
   /**
-   * Makes the probes of a pod.
+   * Creates the probe manager for a pod.
    *
-   * @param changed called when the health has changed; must not block
-   * @param unhealthy hears of every failure
-   * @param counts gets every result under the pod's name
+   * @param changed called when the health changes; must not block
+   * @param unhealthy receives an event for every failure
+   * @param counts records every result under the pod's name
    */
   public Probes(
       Handlers handlers,
@@ -83,9 +83,10 @@ public final class Probes implements AutoCloseable {
   }
 
   /**
-   * Starts the probes of containers that began to run and ends those of containers that stopped.
+   * Starts probing newly running containers, and stops probing those that have exited.
    *
-   * @param earlier the status from an earlier kubelet, whose results hold until a probe differs
+   * @param earlier the status from before a kubelet restart, whose results apply until a probe
+   *     changes them
    */
   public synchronized void update(
       Pod pod, PodRuns runs, String podIp, @Nullable PodStatus earlier) {
@@ -132,7 +133,7 @@ public final class Probes implements AutoCloseable {
             .findFirst();
   }
 
-  /** The pod ends: whether it can still serve counts, and whether it is well no more. */
+  /** Stops the liveness and startup probes. A terminating pod needs only its readiness probes. */
   public synchronized void onlyReadiness() {
     onlyReadiness = true;
     threads
@@ -183,7 +184,7 @@ public final class Probes implements AutoCloseable {
             .start(() -> loop(key, probe, target, run)));
   }
 
-  /** Probes until the container stops or, for a startup probe, until it is decided. */
+  /** Probes until the container stops or, for a startup probe, until a threshold is reached. */
   private void loop(Key key, Probe probe, Handlers.Target target, ContainerRun run) {
     Instant startedAt = run.startedAt() == null ? run.createdAt() : run.startedAt();
     Duration period =
@@ -248,7 +249,7 @@ public final class Probes implements AutoCloseable {
     return result;
   }
 
-  /** Not after {@link #close}, which ends the pod's counts. */
+  /** Does nothing after {@link #close}, which removes the pod's metrics. */
   private synchronized void count(Key key, String container, boolean good, Duration took) {
     if (threads.containsKey(key)) {
       counts.count(pod, container, key.kind().title, good, took);
@@ -261,7 +262,7 @@ public final class Probes implements AutoCloseable {
     }
   }
 
-  /** Notes a result; whether the probe is over. */
+  /** Records a result, and returns whether probing should stop. */
   private boolean decided(Key key, boolean good) {
     boolean news;
     synchronized (this) {

@@ -1,4 +1,4 @@
-/** Asks containers how they are. */
+/** Liveness, readiness and startup probes, and the handlers of lifecycle hooks. */
 @NullMarked
 package kontiki.node.kubelet.probe;
 

@@ -13,8 +13,8 @@ import kontiki.node.kubelet.runtime.PodResources.PodLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cgroups of pods, by the file system, in version 1 (one tree a controller, whichever are
- * mounted) and version 2 (one tree). Thread-safe: pods do not share files.
+ * Manages pod cgroups through the cgroup file system. Supports cgroup v1 (one hierarchy per mounted
+ * controller) and v2 (a unified hierarchy). Thread-safe, because pods share no files.
  */
 public final class Cgroups {
   private static final List<String> CONTROLLERS = List.of("cpuset", "cpu", "memory", "pids");
@@ -22,18 +22,18 @@ public final class Cgroups {
   private final Path mountPoint;
   private final boolean unified;
 
-  /** For the file system mounted there, normally {@code /sys/fs/cgroup}. */
+  /** Uses the cgroup file system at the given mount point, normally {@code /sys/fs/cgroup}. */
   public Cgroups(Path mountPoint) {
     this.mountPoint = mountPoint;
     this.unified = Files.exists(mountPoint.resolve("cgroup.controllers"));
   }
 
-  /** Whether there is one tree for all controllers: version 2. */
+  /** Returns whether the host uses cgroup v2. */
   public boolean unified() {
     return unified;
   }
 
-  /** Makes a pod's cgroup and sets its limits. */
+  /** Creates a pod's cgroup and sets its limits. */
   public void make(String path, PodLimits limits) throws IOException {
     if (unified) {
       makeUnified(path, limits);
@@ -55,7 +55,7 @@ public final class Cgroups {
     }
   }
 
-  /** Fails unless a cgroup that was made can limit this resource, "cpu" or "memory". */
+  /** Throws unless the existing cgroup can limit the resource, which is "cpu" or "memory". */
   public void requireController(String path, String resource) throws IOException {
     String version1 = resource.equals("cpu") ? "cpu.cfs_quota_us" : "memory.limit_in_bytes";
     Path group = (unified ? mountPoint : mountPoint.resolve(resource)).resolve(path.substring(1));
@@ -66,12 +66,13 @@ public final class Cgroups {
     }
   }
 
-  /** Limits the processes and threads in a cgroup that was made. */
+  /** Limits the number of processes and threads in an existing cgroup. */
   public void limitProcesses(String path, long most) throws IOException {
     Path group = directory(unified ? mountPoint : mountPoint.resolve("pids"), path);
     if (group == null || Files.notExists(group.resolve("pids.max"))) {
       throw new IOException(
-          "podPidsLimit needs the controller \"pids\", which " + mountPoint + " does not have");
+          "podPidsLimit requires the \"pids\" cgroup controller, which is not available in "
+              + mountPoint);
     }
     write(group.resolve("pids.max"), most);
   }
@@ -88,10 +89,10 @@ public final class Cgroups {
       }
       Files.writeString(at.resolve("cgroup.subtree_control"), String.join(" ", wanted));
       at = at.resolve(part);
-      // Another pod of the same class may be making it too.
+      // Another pod of the same QoS class may be creating it concurrently.
       Files.createDirectories(at);
     }
-    // From 2..262144 shares to a weight of 1..10000 (KEP-2254).
+    // Converts shares (2..262144) to a weight (1..10000), as in KEP-2254.
     long weight = 1 + (limits.cpuShares() - 2) * 9999 / 262142;
     Map<String, String> values = new LinkedHashMap<>();
     values.put("cpu.weight", Long.toString(weight));
@@ -110,7 +111,10 @@ public final class Cgroups {
     }
   }
 
-  /** Removes a pod's cgroup in every tree; what still has processes stays. Idempotent. */
+  /**
+   * Removes a pod's cgroup from every hierarchy, except cgroups that still have processes.
+   * Idempotent.
+   */
   public void remove(String path) throws IOException {
     if (unified) {
       removeTree(mountPoint.resolve(path.substring(1)));

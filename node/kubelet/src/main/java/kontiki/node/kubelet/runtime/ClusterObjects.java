@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What pods refer to in the API server. Answers may be as old as the last look, and older while the
- * server is away: what a pod has once got it needs not ask for again. Thread-safe.
+ * Looks up the API objects that pods reference. Results may be cached, and stay cached while the
+ * API server is unreachable, so a pod keeps the objects it has already read. Thread-safe.
  */
 public interface ClusterObjects {
-  /** Something new begins in a namespace: what was known of its objects is asked for again. */
+  /** Invalidates the cached objects of a namespace, so that a new pod reads current values. */
   void outdate(String namespace);
 
   Optional<ConfigMap> configMap(String namespace, String name);
@@ -22,23 +22,24 @@ public interface ClusterObjects {
 
   Optional<Node> node(String name);
 
-  /** The volume that a claim is bound to; empty while it is not. */
+  /** Returns the PV that a PVC is bound to, or empty while the PVC is unbound. */
   Optional<PersistentVolume> volumeOf(String namespace, String claim);
 
   /**
-   * What a RuntimeClass calls the engine's way to run pods.
+   * Returns the runtime handler of a RuntimeClass.
    *
-   * @throws IllegalArgumentException when there is no such class
+   * @throws IllegalArgumentException if the RuntimeClass does not exist
    */
   String runtimeHandler(String runtimeClass);
 
-  /** The services whose addresses are told to the pods of a namespace. */
+  /** Returns the Services that pods in the namespace get environment variables for. */
   List<Service> services(String namespace);
 
   /**
-   * A token for a pod's service account, good for at least a fifth of the time asked for.
+   * Returns a token for a pod's service account, valid for at least a fifth of the requested
+   * lifetime.
    *
-   * @param audience whom it is for; empty for the API server itself
+   * @param audience empty for the API server's own audience
    */
   String serviceAccountToken(PodRef pod, String serviceAccount, String audience, long seconds);
 

@@ -1,8 +1,8 @@
 package kontiki.node.kubelet.runtime;
 
 /**
- * A container cannot be configured as its spec asks, for example because a ConfigMap is missing. It
- * is tried again: what is missing may appear.
+ * Thrown when a container cannot be configured as specified, for example because a ConfigMap is
+ * missing. The kubelet retries, since the missing object may be created later.
  */
 public final class ContainerConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -25,9 +25,12 @@ import kontiki.node.kubelet.plan.Containers;
 import kontiki.node.kubelet.runtime.ContainerSpec.Surroundings;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the mounts of one run of a container, and prepares what they need on the node. */
+/** Builds the mounts for one run of a container, and prepares their sources on the node. */
 final class ContainerMounts {
-  /** For a whole pod. Each is a mount, and all pods share the kernel's limit of 100,000 mounts. */
+  /**
+   * The limit per pod. Each subPath is a mount, and all pods share the kernel's limit of 100,000
+   * mounts.
+   */
   private static final int MAX_SUB_PATHS = 400;
 
   private static final int MAX_PATH_LENGTH = 4096;
@@ -106,8 +109,8 @@ final class ContainerMounts {
   }
 
   /**
-   * Returns the mounts. First it creates the mount points that are inside the kubelet's read-only
-   * volumes, which the container runtime cannot do.
+   * Returns the mounts, after creating the mount points inside the kubelet's read-only volumes. The
+   * container runtime cannot create those.
    */
   List<Mount> finish() {
     Set<String> all = new HashSet<>();
@@ -179,7 +182,7 @@ final class ContainerMounts {
     return PodPaths.objectVolumePlugin(volume).isPresent();
   }
 
-  /** Whether a volume is read-only whatever its mounts say. */
+  /** Returns whether a volume is read-only regardless of its volumeMounts. */
   private static boolean isReadOnly(Volume volume) {
     var claim = volume.getPersistentVolumeClaim();
     return isObjectVolume(volume)
@@ -188,13 +191,13 @@ final class ContainerMounts {
         || (volume.getCsi() != null && Boolean.TRUE.equals(volume.getCsi().getReadOnly()));
   }
 
-  /** Sources of the rules: KEP-3857. */
+  /** Follows KEP-3857. */
   private boolean recursiveReadOnly(VolumeMount mount) {
     return switch (mount.getRecursiveReadOnly()) {
       case "Enabled" -> {
         if (!around.recursiveReadOnly().getAsBoolean()) {
           throw new ContainerConfigException(
-              "volume \"%s\" is to be mounted read-only recursively, which the engine cannot do"
+              "volume \"%s\" requests a recursive read-only mount, which the container runtime does not support"
                   .formatted(mount.getName()));
         }
         yield true;
@@ -224,7 +227,7 @@ final class ContainerMounts {
     return field == null ? "" : field;
   }
 
-  /** The path in the volume that a mount asks for; empty for the whole volume. */
+  /** Returns the mount's expanded subPath, or an empty string for the whole volume. */
   private static String subPath(
       VolumeMount mount, Map<String, String> variables, MemoryBudget budget) {
     String path = text(mount.getSubPath());
@@ -252,7 +255,7 @@ final class ContainerMounts {
     return value;
   }
 
-  /** Where on the node a mount's source is: the volume, or the part of it that is asked for. */
+  /** Returns the host path of a mount: the volume itself, or a bind mount of its subPath. */
   private Path source(Container container, int index, VolumePart part) {
     if (part.subPath.isEmpty()) {
       return part.volume;

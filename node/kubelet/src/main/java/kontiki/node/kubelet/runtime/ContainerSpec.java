@@ -27,7 +27,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the configuration of a container's next run. */
+/** Builds the CRI configuration for a container's next run. */
 public final class ContainerSpec {
   private final PodPaths paths;
   private final ClusterObjects objects;
@@ -36,19 +36,19 @@ public final class ContainerSpec {
   private final SeLinuxRelabeling relabeling;
 
   /**
-   * The machine that containers are made for.
+   * The properties of the node that affect container configuration.
    *
-   * @param seccompDir has the profiles that pods name
-   * @param unifiedCgroups it has version 2 of cgroups
+   * @param seccompDir the directory of Localhost seccomp profiles
+   * @param unifiedCgroups whether the node uses cgroup v2
    */
   public record Node(Path seccompDir, long memoryBytes, boolean unifiedCgroups) {}
 
   /**
-   * What a run gets from outside its spec.
+   * The inputs of a container run that do not come from its spec.
    *
-   * @param volumes maps names to directories or files
-   * @param target the id of the container whose processes it is to see; null for none
-   * @param recursiveReadOnly whether the engine can make what is mounted below a mount read-only
+   * @param volumes the host directory or file of each volume, by name
+   * @param target the ID of the container whose PID namespace to join; null for none
+   * @param recursiveReadOnly whether the container runtime supports recursive read-only mounts
    */
   public record Surroundings(
       Fields fields,
@@ -62,7 +62,7 @@ public final class ContainerSpec {
     this(paths, objects, parts, node, Path.of("/"));
   }
 
-  /** For a host whose /sys and /proc are below this root. */
+  /** Reads the host's /sys and /proc under the given root. */
   ContainerSpec(PodPaths paths, ClusterObjects objects, VolumeParts parts, Node node, Path root) {
     this.relabeling = new SeLinuxRelabeling(root, objects);
     this.paths = paths;
@@ -72,10 +72,13 @@ public final class ContainerSpec {
   }
 
   /**
-   * Builds the configuration and passes it on; prepares the files and mounts that it names.
+   * Builds the configuration, prepares the files and mounts it references, and passes it to the
+   * consumer.
    *
-   * @param use must not keep the configuration, whose memory is accounted for only during the call
-   * @throws ContainerConfigException when something that the spec names is missing or not allowed
+   * @param use must not retain the configuration, whose memory is accounted for only during the
+   *     call
+   * @throws ContainerConfigException if something that the spec references is missing or not
+   *     allowed
    */
   public <T> T build(
       Pod pod, Container container, Surroundings around, Function<ContainerConfig, T> use) {
@@ -165,7 +168,10 @@ public final class ContainerSpec {
         : Map.of(Labels.PRE_STOP, new String(Json.write(json), StandardCharsets.UTF_8));
   }
 
-  /** Whoever reads the annotation does not know the names of the container's ports. */
+  /**
+   * Resolves a named port, because the reader of the annotation does not have the container's
+   * ports.
+   */
   private static LifecycleHandler withPortNumber(LifecycleHandler hook, Container container) {
     String name = hook.getHttpGet().getPort().getStrVal();
     return container.getPorts().stream()
@@ -184,12 +190,12 @@ public final class ContainerSpec {
         : Map.of();
   }
 
-  /** What the container is limited to. */
+  /** Returns the container's resource limits in CRI form. */
   public LinuxContainerResources resources(Pod pod, Container container) {
     return PodResources.of(pod.getSpec(), container, node);
   }
 
-  /** The variables in a file of a volume; none where there is no file. */
+  /** Returns the variables in a file of a volume, or none if the file does not exist. */
   private Map<String, String> file(Surroundings around, String name, String path) {
     Path volume = around.volumes().get(name);
     if (volume == null) {

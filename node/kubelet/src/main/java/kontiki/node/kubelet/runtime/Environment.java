@@ -23,12 +23,15 @@ import java.util.function.UnaryOperator;
 import kontiki.node.kubelet.plan.PodOrigin;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one container's environment: services, then envFrom, then env; later ones win. */
+/**
+ * Builds one container's environment from Services, then envFrom, then env. Later values override
+ * earlier ones.
+ */
 final class Environment {
-  /** With the default stack size, Linux starts no program whose environment is larger. */
+  /** With the default stack size, Linux cannot start a program with a larger environment. */
   static final int MAX_BYTES = 2 << 20;
 
-  /** The heap that a map entry takes besides its text. */
+  /** The heap overhead of a map entry, excluding its text. */
   private static final int ENTRY_BYTES = 128;
 
   private final ClusterObjects objects;
@@ -38,10 +41,10 @@ final class Environment {
   private final Map<String, String> variables = new LinkedHashMap<>();
   private long bytes;
 
-  /** The ConfigMaps, Secrets and files that were read, so that each is read once. */
+  /** Caches the ConfigMaps, Secrets and files, so that each is read once. */
   private final Map<List<String>, Optional<Map<String, String>>> sources = new HashMap<>();
 
-  /** Reads the variables that are in a file of a volume; none where there is no such file. */
+  /** Reads the variables from a file in a volume. Returns none if the file does not exist. */
   interface VariableFiles {
     Map<String, String> read(String volume, String path);
   }
@@ -54,14 +57,14 @@ final class Environment {
   }
 
   /**
-   * The variables in order.
+   * Returns the variables in order.
    *
-   * @throws ContainerConfigException when something that is not optional is missing
+   * @throws ContainerConfigException if a required object or key is missing
    */
   Map<String, String> of(Pod pod, Container container) {
     String namespace = pod.getMetadata().getNamespace();
     boolean all = !Boolean.FALSE.equals(pod.getSpec().getEnableServiceLinks());
-    // A Service named kubernetes in the pod's own namespace wins over the API server's.
+    // A Service named kubernetes in the pod's own namespace overrides the API server's.
     ServiceLinks.forEach(
         services(pod).stream()
             .filter(service -> all || apiServer(service))
@@ -133,7 +136,9 @@ final class Environment {
     return values;
   }
 
-  /** A static pod runs without them: it may be the API server that tells of them. */
+  /**
+   * A static pod starts even if Services are unavailable, because it may be the API server itself.
+   */
   private List<Service> services(Pod pod) {
     try {
       return objects.services(pod.getMetadata().getNamespace());
@@ -194,7 +199,7 @@ final class Environment {
       return fileKey(source.getFileKeyRef());
     }
     throw new ContainerConfigException(
-        "variable \"" + variable.getName() + "\" has a source of an unknown kind");
+        "variable \"" + variable.getName() + "\" has an unsupported valueFrom source");
   }
 
   private @Nullable String configMapKey(String namespace, ConfigMapKeySelector reference) {

@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads a file of variables that a container of the pod has written, {@code NAME='value'} on each
- * line (KEP-3721). A value stands in single quotes and is taken as it is, line ends and all; before
- * a name there may be blanks, after a value a comment.
+ * Parses an env file that a container of the pod has written, with one {@code NAME='value'} per
+ * line (KEP-3721). A value is single-quoted and taken literally, including newlines. Whitespace may
+ * precede a name, and a comment may follow a value.
  */
 final class EnvironmentFile {
   private final String text;
@@ -17,9 +17,9 @@ final class EnvironmentFile {
   }
 
   /**
-   * The variables in their order; of two with one name the first counts.
+   * Returns the variables in order. If a name is repeated, the first value wins.
    *
-   * @throws ContainerConfigException when something else is in it
+   * @throws ContainerConfigException if the text is malformed
    */
   static Map<String, String> read(String text) {
     EnvironmentFile file = new EnvironmentFile(text);
@@ -31,7 +31,7 @@ final class EnvironmentFile {
     return variables;
   }
 
-  /** Whether there is another name, after empty lines and comments. */
+  /** Skips blank lines and comments, and returns whether another name follows. */
   private boolean skipToName() {
     while (at < text.length()) {
       if (text.charAt(at) == '#') {
@@ -49,19 +49,22 @@ final class EnvironmentFile {
     int equals = text.indexOf('=', at);
     String name = equals < 0 ? "" : text.substring(at, equals);
     if (name.isEmpty() || name.chars().anyMatch(Character::isWhitespace)) {
-      throw malformed("a name and = without blanks between");
+      throw malformed("a name followed by =, without whitespace");
     }
     at = equals + 1;
     return name;
   }
 
-  /** What is in quotes; nothing where the line ends or a blank follows at once. */
+  /**
+   * Reads a quoted value. The value is empty if whitespace or the end of the line follows the
+   * equals sign.
+   */
   private String value() {
     String value = "";
     if (at < text.length() && text.charAt(at) == '\'') {
       int end = text.indexOf('\'', at + 1);
       if (end < 0) {
-        throw malformed("a quote at the end of the value");
+        throw malformed("a closing quote");
       }
       value = text.substring(at + 1, end);
       at = end + 1;

@@ -4,11 +4,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expands {@code $(NAME)}: a known name becomes its value, an unknown one stays as it is, and
- * {@code $$} is one dollar sign (docs: "Define Dependent Environment Variables").
+ * Expands {@code $(NAME)} references. Unknown names are left unchanged, and {@code $$} is an
+ * escaped dollar sign (docs: "Define Dependent Environment Variables").
  */
 final class Expansion {
-  /** Linux starts no program with a longer argument or variable (MAX_ARG_STRLEN, 64 KiB pages). */
+  /**
+   * Linux cannot start a program with a longer argument or variable (MAX_ARG_STRLEN with 64 KiB
+   * pages).
+   */
   static final int MAX_LENGTH = 2 << 20;
 
   private Expansion() {}

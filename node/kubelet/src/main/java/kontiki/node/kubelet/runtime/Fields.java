@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import kontiki.node.kubelet.plan.Containers;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a pod that it may show to itself (docs: "Downward API"). */
+/** Resolves the pod and container fields that the downward API exposes (docs: "Downward API"). */
 public final class Fields {
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Z}]");
   private static final BigDecimal MIN_AMOUNT = new BigDecimal("1e-9");
@@ -24,7 +24,7 @@ public final class Fields {
   private final List<String> hostIps;
   private final Map<String, Quantity> nodeAllocatable;
 
-  /** Addresses come from the node, not from the pod's status, which lags behind. */
+  /** Takes the IP addresses from the node, because the pod's status lags behind. */
   public Fields(List<String> podIps, List<String> hostIps, Map<String, Quantity> nodeAllocatable) {
     this.podIps = List.copyOf(podIps);
     this.hostIps = List.copyOf(hostIps);
@@ -32,9 +32,9 @@ public final class Fields {
   }
 
   /**
-   * The value of a field path such as {@code metadata.labels['app']}.
+   * Returns the value of a field path such as {@code metadata.labels['app']}.
    *
-   * @throws ContainerConfigException when there is no such field
+   * @throws ContainerConfigException if the field is not supported
    */
   public String field(Pod pod, String path) {
     int bracket = path.indexOf("['");
@@ -60,8 +60,8 @@ public final class Fields {
   }
 
   /**
-   * The amount of a resource such as {@code limits.cpu}, in units of the divisor, rounded up. A
-   * limit that is not set is the pod's, or else what the node has.
+   * Returns a resource such as {@code limits.cpu} in units of the divisor, rounded up. An unset
+   * limit defaults to the pod's limit, then to the node's allocatable.
    */
   public String resource(Pod pod, @Nullable Container own, ResourceFieldSelector selector) {
     Container container =
@@ -70,7 +70,7 @@ public final class Fields {
             : Containers.named(pod.getSpec(), selector.getContainerName());
     if (container == null) {
       throw new ContainerConfigException(
-          "resourceFieldRef names no container: " + selector.getContainerName());
+          "resourceFieldRef refers to an unknown container: " + selector.getContainerName());
     }
     String[] parts = selector.getResource().split("\\.", 2);
     Quantity amount =
@@ -95,7 +95,9 @@ public final class Fields {
         .toPlainString();
   }
 
-  /** A quantity's value, clamped: a large exponent would make arithmetic take gigabytes. */
+  /**
+   * Returns a quantity's value, clamped because arithmetic on a huge exponent would take gigabytes.
+   */
   public static BigDecimal amount(@Nullable Quantity quantity) {
     BigDecimal value = quantity == null ? BigDecimal.ZERO : quantity.getNumericalAmount();
     return value.signum() <= 0 ? BigDecimal.ZERO : value.max(MIN_AMOUNT).min(MAX_AMOUNT);
@@ -112,7 +114,7 @@ public final class Fields {
     return entries == null ? Map.of() : entries;
   }
 
-  /** As the downward API's files have them: {@code key="value"}, sorted. */
+  /** Formats a map as in downward API files: sorted {@code key="value"} lines. */
   private static String lines(Map<String, String> entries) {
     return entries.entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
@@ -120,7 +122,7 @@ public final class Fields {
         .collect(Collectors.joining("\n"));
   }
 
-  /** As Go quotes a string, which is what programs that read these files expect. */
+  /** Quotes a string as Go does, which is what readers of these files expect. */
   private static String quoted(String text) {
     StringBuilder out = new StringBuilder("\"");
     text.codePoints().forEach(each -> out.append(escaped(each)));

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The pod's own /etc/hosts. */
+/** Generates a pod's /etc/hosts. */
 public final class HostsFile {
   private HostsFile() {}
 
   /**
-   * The text.
+   * Returns the file's content.
    *
-   * @param nodeHosts the node's own file, which a pod in the node's network starts from
+   * @param nodeHosts the node's /etc/hosts, which is the base for hostNetwork pods
    */
   public static String of(Pod pod, List<String> podIps, String nodeHosts, String clusterDomain) {
     StringBuilder text = new StringBuilder("# Kubernetes-managed hosts file");
@@ -57,7 +57,7 @@ public final class HostsFile {
     return text.toString();
   }
 
-  /** Whether a text is one field of a line in /etc/hosts or resolv.conf. */
+  /** Returns whether the text is valid as a single field in /etc/hosts or resolv.conf. */
   static boolean isWord(@Nullable String text) {
     return text != null
         && !text.isEmpty()

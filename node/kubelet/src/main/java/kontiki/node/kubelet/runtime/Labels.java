@@ -1,6 +1,8 @@
 package kontiki.node.kubelet.runtime;
 
-/** The labels and annotations by which a kubelet finds its pods in the engine again. */
+/**
+ * The labels and annotations that the kubelet uses to identify its pods in the container runtime.
+ */
 public final class Labels {
   public static final String POD_NAME = "io.kubernetes.pod.name";
   public static final String POD_NAMESPACE = "io.kubernetes.pod.namespace";
@@ -15,10 +17,10 @@ public final class Labels {
       "io.kubernetes.container.terminationMessagePolicy";
   public static final String GRACE_PERIOD = "io.kubernetes.pod.terminationGracePeriod";
 
-  /** On the sandbox: whether the pod is in the node's network. */
+  /** Annotation of a sandbox: whether the pod uses the host network. */
   public static final String HOST_NETWORK = "kontiki.dev/host-network";
 
-  /** On the container: the file of its last words on the node. */
+  /** Annotation of a container: the host path of its termination message file. */
   public static final String TERMINATION_FILE = "kontiki.dev/termination-message-file";
 
   /**

@@ -7,10 +7,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
- * Bounds the heap that building one volume or one container's configuration takes, and the total
- * for all pods. A task first runs with a small budget. If that is not enough, it drops what it has,
- * waits for one of a few slots, and runs again with the full budget. A namespace gets one slot at a
- * time, and small tasks never wait.
+ * Limits the heap used to build one volume or one container's configuration, and the total for all
+ * pods. A task first runs with a small budget. If it exceeds that, it discards its work, waits for
+ * one of a few slots, and runs again with the full budget. A namespace holds at most one slot, and
+ * small tasks never wait.
  */
 public final class MemoryBudget {
   public static final long MAX_BYTES = 16 << 20;
@@ -101,7 +101,10 @@ public final class MemoryBudget {
     }
   }
 
-  /** Accounts for memory that the task is about to hold; ends the task if that is too much. */
+  /**
+   * Accounts for memory that the task is about to hold, and aborts the task if it exceeds the
+   * budget.
+   */
   public void charge(long bytes) {
     used += bytes;
     if (used > limit) {

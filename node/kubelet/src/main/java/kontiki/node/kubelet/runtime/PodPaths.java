@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import kontiki.node.kubelet.files.FileName;
 
-/** Where a pod's files are on the node. */
+/** The layout of pod files and directories on the node. */
 public record PodPaths(Path rootDir, Path logRoot) {
-  /** Names in a pod's directory. */
+  /** File names in a pod's directory. */
   public static final String HOSTS = "etc-hosts";
 
   public static final String TERMINATION_MESSAGES = "containers";
@@ -17,7 +17,7 @@ public record PodPaths(Path rootDir, Path logRoot) {
     return rootDir.resolve("pods");
   }
 
-  /** The directories of the volumes that are provisioned on the node's own disk. */
+  /** Returns the parent directory of the volumes that are provisioned on the node's local disk. */
   public Path disks() {
     return rootDir.resolve("disks");
   }
@@ -26,12 +26,14 @@ public record PodPaths(Path rootDir, Path logRoot) {
     return pods().resolve(element(uid));
   }
 
-  /** The directory of a volume; the plug-in's slash is written as a tilde. */
+  /** Returns a volume's directory. The slash in the plugin name is escaped as a tilde. */
   public Path volume(String uid, String plugin, String name) {
     return pod(uid).resolve("volumes").resolve(plugin.replace("/", "~")).resolve(element(name));
   }
 
-  /** The plug-in of a volume whose files the kubelet writes; empty for other volumes. */
+  /**
+   * Returns the plugin name of a volume whose files the kubelet writes, or empty for other volumes.
+   */
   public static Optional<String> objectVolumePlugin(Volume volume) {
     if (volume.getConfigMap() != null) {
       return Optional.of("kubernetes.io/configmap");
@@ -45,12 +47,12 @@ public record PodPaths(Path rootDir, Path logRoot) {
     return Optional.ofNullable(volume.getProjected()).map(_ -> "kubernetes.io/projected");
   }
 
-  /** Where parts of a pod's volumes are shown. */
+  /** Returns the directory of a pod's subPath bind mounts. */
   public Path subPaths(String uid) {
     return pod(uid).resolve("volume-subpaths");
   }
 
-  /** Where the part of a volume is shown that a container's mount of this index asks for. */
+  /** Returns the subPath bind mount target for the container's volumeMount at this index. */
   public Path subPath(String uid, String volume, String container, int index) {
     return subPaths(uid)
         .resolve(element(volume))
@@ -62,7 +64,7 @@ public record PodPaths(Path rootDir, Path logRoot) {
     return pod(uid).resolve(HOSTS);
   }
 
-  /** The file of a container run's last words. */
+  /** Returns the termination message file of a container run. */
   public Path terminationMessage(String uid, String container, int attempt) {
     return pod(uid)
         .resolve(TERMINATION_MESSAGES)
@@ -78,16 +80,16 @@ public record PodPaths(Path rootDir, Path logRoot) {
     return logRoot.resolve(element(namespace + "_" + name + "_" + uid));
   }
 
-  /** A log file's path inside the pod's log directory. */
+  /** Returns a log file's path relative to the pod's log directory. */
   public static String logFile(String container, int attempt) {
     return container + "/" + attempt + ".log";
   }
 
-  /** Checks that a name from an API object is at most one element of a path. */
+  /** Checks that a name from an API object is at most one path element. */
   public static String element(String name) {
     if (!name.isEmpty() && !FileName.of(name).isEntry()) {
       throw new ContainerConfigException(
-          "\"" + FileName.of(name) + "\" cannot be the name of a directory");
+          "\"" + FileName.of(name) + "\" is not a valid directory name");
     }
     return name;
   }

@@ -15,19 +15,19 @@ import kontiki.node.cri.pb.LinuxContainerResources;
 import kontiki.node.kubelet.plan.Containers;
 import org.jspecify.annotations.Nullable;
 
-/** From requests and limits to cgroup values, quality of service and out-of-memory scores. */
+/** Computes cgroup values, QoS classes and OOM score adjustments from requests and limits. */
 public final class PodResources {
   private static final long CPU_PERIOD_MICROS = 100_000;
   private static final long MIN_QUOTA_MICROS = 1_000;
   private static final long MIN_SHARES = 2;
   private static final long MAX_SHARES = 262_144;
 
-  /** Larger amounts, which no machine has, count as these, so that nothing overflows. */
+  /** Amounts are capped at these values, which no node reaches, to prevent overflow. */
   private static final long MAX_MILLIS = 1_000_000_000;
 
   private static final long MAX_BYTES = 1L << 50;
 
-  /** Quality of service (docs: "Pod Quality of Service Classes"); the name is the API's. */
+  /** The QoS classes, with their API names (docs: "Pod Quality of Service Classes"). */
   public enum Qos {
     GUARANTEED("Guaranteed", ""),
     BURSTABLE("Burstable", "/burstable"),
@@ -45,21 +45,23 @@ public final class PodResources {
       return apiName;
     }
 
-    /** The part of the cgroup path between {@code kubepods} and the pod; may be empty. */
+    /**
+     * Returns the part of the cgroup path between {@code kubepods} and the pod, which may be empty.
+     */
     public String cgroup() {
       return cgroup;
     }
   }
 
-  /** What a pod's cgroup is limited to; null for no limit. */
+  /** The limits of a pod's cgroup. Null means unlimited. */
   public record PodLimits(
       long cpuShares, @Nullable Long cpuQuotaMicros, @Nullable Long memoryBytes) {
-    /** For all pods of a node together. */
+    /** Returns the limits of the cgroup that contains all pods. */
     public static PodLimits ofAll(long cpuMillis, long memoryBytes) {
       return new PodLimits(shares(cpuMillis), null, memoryBytes);
     }
 
-    /** The same share of processors, and no limit. */
+    /** Returns the same CPU shares without CPU or memory limits. */
     public PodLimits withoutLimits() {
       return new PodLimits(cpuShares, null, null);
     }
@@ -71,7 +73,9 @@ public final class PodResources {
 
   private PodResources() {}
 
-  /** What the pod itself states counts instead of what its containers do (KEP-2837). */
+  /**
+   * Returns the QoS class. Pod-level resources take precedence over those of containers (KEP-2837).
+   */
   public static Qos qos(PodSpec spec) {
     boolean anything = false;
     boolean guaranteed = true;
@@ -104,7 +108,7 @@ public final class PodResources {
             .anyMatch(amounts -> amounts != null && !amounts.isEmpty());
   }
 
-  /** The limits of one container, of which the pod's are the default. */
+  /** Returns a container's CRI resources. Unset limits default to the pod-level limits. */
   static LinuxContainerResources of(PodSpec spec, Container container, ContainerSpec.Node node) {
     Quantity cpuLimit = orElse(unlessZero(limit(container, "cpu")), ownLimit(spec, "cpu"));
     Quantity cpuRequest = request(container, "cpu");
@@ -121,13 +125,16 @@ public final class PodResources {
       resources.setMemoryLimitInBytes(bytes(memoryLimit));
     }
     if (node.unifiedCgroups()) {
-      // What runs out of memory ends as a whole, and not one process of it.
+      // An OOM kill terminates the whole container, not just one of its processes.
       resources.putUnified("memory.oom.group", "1");
     }
     return resources.build();
   }
 
-  /** The limits of the whole pod: its own, or else sums, where every container has one. */
+  /**
+   * Returns the pod's limits: the pod-level limit if set, otherwise the sum if every container has
+   * a limit.
+   */
   public static PodLimits ofPod(PodSpec spec) {
     Long cpu = wholeLimit(spec, "cpu", PodResources::millis);
     return new PodLimits(
@@ -136,7 +143,7 @@ public final class PodResources {
         wholeLimit(spec, "memory", PodResources::bytes));
   }
 
-  /** The CPU request of the whole pod. */
+  /** Returns the CPU request of the whole pod. */
   static long cpuRequestMillis(PodSpec spec) {
     Quantity own =
         spec.getResources() == null ? null : of(spec.getResources().getRequests(), "cpu");
@@ -147,7 +154,10 @@ public final class PodResources {
     return Math.min(MAX_MILLIS, millis + millis(of(spec.getOverhead(), "cpu")));
   }
 
-  /** The resources, of CPU and memory, whose limit only the pod's cgroup enforces. */
+  /**
+   * Returns the resources (CPU, memory) with a pod-level limit, which only the pod's cgroup
+   * enforces.
+   */
   public static List<String> limitedByPod(PodSpec spec) {
     return Stream.of("cpu", "memory").filter(resource -> ownLimit(spec, resource) != null).toList();
   }
@@ -164,14 +174,17 @@ public final class PodResources {
         : null;
   }
 
-  /** The limit that the pod itself states. */
+  /** Returns the pod-level limit, or null if there is none. */
   private static @Nullable Quantity ownLimit(PodSpec spec, String resource) {
     return spec.getResources() == null
         ? null
         : unlessZero(of(spec.getResources().getLimits(), resource));
   }
 
-  /** Less is killed later: -997 guaranteed, 1000 best effort, between by the memory asked for. */
+  /**
+   * Returns oom_score_adj, where lower is killed later: -997 for Guaranteed, 1000 for BestEffort,
+   * and in between for Burstable, depending on the memory request.
+   */
   static long oomScore(PodSpec spec, Container container, long nodeMemory) {
     if ("system-node-critical".equals(spec.getPriorityClassName())) {
       return -997;
@@ -198,7 +211,10 @@ public final class PodResources {
     return Containers.sidecar(container) ? Math.max(own, smallest) : own;
   }
 
-  /** An equal part for each container of what the pod requests beyond what they do. */
+  /**
+   * Returns each container's equal share of the pod-level memory request that exceeds the
+   * containers' requests.
+   */
   private static long unclaimedMemory(PodSpec spec) {
     Quantity own =
         spec.getResources() == null ? null : of(spec.getResources().getRequests(), "memory");
@@ -212,7 +228,10 @@ public final class PodResources {
     return Math.max(0, bytes(own) - claimed) / together;
   }
 
-  /** Ordinary containers and sidecars run together; other init containers run alone before. */
+  /**
+   * App containers and sidecars run concurrently. Other init containers run before them, one at a
+   * time.
+   */
   private static long sum(PodSpec spec, Function<Container, Long> amount) {
     long together = 0;
     long peak = 0;
@@ -241,7 +260,7 @@ public final class PodResources {
     return of(requirements(container).getLimits(), resource);
   }
 
-  /** A limit of zero is no limit. */
+  /** A limit of zero means unlimited. */
   private static @Nullable Quantity unlessZero(@Nullable Quantity limit) {
     return nonZero(limit) ? limit : null;
   }
@@ -258,7 +277,7 @@ public final class PodResources {
     return quantity != null && quantity.getNumericalAmount().signum() > 0;
   }
 
-  /** Thousandths of a processor, rounded up; 0 for no quantity. */
+  /** Returns the quantity in millicores, rounded up, or 0 for null. */
   static long millis(@Nullable Quantity quantity) {
     return quantity == null
         ? 0

@@ -11,7 +11,7 @@ import java.util.Objects;
  * Expands {@code $(NAME)} in exec probes. As in Kubernetes, only literal values of env are used.
  */
 public final class ProbeCommands {
-  /** A command stays in memory while it runs, for each of a pod's probes. */
+  /** Limited because each of a pod's probes holds its command in memory while it runs. */
   private static final int MAX_LENGTH = 64 << 10;
 
   private static final String TOO_LONG =

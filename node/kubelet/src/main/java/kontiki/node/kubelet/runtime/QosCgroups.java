@@ -11,8 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sets the CPU weights of the QoS cgroups, which compete with the cgroups of Guaranteed pods:
- * BestEffort gets the minimum, and Burstable the sum of its pods' requests. For one thread at a
- * time.
+ * BestEffort gets the minimum, and Burstable the sum of its pods' requests. Not thread-safe.
  */
 public final class QosCgroups {
   private static final Logger LOG = LoggerFactory.getLogger(QosCgroups.class);
@@ -22,7 +21,7 @@ public final class QosCgroups {
   private long appliedMillis = -1;
   private boolean failing;
 
-  /** For the QoS cgroups below this one, such as {@code /kubepods}. */
+  /** Manages the QoS cgroups under the given parent, such as {@code /kubepods}. */
   public QosCgroups(Cgroups cgroups, String parent) {
     this.cgroups = cgroups;
     this.parent = parent;

@@ -14,10 +14,11 @@ import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.kubelet.KubeletConfig;
 
 /**
- * What a pod's resolv.conf says, by its DNS policy (docs: "DNS for Services and Pods"), and what
- * was left out because Kubernetes allows no more.
+ * The content of a pod's resolv.conf according to its DNS policy (docs: "DNS for Services and
+ * Pods").
  *
- * @param omissions messages for people
+ * @param omissions warnings about entries that were dropped because they are invalid or exceed
+ *     Kubernetes' limits
  */
 public record ResolverSettings(DNSConfig config, List<String> omissions) {
   private static final int MAX_NAMESERVERS = 3;
@@ -25,9 +26,9 @@ public record ResolverSettings(DNSConfig config, List<String> omissions) {
   private static final int MAX_SEARCH_CHARACTERS = 2048;
 
   /**
-   * The settings.
+   * Computes a pod's DNS settings.
    *
-   * @param node the node's own, for pods that use them
+   * @param node supplies the node's settings, for pods that inherit them
    */
   static ResolverSettings of(Pod pod, KubeletConfig kubelet, Supplier<DNSConfig> node) {
     PodSpec spec = pod.getSpec();

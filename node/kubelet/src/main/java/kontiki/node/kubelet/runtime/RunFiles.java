@@ -9,9 +9,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The files that each run of a container has on the node: its termination message and its log. */
+/**
+ * Manages the files that each run of a container has on the node: its termination message and its
+ * log.
+ */
 final class RunFiles {
-  /** The new run, and the two before it that the container runtime still has. */
+  /** The new run, and the two previous runs that the container runtime still has. */
   private static final int KEPT_RUNS = 3;
 
   private static final Pattern ATTEMPT =
@@ -28,10 +31,10 @@ final class RunFiles {
       deleteUpTo(paths.logs(pod).resolve(container), attempt - KEPT_RUNS);
       Files.deleteIfExists(file);
       Files.createFile(file);
-      // Whatever user the container runs as may write it.
+      // The container may run as any user, so the file is world-writable.
       return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
     } catch (IOException unusable) {
-      throw new ContainerConfigException("cannot make the termination message file: " + unusable);
+      throw new ContainerConfigException("cannot create the termination message file: " + unusable);
     }
   }
 

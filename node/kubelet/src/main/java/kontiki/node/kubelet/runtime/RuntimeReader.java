@@ -24,25 +24,25 @@ import kontiki.node.kubelet.plan.SandboxRun;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the engine's view of pods; every call asks the engine. Thread-safe. */
+/** Reads the state of pods from the container runtime, without caching. Thread-safe. */
 public final class RuntimeReader {
-  /** A pod as its sandboxes and containers name it. */
+  /** A pod's identity, taken from the labels of its sandboxes and containers. */
   public record PodIdentity(String uid, String namespace, String name) {}
 
   private final CriRuntime runtime;
   private final IpFamily family;
 
   /**
-   * Reads what an engine runs.
+   * Creates a reader.
    *
-   * @param family that of the node's own address, by which its pods are known first, too
+   * @param family the node's primary IP family, which comes first in a pod's IPs
    */
   public RuntimeReader(CriRuntime runtime, IpFamily family) {
     this.runtime = runtime;
     this.family = family;
   }
 
-  /** All runs of one pod. */
+  /** Returns all sandboxes and container runs of one pod. */
   public PodRuns read(String uid) {
     List<SandboxRun> sandboxes = new ArrayList<>();
     for (PodSandbox sandbox :
@@ -62,9 +62,9 @@ public final class RuntimeReader {
     return new PodRuns(sandboxes, containers);
   }
 
-  /** Every pod that has a sandbox or a container, with a text that changes when its state does. */
+  /** Returns every pod that has a sandbox or a container, with a fingerprint of its state. */
   public Map<PodIdentity, String> states() {
-    // Sorted, because the engine lists them in any order.
+    // Sorted, because the container runtime lists them in arbitrary order.
     Map<PodIdentity, Set<String>> states = new LinkedHashMap<>();
     for (PodSandbox sandbox : runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance())) {
       states
@@ -85,7 +85,10 @@ public final class RuntimeReader {
     return texts;
   }
 
-  /** The grace period that a pod's containers were made with; empty if it has none. */
+  /**
+   * Returns the grace period that a pod's containers were created with, or empty if it has no
+   * containers.
+   */
   public OptionalLong gracePeriodSeconds(String uid) {
     return runtime
         .listContainers(ContainerFilter.newBuilder().putLabelSelector(Labels.POD_UID, uid).build())
@@ -127,7 +130,7 @@ public final class RuntimeReader {
         ready,
         "true".equals(sandbox.getAnnotationsMap().get(Labels.HOST_NETWORK)),
         instant(sandbox.getCreatedAt()),
-        // Engines have orders of their own; in Kubernetes a pod has that of its node.
+        // Runtimes order IPs differently. In Kubernetes, the node's primary IP family comes first.
         family.first(ips));
   }
 

@@ -19,19 +19,19 @@ import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.Containers;
 import kontiki.node.kubelet.plan.PodSize;
 
-/** Makes the configuration of a pod's sandbox. */
+/** Builds the CRI configuration of a pod's sandbox. */
 public final class SandboxSpec {
-  /** A host name is a DNS label. */
+  /** A hostname is a DNS label. */
   private static final int MAX_HOSTNAME = 63;
 
-  /** What sethostname(2) takes. */
+  /** The limit of sethostname(2). */
   private static final int MAX_KERNEL_HOSTNAME = 64;
 
   private final KubeletConfig config;
   private final PodPaths paths;
   private final NodeResolver nodeResolver;
 
-  /** The node's own resolver settings, for pods that use them. */
+  /** Provides the node's DNS settings, for pods that inherit them. */
   public interface NodeResolver {
     DNSConfig read();
   }
@@ -43,15 +43,15 @@ public final class SandboxSpec {
   }
 
   /**
-   * The configuration; the same pod and attempt always give the same.
+   * Builds the configuration, which is deterministic for a given pod and attempt.
    *
-   * @throws IllegalArgumentException for a pod that this node cannot run as it asks
+   * @throws IllegalArgumentException if this node cannot run the pod as specified
    */
   public PodSandboxConfig of(Pod pod, int attempt) {
     PodSpec spec = pod.getSpec();
     if (Boolean.FALSE.equals(spec.getHostUsers())) {
       throw new IllegalArgumentException(
-          "hostUsers: false asks for a user namespace, and this node has none for pods");
+          "hostUsers: false requires a user namespace, which this node does not support");
     }
     boolean hostNetwork = Boolean.TRUE.equals(spec.getHostNetwork());
     String uid = pod.getMetadata().getUid();
@@ -63,8 +63,7 @@ public final class SandboxSpec {
                     .setNamespace(pod.getMetadata().getNamespace())
                     .setUid(uid)
                     .setAttempt(attempt))
-            // In the node's network a host name would need a UTS namespace of its own: runc
-            // refuses.
+            // A hostNetwork pod has no UTS namespace of its own, so runc would reject a hostname.
             .setHostname(hostNetwork ? "" : kernelHostname(pod))
             .setLogDirectory(paths.logs(pod.getMetadata()).toString())
             .setDnsConfig(resolver(pod).config())
@@ -85,22 +84,22 @@ public final class SandboxSpec {
     return sandbox.build();
   }
 
-  /** The cgroup of a pod, below the cgroup root. */
+  /** Returns a pod's cgroup path, under the cgroup root. */
   public String cgroupParent(Pod pod) {
     return cgroupParent(config, pod);
   }
 
-  /** The cgroup of a pod, below the cgroup root. */
+  /** Returns a pod's cgroup path, under the cgroup root. */
   public static String cgroupParent(KubeletConfig config, Pod pod) {
     return cgroupParent(config, PodResources.qos(pod.getSpec()), pod.getMetadata().getUid());
   }
 
-  /** The cgroup that holds those of all pods. */
+  /** Returns the parent cgroup of all pods. */
   public static String cgroupOfAll(KubeletConfig config) {
     return (config.cgroupRoot().equals("/") ? "" : config.cgroupRoot()) + "/kubepods";
   }
 
-  /** The cgroup that a pod of this class has. */
+  /** Returns the cgroup path of a pod in the given QoS class. */
   public String cgroupParent(PodResources.Qos qos, String uid) {
     return cgroupParent(config, qos, uid);
   }
@@ -110,10 +109,10 @@ public final class SandboxSpec {
   }
 
   /**
-   * The name that the pod's processes are told: its full name in the cluster's domain where the pod
-   * asks for that and has a subdomain, else the short one.
+   * Returns the hostname that the pod's processes see: the FQDN if the pod sets setHostnameAsFQDN
+   * and a subdomain, otherwise the short name.
    *
-   * @throws IllegalArgumentException for a name that Linux does not take
+   * @throws IllegalArgumentException if the name is too long for Linux
    */
   private String kernelHostname(Pod pod) {
     PodSpec spec = pod.getSpec();
@@ -145,13 +144,15 @@ public final class SandboxSpec {
     return name;
   }
 
-  /** Whether the pod has a name that its processes are told whatever DNS knows (KEP-4762). */
+  /**
+   * Returns whether the pod sets hostnameOverride, which is independent of its DNS name (KEP-4762).
+   */
   static boolean overridden(Pod pod) {
     String override = pod.getSpec().getHostnameOverride();
     return override != null && !override.isEmpty();
   }
 
-  /** The host name inside the pod: the spec's, or the pod's name cut to a label's length. */
+  /** Returns the pod's hostname: spec.hostname or else the pod's name, truncated to a DNS label. */
   public static String hostname(Pod pod) {
     String asked = pod.getSpec().getHostname();
     String name = asked == null || asked.isEmpty() ? pod.getMetadata().getName() : asked;
@@ -161,7 +162,7 @@ public final class SandboxSpec {
     return name.replaceAll("[-.]+$", "");
   }
 
-  /** What the pod's resolv.conf says. */
+  /** Returns the settings for the pod's resolv.conf. */
   public ResolverSettings resolver(Pod pod) {
     return ResolverSettings.of(pod, config, nodeResolver::read);
   }

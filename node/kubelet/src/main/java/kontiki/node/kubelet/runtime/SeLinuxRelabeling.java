@@ -14,24 +14,24 @@ import kontiki.node.kubelet.files.MountTable;
 import kontiki.orchestrator.client.volume.Claims;
 
 /**
- * Decides which mounts the container runtime gives the container's SELinux label, as Kubernetes
- * does: what the kubelet creates for the pod, and writable local and CSI volumes. Never hostPath,
- * NFS or image volumes, which others use too.
+ * Decides which mounts the container runtime relabels with the container's SELinux label. As in
+ * Kubernetes, these are the files that the kubelet creates for the pod, and writable local and CSI
+ * volumes. hostPath, NFS and image volumes are shared, and never relabeled.
  *
- * @param root of the host's file system
+ * @param root the root of the host's file system
  */
 public record SeLinuxRelabeling(Path root, ClusterObjects objects) {
-  /** Whether the kernel of the host with this root has SELinux, enforcing or permissive. */
+  /** Returns whether SELinux is enabled, enforcing or permissive, on the host with this root. */
   public static boolean isEnabled(Path root) {
     return Files.exists(root.resolve("sys/fs/selinux/enforce"));
   }
 
-  /** For the pod's /etc/hosts and termination message files. */
+  /** Returns whether to relabel the pod's /etc/hosts and termination message files. */
   boolean ofPodFiles() {
     return isEnabled(root);
   }
 
-  /** For the pod's volume of this name, which is at this path on the node. */
+  /** Returns whether to relabel the named volume, which is at this path on the node. */
   boolean ofVolume(Pod pod, String name, Path path) {
     return isEnabled(root)
         && pod.getSpec().getVolumes().stream()
@@ -65,7 +65,9 @@ public record SeLinuxRelabeling(Path root, ClusterObjects objects) {
     return spec.getLocal() != null || spec.getCsi() != null && supportsLabels(path);
   }
 
-  /** Whether the file system that a driver mounted there is writable and stores labels. */
+  /**
+   * Returns whether the file system that a driver mounted there is writable and supports labels.
+   */
   private boolean supportsLabels(Path mountPoint) {
     try {
       FileName point = FileName.of(mountPoint.toRealPath());
@@ -75,7 +77,7 @@ public record SeLinuxRelabeling(Path root, ClusterObjects objects) {
           .isPresent();
     } catch (IOException unreadable) {
       throw new ContainerConfigException(
-          "cannot tell whether " + mountPoint + " supports SELinux labels: " + unreadable);
+          "cannot determine whether " + mountPoint + " supports SELinux labels: " + unreadable);
     }
   }
 }

@@ -31,9 +31,12 @@ import kontiki.node.kubelet.plan.Containers;
 import kontiki.node.kubelet.plan.PodAdmission;
 import org.jspecify.annotations.Nullable;
 
-/** Identities, capabilities, namespaces and profiles; a container's own settings beat its pod's. */
+/**
+ * Converts security contexts to their CRI form: users, capabilities, namespaces and profiles.
+ * Container settings override pod settings.
+ */
 public final class SecurityContexts {
-  /** Hidden in an unprivileged container, as the kubelet and every engine have it. */
+  /** The paths that Kubernetes and all container runtimes mask in an unprivileged container. */
   private static final List<String> MASKED =
       List.of(
           "/proc/asound",
@@ -96,9 +99,9 @@ public final class SecurityContexts {
   }
 
   /**
-   * The context of one container.
+   * Returns the CRI security context of a container.
    *
-   * @throws ContainerConfigException when the image would run as root and must not
+   * @throws ContainerConfigException if the container would run as root despite runAsNonRoot
    */
   static LinuxContainerSecurityContext of(
       PodSpec spec, Container container, Image image, Path seccompDir) {
@@ -143,8 +146,8 @@ public final class SecurityContexts {
   }
 
   /**
-   * The same context in the process namespace of another container, unless its namespace is the
-   * pod's or the node's already, which shows that container's processes too.
+   * Returns a copy that joins the target container's PID namespace. A context that uses the pod's
+   * or the node's PID namespace already sees the target's processes, and is returned unchanged.
    */
   static LinuxContainerSecurityContext seeing(
       @Nullable String target, LinuxContainerSecurityContext context) {
@@ -173,7 +176,7 @@ public final class SecurityContexts {
     if (user == null && image.hasUid()) {
       user = image.getUid().getValue();
       if (user < 0 || user > MAX_UID) {
-        // Runtimes have cut such numbers to 32 bits, which can give root.
+        // Runtimes have been known to truncate such UIDs to 32 bits, which can result in root.
         throw new ContainerConfigException(
             "the image's user %d is not a valid UID: set runAsUser (container: %s)"
                 .formatted(user, container.getName()));
@@ -187,7 +190,7 @@ public final class SecurityContexts {
     } else if (!image.getUsername().isEmpty()) {
       context.setRunAsUsername(image.getUsername());
     } else if (group != null) {
-      // The engine refuses a group without a user.
+      // The container runtime rejects a group without a user.
       context.setRunAsUser(value(0));
     }
     if (group != null) {
@@ -250,7 +253,7 @@ public final class SecurityContexts {
         : SupplementalGroupsPolicy.Merge;
   }
 
-  /** Without a profile the engine takes its own, where the machine has AppArmor. */
+  /** Without a profile, the container runtime applies its default if the host has AppArmor. */
   private static void appArmor(
       LinuxContainerSecurityContext.Builder context, @Nullable AppArmorProfile profile) {
     if (profile == null) {
@@ -313,8 +316,7 @@ public final class SecurityContexts {
   }
 
   private static ContainerConfigException unknownProfile(String kind, @Nullable String type) {
-    return new ContainerConfigException(
-        "this node does not know the " + kind + " profile type \"" + type + "\"");
+    return new ContainerConfigException("unsupported " + kind + " profile type \"" + type + "\"");
   }
 
   private static Int64Value value(long value) {

@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import kontiki.orchestrator.api.value.IpAddresses;
 
-/** The variables that tell a container of services (docs: "Discovering services"). */
+/**
+ * Generates the environment variables that describe Services to a container (docs: "Discovering
+ * services").
+ */
 final class ServiceLinks {
   private ServiceLinks() {}
 

@@ -5,26 +5,26 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reaches parts of volumes, which containers may change meanwhile. */
+/** Safely accesses paths inside volumes, which containers may modify concurrently. */
 public interface VolumeParts {
   /**
-   * Shows a part of a volume at a place of its own, from which nothing leads out of the volume,
-   * whatever its users change in it meanwhile. A part that is missing becomes a directory like the
-   * volume's own.
+   * Bind-mounts a subPath of a volume. The mount cannot escape the volume, even if containers
+   * modify the volume concurrently. A missing subPath is created as a directory like the volume's
+   * root.
    *
-   * @param relative the part's path in the volume
-   * @param place shows it until it is unmounted; what it showed before is gone
-   * @throws IOException also when the path leaves the volume
+   * @param relative the path inside the volume
+   * @param place the mount target; any previous mount there is replaced
+   * @throws IOException also if the path escapes the volume
    */
   void show(Path volume, String relative, Path place) throws IOException;
 
   /**
-   * Creates a directory or file in a volume, unless it exists, to mount something else on.
+   * Creates a directory or file in a volume as a mount point, unless it exists.
    *
-   * @param source what will be mounted there; null for a file of the container runtime
+   * @param source what will be mounted there; null for a file that the container runtime mounts
    */
   void createMountPoint(Path volume, String relative, @Nullable Path source) throws IOException;
 
-  /** What is in a file of a volume; empty where there is no such file. */
+  /** Returns the content of a file in a volume, or empty if the file does not exist. */
   Optional<String> text(Path volume, String relative) throws IOException;
 }

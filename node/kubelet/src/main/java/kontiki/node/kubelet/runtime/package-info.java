@@ -1,4 +1,4 @@
-/** Turns pods into what a container engine is asked for, and its answers back. */
+/** Converts pods to CRI requests, and the container runtime's responses back to pod state. */
 @NullMarked
 package kontiki.node.kubelet.runtime;
 

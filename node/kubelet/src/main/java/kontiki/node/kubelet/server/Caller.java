@@ -7,14 +7,15 @@ import java.util.Map;
 import kontiki.pki.ca.CertificateSubject;
 
 /**
- * Who sends a request, as the API server knows them.
+ * The authenticated user of a request.
  *
- * @param uid empty where there is none
- * @param extra what else was found out about them
+ * @param uid empty if the user has none
+ * @param extra additional attributes from the authenticator
  */
 record Caller(String user, String uid, List<String> groups, Map<String, List<String>> extra) {
   /**
-   * The bearer of a verified certificate: its common name, in the groups of its organizations.
+   * Returns the user of a verified certificate: the common name is the user name, and the
+   * organizations are the groups.
    *
    * @throws PkiException if the subject is ambiguous
    */

@@ -14,17 +14,17 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a container's log as {@code kubectl logs} shows it. Its memory does not depend on the log
- * or the options. One thread a call; blocks.
+ * Streams a container's log as {@code kubectl logs} shows it. Memory use is independent of the log
+ * size and the options. Each call blocks its thread.
  */
 final class ContainerLogs {
   private static final Duration POLL = Duration.ofMillis(100);
 
   /**
-   * What of the log is wanted (API: PodLogOptions).
+   * Selects the part of the log to return (API: PodLogOptions).
    *
-   * @param tailLines only so many at the end; -1 for all
-   * @param limitBytes stop after so many; -1 for all
+   * @param tailLines the number of lines from the end; -1 for all
+   * @param limitBytes the maximum number of bytes; -1 for no limit
    */
   record Options(
       boolean follow,
@@ -37,7 +37,7 @@ final class ContainerLogs {
   private final OutputStream out;
   private final LogPrinter printer;
 
-  /** The open files, the oldest first. */
+  /** The open files, oldest first. */
   private final List<LogFile> files = new ArrayList<>();
 
   private ContainerLogs(Options options, OutputStream out) {
@@ -49,7 +49,7 @@ final class ContainerLogs {
   /**
    * Writes the log.
    *
-   * @param file the newest file; older ones, rotated away, have its name and more
+   * @param file the current file; rotated files have the same name plus a suffix
    * @param running whether the container may still write
    */
   static void write(Path file, Options options, BooleanSupplier running, OutputStream out)
@@ -68,7 +68,7 @@ final class ContainerLogs {
     }
   }
 
-  /** Opens the files from the newest back, until they have enough lines for the tail. */
+  /** Opens the files from newest to oldest, until they have enough lines for the tail. */
   private void open(Path newest) throws IOException {
     List<Path> paths = new ArrayList<>(rotated(newest));
     paths.add(newest);
@@ -104,7 +104,7 @@ final class ContainerLogs {
     out.flush();
   }
 
-  /** Waits for more until the container has stopped or the reader has gone. */
+  /** Follows the log until the container stops or the client disconnects. */
   private void follow(Path path, BooleanSupplier running) throws IOException {
     while (!printer.isAtLimit()) {
       boolean mayGrow = running.getAsBoolean();
@@ -138,7 +138,7 @@ final class ContainerLogs {
     }
   }
 
-  /** The older files of a log, the oldest first: their names end in the time of rotation. */
+  /** Returns the rotated files of a log, oldest first. Their names end with the rotation time. */
   static List<Path> rotated(Path file) throws IOException {
     List<Path> files = new ArrayList<>();
     Path directory = file.toAbsolutePath().getParent();

@@ -6,14 +6,14 @@ import java.time.OffsetDateTime;
 import java.util.Optional;
 
 /**
- * A line of a container's log file: {@code TIME STREAM TAG TEXT}, where the tag P says that the
- * text goes on in the next line and F that it ends (CRI logging format).
+ * A line in the CRI log format: {@code TIME STREAM TAG TEXT}. The tag is P for a partial line that
+ * continues in the next, and F for a full line.
  *
  * @param timestamp as written, in RFC 3339 with nanoseconds
  */
 public record CriLogLine(String timestamp, String stream, boolean partial, String text) {
 
-  /** Reads a line without its line end; empty if it is no such line. */
+  /** Parses a line without its newline. Returns empty if the line is malformed. */
   public static Optional<CriLogLine> parse(String line) {
     String[] parts = line.split(" ", 4);
     if (parts.length < 3) {
@@ -24,12 +24,12 @@ public record CriLogLine(String timestamp, String stream, boolean partial, Strin
             parts[0], parts[1], parts[2].startsWith("P"), parts.length == 4 ? parts[3] : ""));
   }
 
-  /** The text, with a line end unless it goes on. */
+  /** Returns the text, followed by a newline unless the line is partial. */
   public String textWithEnd() {
     return partial ? text : text + "\n";
   }
 
-  /** When it was written; empty where the time is broken. */
+  /** Returns the parsed timestamp, or empty if it is invalid. */
   public Optional<Instant> time() {
     try {
       return Optional.of(OffsetDateTime.parse(timestamp).toInstant());

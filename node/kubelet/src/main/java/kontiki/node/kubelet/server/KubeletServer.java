@@ -18,10 +18,10 @@ import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
 
 /**
- * The kubelet's own server: logs, commands, ports, pods, health and figures, for clients that
- * {@link NodeAccess} lets in. They show a certificate of the API servers' authority, or a token
- * that the API server knows; health is for every such certificate. Each request runs on a thread of
- * its own.
+ * The kubelet's HTTPS API: logs, exec, port forwarding, pods, health and stats, for clients that
+ * {@link NodeAccess} authorizes. Clients authenticate with a certificate from the API servers' CA
+ * or with a bearer token. The health endpoints are open to every such certificate. Each request
+ * runs on its own thread.
  */
 public final class KubeletServer implements AutoCloseable {
   private static final int MAX_VOLUME_BYTES = 1 << 20;
@@ -31,7 +31,7 @@ public final class KubeletServer implements AutoCloseable {
   private final StreamLimit streamLimit = new StreamLimit();
   private final TlsServer server;
 
-  /** Who may ask, and what answers the larger questions. */
+  /** The authorizer and the handlers that the server delegates to. */
   public record Routes(
       NodeAccess access,
       LogRoute logs,
@@ -41,9 +41,9 @@ public final class KubeletServer implements AutoCloseable {
       Recycler recycler) {}
 
   /**
-   * Binds the addresses.
+   * Starts listening on the addresses.
    *
-   * @throws IOException if one cannot be bound; the message says why
+   * @throws IOException if an address cannot be bound; the message gives the reason
    */
   public KubeletServer(
       List<InetSocketAddress> addresses, TlsIdentity identity, PodWorkers pods, Routes routes)
@@ -122,8 +122,8 @@ public final class KubeletServer implements AutoCloseable {
   }
 
   /**
-   * {@code DELETE /disks/HANDLE} and {@code PUT /disks/HANDLE/from/HANDLE}: asked by the controller
-   * that makes volumes on this node's disk.
+   * Handles {@code DELETE /disks/HANDLE} and {@code PUT /disks/HANDLE/from/HANDLE}, sent by the
+   * controller that provisions volumes on this node's disk.
    */
   private void disk(HttpExchange exchange, String[] path) throws IOException, InterruptedException {
     boolean copies = exchange.method().equals("PUT");
@@ -144,13 +144,15 @@ public final class KubeletServer implements AutoCloseable {
     exchange.respond(200, "ok");
   }
 
-  /** {@code PUT /disks/recycle}, with a PersistentVolume: asked by the volume controller. */
+  /**
+   * Handles {@code PUT /disks/recycle}, which the volume controller sends with a PersistentVolume.
+   */
   private void recycle(HttpExchange exchange) throws IOException, InterruptedException {
     PersistentVolume volume =
         Json.read(exchange.body().readNBytes(MAX_VOLUME_BYTES), PersistentVolume.class);
     try {
       if (!routes.recycler().recycle(volume)) {
-        throw new Refusal(409, "the volume is not empty yet: ask again");
+        throw new Refusal(409, "the volume is not empty yet: retry later");
       }
     } catch (IOException failed) {
       throw new Refusal(422, String.valueOf(failed.getMessage()));
@@ -161,7 +163,7 @@ public final class KubeletServer implements AutoCloseable {
   private void copy(String source, String handle) throws InterruptedException {
     try {
       if (!routes.disks().copy(source, handle)) {
-        throw new Refusal(409, "the copy is not complete yet: ask again");
+        throw new Refusal(409, "the copy is not complete yet: retry later");
       }
     } catch (IOException failed) {
       throw new Refusal(422, String.valueOf(failed.getMessage()));

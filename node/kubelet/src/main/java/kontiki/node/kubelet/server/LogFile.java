@@ -26,7 +26,7 @@ final class LogFile implements AutoCloseable {
     this.compressed = compressed;
   }
 
-  /** Opens a regular file; null if there is none. */
+  /** Opens a regular file, or returns null if it does not exist. */
   static @Nullable LogFile open(Path path) throws IOException {
     try (OpenPath file = OpenPath.of(path)) {
       if (!file.status().isRegularFile()) {
@@ -43,7 +43,9 @@ final class LogFile implements AutoCloseable {
     return inode == other.inode;
   }
 
-  /** Moves to the beginning of the last lines; returns how many of them this file has. */
+  /**
+   * Seeks to the start of the last {@code lines} lines, and returns how many of them this file has.
+   */
   long seekToLast(long lines) throws IOException {
     if (compressed) {
       long total = countLines();
@@ -79,12 +81,12 @@ final class LogFile implements AutoCloseable {
     return lines;
   }
 
-  /** The lines at the beginning of {@link #stream} that are before the tail. */
+  /** Returns the number of lines at the start of {@link #stream} that precede the tail. */
   long linesToSkip() {
     return linesToSkip;
   }
 
-  /** The content from the current position. Closing the stream leaves this file open. */
+  /** Returns the content from the current position. Closing the stream leaves this file open. */
   InputStream stream() throws IOException {
     InputStream raw =
         new FilterInputStream(Channels.newInputStream(channel)) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class LogPrinter {
   static final int BUFFER_BYTES = 16 * 1024;
 
-  /** A line is skipped unless its time, stream and tag fit. */
+  /** A line is skipped if its timestamp, stream and tag are longer than this. */
   private static final int MAX_HEADER_BYTES = 128;
 
   private static final int HEADER_FIELDS = 3;
@@ -39,13 +39,13 @@ final class LogPrinter {
     this.out = out;
   }
 
-  /** Begins another file, of which the first lines are skipped. */
+  /** Starts a new file, skipping the given number of lines. */
   void beginFile(long skippedLines) {
     linesToSkip = skippedLines;
     beginLine();
   }
 
-  /** Prints what the stream has now. */
+  /** Prints the data that is currently available in the stream. */
   void print(InputStream in) throws IOException {
     for (int length = in.read(buffer); length > 0 && !isAtLimit(); length = in.read(buffer)) {
       int at = 0;

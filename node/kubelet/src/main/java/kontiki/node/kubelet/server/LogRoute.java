@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers what containers have written. Thread-safe; blocks while a log is followed. */
+/** Serves container logs. Thread-safe; blocks while following a log. */
 public final class LogRoute {
   private static final Logger LOG = LoggerFactory.getLogger(LogRoute.class);
 
@@ -41,10 +41,10 @@ public final class LogRoute {
     this.clock = clock;
   }
 
-  /** {@code /containerLogs/NAMESPACE/POD/CONTAINER}. */
+  /** Handles {@code /containerLogs/NAMESPACE/POD/CONTAINER}. */
   void logs(HttpExchange exchange, String[] path) throws IOException {
     if (path.length != 4) {
-      throw new Refusal(400, "ask for /containerLogs/NAMESPACE/POD/CONTAINER");
+      throw new Refusal(400, "the path must be /containerLogs/NAMESPACE/POD/CONTAINER");
     }
     Pod pod =
         pods.find(path[1], path[2])
@@ -57,7 +57,7 @@ public final class LogRoute {
     ContainerLogs.Options options = options(exchange);
     Path file = paths.logs(pod.getMetadata()).resolve(PodPaths.logFile(container, run.attempt()));
     if (Files.notExists(file) && ContainerLogs.rotated(file).isEmpty() && run.exited()) {
-      throw new Refusal(404, "the log of container \"" + container + "\" is gone");
+      throw new Refusal(404, "the log of container \"" + container + "\" no longer exists");
     }
     ResponseBody body =
         exchange.stream(200, Headers.of("content-type", "text/plain; charset=utf-8"));
@@ -75,7 +75,7 @@ public final class LogRoute {
           },
           body);
     } catch (IOException gone) {
-      LOG.debug("container={} event=log-reader-gone error={}", container, gone.toString());
+      LOG.debug("container={} event=log-client-disconnected error={}", container, gone.toString());
     }
   }
 
@@ -109,7 +109,7 @@ public final class LogRoute {
     return all.getFirst();
   }
 
-  /** What the pod's status says, in the words that people know from the kubelet. */
+  /** Returns the waiting reason from the pod's status, worded as in the upstream kubelet. */
   private static String whyWaiting(Pod pod, String container) {
     PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
     String reason =
@@ -161,7 +161,7 @@ public final class LogRoute {
 
   private static long number(String name, String text) {
     if (!text.matches("\\d{1,18}")) {
-      throw new Refusal(400, name + " must be a number that is not negative: " + text);
+      throw new Refusal(400, name + " must be a non-negative integer: " + text);
     }
     return Long.parseLong(text);
   }
@@ -170,7 +170,7 @@ public final class LogRoute {
     try {
       return OffsetDateTime.parse(text).toInstant();
     } catch (DateTimeException broken) {
-      throw new Refusal(400, "sinceTime must be a time as in RFC 3339: " + text);
+      throw new Refusal(400, "sinceTime must be an RFC 3339 timestamp: " + text);
     }
   }
 }

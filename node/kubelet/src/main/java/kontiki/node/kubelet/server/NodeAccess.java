@@ -14,15 +14,15 @@ import kontiki.orchestrator.client.Json;
 import kontiki.pki.ca.PkiException;
 
 /**
- * Whether a client may ask this kubelet for something. The API server decides, by a review of the
- * client's access to the node's subresources (Kubernetes: kubelet authorization, mode Webhook); its
- * answers are kept as long as Kubernetes keeps them. Thread-safe; blocks while it asks.
+ * Authenticates and authorizes requests to the kubelet. The API server decides through a
+ * SubjectAccessReview on the node's subresources (Kubernetes: kubelet authorization, Webhook mode).
+ * Decisions are cached as long as in Kubernetes. Thread-safe; blocks during a review.
  */
 public final class NodeAccess {
   private static final Duration ALLOWED_KEPT = Duration.ofMinutes(5);
   private static final Duration REFUSED_KEPT = Duration.ofSeconds(30);
 
-  /** More answers than that are not kept: all are forgotten, and asked for anew. */
+  /** The cache is cleared when it reaches this size. */
   private static final int MAX_KEPT = 1_000;
 
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
@@ -45,11 +45,11 @@ public final class NodeAccess {
   }
 
   /**
-   * Finds out who a client is: by its certificate, else by a bearer token. Throws a refusal where
-   * it shows neither.
+   * Authenticates a client by its certificate, or else by its bearer token. Throws a 401 error if
+   * it has neither.
    *
    * @param certificates the verified chain
-   * @param authorization the header
+   * @param authorization the value of the Authorization header
    */
   Caller caller(List<X509Certificate> certificates, String authorization) {
     if (!certificates.isEmpty()) {
@@ -67,10 +67,10 @@ public final class NodeAccess {
   }
 
   /**
-   * Lets the client in, or throws a refusal.
+   * Throws an HTTP error unless the request is authorized.
    *
-   * @param method of HTTP
-   * @param endpoint the first part of the path
+   * @param method the HTTP method
+   * @param endpoint the first path segment
    */
   void check(Caller caller, String method, String endpoint) {
     String verb =
@@ -81,7 +81,7 @@ public final class NodeAccess {
           case "DELETE" -> "delete";
           default -> "";
         };
-    // The controllers have these two verbs, which must reach nothing else.
+    // Controllers are granted these two verbs, which must give access to /disks only.
     boolean forDisks = verb.equals("delete") || verb.equals("update");
     if (verb.isEmpty() || forDisks != endpoint.equals("disks")) {
       throw new Refusal(405, "405: Method Not Allowed");

@@ -1,6 +1,6 @@
 package kontiki.node.kubelet.server;
 
-/** A request that is not served; the message is the answer. */
+/** Rejects a request with an HTTP status. The message becomes the response body. */
 final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private final int status;

@@ -31,15 +31,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commands in containers, their terminals, and ports of pods. The engine is asked for an address
- * that is good once; the client's connection is joined with one to it, whatever protocol both speak
- * (SPDY/3.1 or WebSocket). Paths, parameters and texts are those of Kubernetes' kubelet.
- * Thread-safe; each call blocks until its connection has ended.
+ * Serves exec, attach and port-forward requests. Gets a single-use URL from the container runtime
+ * and proxies the client's connection to it, for both SPDY/3.1 and WebSocket. Paths, parameters and
+ * messages match the upstream kubelet. Thread-safe; each call blocks until its connection closes.
  */
 public final class StreamRoutes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StreamRoutes.class);
 
-  /** Of the client's own connection. */
+  /** Headers that apply only to the client's connection. */
   private static final Set<String> NOT_PASSED_ON =
       Set.of("authorization", "content-length", "host", "transfer-encoding");
 
@@ -47,11 +46,11 @@ public final class StreamRoutes implements AutoCloseable {
   private final CriRuntime runtime;
   private final HttpsClient engine;
 
-  /** Which of a process' streams are wanted. */
+  /** The standard streams that the client requested. */
   private record Streams(boolean in, boolean out, boolean error, boolean tty) {
     static Streams of(HttpExchange exchange) {
       boolean tty = asked(exchange, "tty");
-      // A terminal has one output.
+      // A TTY merges stdout and stderr.
       boolean error = asked(exchange, "error") && !tty;
       Streams streams =
           new Streams(asked(exchange, "input"), asked(exchange, "output"), error, tty);
@@ -67,9 +66,9 @@ public final class StreamRoutes implements AutoCloseable {
   }
 
   /**
-   * Makes the routes.
+   * Creates the handler.
    *
-   * @param identity trusts the authority of the engine's streaming server
+   * @param identity must trust the CA of the container runtime's streaming server
    */
   public StreamRoutes(PodWorkers pods, CriRuntime runtime, TlsIdentity identity) {
     this.pods = pods;
@@ -110,13 +109,13 @@ public final class StreamRoutes implements AutoCloseable {
             .setStdin(streams.in())
             .setStdout(streams.out())
             .setStderr(streams.error())
-            // The process has a terminal or none since it was started.
+            // Whether the process has a TTY was fixed when it started.
             .setTty(container != null && Boolean.TRUE.equals(container.getTty()))
             .build();
     join(exchange, pod, () -> runtime.attach(request));
   }
 
-  /** {@code /portForward/NAMESPACE/POD[/UID]}, by WebSocket with {@code ?port=N}. */
+  /** {@code /portForward/NAMESPACE/POD[/UID]}, with {@code ?port=N} for WebSocket. */
   void portForward(HttpExchange exchange, String[] path) throws IOException, InterruptedException {
     Pod pod = pod(path, 3);
     SandboxRun sandbox = pods.runs(pod.getMetadata().getUid()).newestSandbox();
@@ -128,7 +127,10 @@ public final class StreamRoutes implements AutoCloseable {
     join(exchange, pod, () -> runtime.portForward(sandbox.id(), ports));
   }
 
-  /** {@code /run/NAMESPACE/POD[/UID]/CONTAINER?cmd=...}: the output, when the command has ended. */
+  /**
+   * {@code /run/NAMESPACE/POD[/UID]/CONTAINER?cmd=...}: responds with the output after the command
+   * exits.
+   */
   void run(HttpExchange exchange, String[] path) throws IOException {
     Pod pod = pod(path, 4);
     String container = running(pod, path[path.length - 1]);
@@ -152,7 +154,7 @@ public final class StreamRoutes implements AutoCloseable {
     exchange.respond(200, Headers.of("content-type", "application/json"), output.toByteArray());
   }
 
-  /** The pod that a path names, with or without its uid. */
+  /** Returns the pod that the path identifies, with or without a UID. */
   private Pod pod(String[] path, int length) {
     if (path.length != length && path.length != length + 1) {
       throw new Refusal(404, "404 page not found: /" + String.join("/", path));
@@ -170,7 +172,9 @@ public final class StreamRoutes implements AutoCloseable {
         .orElseThrow(() -> new Refusal(500, "container not found (\"" + container + "\")"));
   }
 
-  /** A client that speaks SPDY names each port when it needs it. */
+  /**
+   * Only WebSocket clients list their ports up front. SPDY clients send the port with each stream.
+   */
   private static List<Integer> ports(HttpExchange exchange) {
     if (!exchange.header("upgrade").map("websocket"::equalsIgnoreCase).orElse(false)) {
       return List.of();
@@ -194,7 +198,10 @@ public final class StreamRoutes implements AutoCloseable {
     String address();
   }
 
-  /** Joins the client with the engine at the address that this call gives, until either ends. */
+  /**
+   * Proxies the client's connection to the container runtime's streaming URL, until either side
+   * closes.
+   */
   private void join(HttpExchange exchange, Pod pod, Preparation preparation)
       throws IOException, InterruptedException {
     if (exchange.header("upgrade").isEmpty()) {
@@ -218,8 +225,8 @@ public final class StreamRoutes implements AutoCloseable {
     if (!"https".equals(address.getScheme())) {
       throw new Refusal(
           500,
-          "the container engine streams without TLS: set enable_tls_streaming in its configuration"
-              + " and give it a certificate of the kubelet's --client-ca-file");
+          "the container runtime streams without TLS: set enable_tls_streaming in its configuration"
+              + " and give it a certificate signed by the CA in the kubelet's --client-ca-file");
     }
     Headers.Builder headers = Headers.builder();
     exchange
@@ -235,7 +242,7 @@ public final class StreamRoutes implements AutoCloseable {
           engine.upgrade(
               new UpgradedConnection.Request(exchange.method(), address, headers.build()));
     } catch (IOException unreachable) {
-      throw new Refusal(500, "cannot reach the container engine: " + unreachable.getMessage());
+      throw new Refusal(500, "cannot reach the container runtime: " + unreachable.getMessage());
     }
     if (there.isAgreed()) {
       return there;
@@ -246,7 +253,10 @@ public final class StreamRoutes implements AutoCloseable {
     }
   }
 
-  /** The engine would keep the connection of a pod that has gone, and refuse each port in it. */
+  /**
+   * The container runtime would keep the connection of a deleted pod open, and fail every forwarded
+   * port.
+   */
   private void endWith(Pod pod, UpgradedConnection connection) {
     String uid = pod.getMetadata().getUid();
     try {

@@ -19,17 +19,20 @@ import kontiki.orchestrator.client.Json;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Whose a token is, by the API server's word (Kubernetes: kubelet authentication, webhook). A good
- * answer is kept as long as Kubernetes keeps it; of the token its hash alone. Thread-safe; blocks
- * while it asks.
+ * Authenticates bearer tokens with a TokenReview (Kubernetes: kubelet webhook authentication).
+ * Successful results are cached as long as in Kubernetes, keyed by the token's hash; the token is
+ * not stored. Thread-safe; blocks during a review.
  */
 final class TokenReviews {
   private static final Duration KEPT = Duration.ofMinutes(2);
 
-  /** More answers than that are not kept: all are forgotten, and asked for anew. */
+  /** The cache is cleared when it reaches this size. */
   private static final int MAX_KEPT = 1_000;
 
-  /** Anybody can send tokens: the kubelet needs its client of the API server for its pods. */
+  /**
+   * Anyone can send tokens, and reviews must not starve the API client that the kubelet needs for
+   * its pods.
+   */
   private static final int ASKED_AT_ONCE = 4;
 
   private static final String REVIEWS = "/apis/authentication.k8s.io/v1/tokenreviews";
@@ -46,7 +49,7 @@ final class TokenReviews {
     this.clock = clock;
   }
 
-  /** The bearer of a token; throws a refusal where it is not good. */
+  /** Returns the token's user. Throws a 401 error if the token is invalid. */
   Caller bearer(String token) {
     byte[] hash = Sha256.of(token.getBytes(StandardCharsets.UTF_8));
     String key = Base64.getEncoder().encodeToString(hash);
@@ -55,7 +58,7 @@ final class TokenReviews {
       return known.bearer();
     }
     if (!turns.tryAcquire()) {
-      throw new Refusal(503, "too many tokens are being looked at: try again");
+      throw new Refusal(503, "too many concurrent token reviews: try again");
     }
     Caller bearer;
     try {
@@ -86,7 +89,7 @@ final class TokenReviews {
       status = Json.tree(answer).path("status");
     } catch (ApiException unanswered) {
       throw new Refusal(
-          500, "Authentication error: the token was not reviewed: " + unanswered.getMessage());
+          500, "Authentication error: the TokenReview failed: " + unanswered.getMessage());
     }
     if (!status.path("authenticated").asBoolean(false)) {
       throw new Refusal(401, "Unauthorized");

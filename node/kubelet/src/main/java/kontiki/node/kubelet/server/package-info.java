@@ -1,4 +1,4 @@
-/** What the kubelet answers the API server: logs, pods, health. */
+/** The kubelet's HTTPS API, which serves logs, pods and health to the API server. */
 @NullMarked
 package kontiki.node.kubelet.server;
 

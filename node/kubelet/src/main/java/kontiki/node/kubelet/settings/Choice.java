@@ -8,17 +8,17 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what a flag says, or else what a field of the configuration files does, or else the flag's
+ * Resolves a setting from its flag, then from the configuration files, then from the flag's
  * default.
  *
- * @param isSaid whether a flag stands on the command line
- * @param fields of the files; what was asked for is taken out
+ * @param isSaid whether a flag was given on the command line
+ * @param fields the fields of the files; each is removed when it is read
  */
 public record Choice(Predicate<String> isSaid, JsonObject fields) {
   /**
-   * One value.
+   * Resolves a single value.
    *
-   * @param value what the flag says, or its default
+   * @param value the flag's value or its default
    */
   public String text(String flag, String value, String... field) {
     Object other = take(field);
@@ -35,7 +35,7 @@ public record Choice(Predicate<String> isSaid, JsonObject fields) {
     return texts;
   }
 
-  /** Also takes out what holds nothing else. */
+  /** Removes and returns a field. Also removes parent objects that become empty. */
   private @Nullable Object take(String... field) {
     if (field.length == 1) {
       return fields.remove(field[0]);

@@ -14,9 +14,9 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.yaml.Yaml;
 
 /**
- * Reads a {@code KubeletConfiguration} of kubelet.config.k8s.io and what is added to it (docs:
- * "Kubelet Configuration Directory"): the files of a directory that end in {@code .conf}, in the
- * order of their names; of a field the last one counts.
+ * Loads a kubelet.config.k8s.io {@code KubeletConfiguration} and its drop-in files (docs: "Kubelet
+ * Configuration Directory"). Drop-ins are the {@code .conf} files of a directory, merged in name
+ * order; the last value of a field wins.
  */
 final class ConfigurationFiles {
   private static final String GROUP = "kubelet.config.k8s.io/";
@@ -25,9 +25,9 @@ final class ConfigurationFiles {
   private ConfigurationFiles() {}
 
   /**
-   * The fields of all files together.
+   * Returns the merged fields of all files.
    *
-   * @throws IOException naming the file that is wrong
+   * @throws IOException naming the invalid file
    */
   static JsonObject load(Optional<Path> file, Optional<Path> directory) throws IOException {
     List<Path> files = new ArrayList<>(file.stream().toList());
@@ -55,7 +55,7 @@ final class ConfigurationFiles {
     if (!(fields.remove("apiVersion") instanceof String version && version.startsWith(GROUP))
         || !KIND.equals(fields.remove("kind"))) {
       throw new IOException(
-          file + ": it must have apiVersion: " + GROUP + "v1beta1 and kind: " + KIND);
+          file + ": must have apiVersion: " + GROUP + "v1beta1 and kind: " + KIND);
     }
     return fields;
   }

@@ -7,14 +7,14 @@ import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.api.value.Quantity;
 
 /**
- * How far processes, logs and images may grow.
+ * The limits for PIDs, container logs and image garbage collection.
  *
- * @param podProcesses of each pod, threads included; less than 1 for no limit
- * @param logBytes a container's log of more is moved away
- * @param logFiles so many are kept of each run, with the one that is written
- * @param imagesHighPercent of the disk, from which on unused images go; 100 for never
- * @param imagesLowPercent down to which they go
- * @param imageLeastAge for so long an image must have been unused
+ * @param podProcesses the maximum number of processes and threads per pod; less than 1 for no limit
+ * @param logBytes the size above which a container log is rotated
+ * @param logFiles the number of log files kept per container run, including the current one
+ * @param imagesHighPercent the disk usage at which image garbage collection starts; 100 disables it
+ * @param imagesLowPercent the disk usage at which it stops
+ * @param imageLeastAge how long an image must be unused before it is removed
  */
 public record NodeLimits(
     long podProcesses,
@@ -23,13 +23,13 @@ public record NodeLimits(
     long imagesHighPercent,
     long imagesLowPercent,
     Duration imageLeastAge) {
-  /** The kernel takes no higher limit. */
+  /** The highest limit that the kernel accepts. */
   private static final long MOST_PROCESSES = 1 << 22;
 
-  /** Those of Kubernetes. */
+  /** Kubernetes' defaults. */
   public static final NodeLimits DEFAULT = of(new JsonObject());
 
-  /** Takes the fields that it knows out of a KubeletConfiguration. */
+  /** Parses the limit fields of a KubeletConfiguration and removes them from it. */
   static NodeLimits of(JsonObject fields) {
     long high = number(fields, "imageGCHighThresholdPercent", 85, 0, 100);
     long low = number(fields, "imageGCLowThresholdPercent", 80, 0, 100);
@@ -57,14 +57,14 @@ public record NodeLimits(
         || Long.parseLong(text) < least
         || Long.parseLong(text) > most) {
       throw new IllegalArgumentException(
-          "%s: write a number from %d to %d instead of \"%s\"".formatted(name, least, most, text));
+          "%s: must be a number from %d to %d, got \"%s\"".formatted(name, least, most, text));
     }
     return Long.parseLong(text);
   }
 
   private static long logBytes(JsonObject fields) {
     String text = take(fields, "containerLogMaxSize", "10Mi");
-    String advice = "containerLogMaxSize: write a size such as 10Mi instead of \"" + text + "\"";
+    String advice = "containerLogMaxSize: must be a size such as 10Mi, got \"" + text + "\"";
     long bytes;
     try {
       bytes = Quantity.parse(text).units();
@@ -77,13 +77,13 @@ public record NodeLimits(
     return bytes;
   }
 
-  /** Files that kubeadm writes say {@code 0s} for the default. */
+  /** kubeadm writes {@code 0s} to mean the default. */
   private static Duration imageLeastAge(JsonObject fields) {
     String text = take(fields, "imageMinimumGCAge", "0s");
     Long nanos = GoDuration.parse(text);
     if (nanos == null || nanos < 0) {
       throw new IllegalArgumentException(
-          "imageMinimumGCAge: write a time such as 2m instead of \"" + text + "\"");
+          "imageMinimumGCAge: must be a duration such as 2m, got \"" + text + "\"");
     }
     return nanos == 0 ? Duration.ofMinutes(2) : Duration.ofNanos(nanos);
   }

@@ -8,14 +8,14 @@ import kontiki.node.kubelet.shutdown.ShutdownSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * What the fields of a {@code KubeletConfiguration} say.
+ * The parsed fields of a {@code KubeletConfiguration}.
  *
- * @param staticPods a directory of manifests, or one
- * @param pressure when pods have to go
- * @param reserved what is not for pods
- * @param shutdown how pods end when the machine does
- * @param credentialPrograms where programs are that get credentials of registries
- * @param limits of processes, logs and images
+ * @param staticPods a static pod manifest, or a directory of them
+ * @param pressure the eviction settings
+ * @param reserved the resources reserved for system daemons
+ * @param shutdown the graceful node shutdown settings
+ * @param credentialPrograms the location of the image credential provider plugins
+ * @param limits the limits for PIDs, logs and images
  * @param resolvConf the file whose DNS settings pods inherit, if set; the empty string for none
  */
 public record NodeSettings(
@@ -28,7 +28,7 @@ public record NodeSettings(
     Optional<String> resolvConf) {
   public static final NodeSettings DEFAULT = of(new JsonObject());
 
-  /** With the host's DNS settings. */
+  /** Uses the host's DNS settings. */
   public NodeSettings(
       Optional<Path> staticPods,
       PressureSettings pressure,
@@ -39,7 +39,7 @@ public record NodeSettings(
     this(staticPods, pressure, reserved, shutdown, credentialPrograms, limits, Optional.empty());
   }
 
-  /** With the usual limits. */
+  /** Uses the default limits. */
   public NodeSettings(
       Optional<Path> staticPods,
       PressureSettings pressure,
@@ -50,9 +50,9 @@ public record NodeSettings(
   }
 
   /**
-   * Takes the fields that it knows out of the tree.
+   * Parses the supported fields and removes them from the object.
    *
-   * @throws IllegalArgumentException naming the field that is wrong
+   * @throws IllegalArgumentException naming the invalid field
    */
   public static NodeSettings of(JsonObject fields) {
     return new NodeSettings(
@@ -65,7 +65,7 @@ public record NodeSettings(
         Optional.ofNullable(fields.remove("resolvConf")).map(Object::toString));
   }
 
-  /** The same with programs that get credentials of registries, of which only flags tell. */
+  /** Returns a copy with image credential providers, which can be set only by flags. */
   public NodeSettings with(CredentialPrograms.Place programs) {
     return new NodeSettings(
         staticPods, pressure, reserved, shutdown, Optional.of(programs), limits, resolvConf);

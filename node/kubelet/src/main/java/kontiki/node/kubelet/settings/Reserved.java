@@ -12,14 +12,15 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
 /**
- * What of a node is not for pods (docs: "Reserve Compute Resources for System Daemons").
+ * The node resources that are not available to pods (docs: "Reserve Compute Resources for System
+ * Daemons").
  *
- * @param amounts of kubelet, engine and system together
+ * @param amounts the total for the kubelet, the container runtime and the system
  */
 public record Reserved(Amounts amounts) {
   private static final Set<String> RESERVABLE = Set.of("cpu", "memory", "ephemeral-storage", "pid");
 
-  /** Takes the fields that it knows out of a KubeletConfiguration. */
+  /** Parses kubeReserved and systemReserved and removes them from a KubeletConfiguration. */
   static Reserved of(JsonObject fields) {
     return new Reserved(take(fields, "kubeReserved").plus(take(fields, "systemReserved")));
   }
@@ -30,7 +31,7 @@ public record Reserved(Amounts amounts) {
       return Amounts.NONE;
     }
     if (!(value instanceof JsonObject amounts)) {
-      throw new IllegalArgumentException(name + ": a mapping is expected");
+      throw new IllegalArgumentException(name + ": must be a map");
     }
     Amounts reserved = Amounts.NONE;
     for (String resource : amounts.keys()) {
@@ -45,7 +46,7 @@ public record Reserved(Amounts amounts) {
             name + "." + resource + ": " + wrong.getMessage(), wrong);
       }
       if (amount.signum() < 0) {
-        throw new IllegalArgumentException(name + "." + resource + ": it is less than nothing");
+        throw new IllegalArgumentException(name + "." + resource + ": must not be negative");
       }
       reserved = reserved.with(resource, amount);
     }
@@ -53,10 +54,10 @@ public record Reserved(Amounts amounts) {
   }
 
   /**
-   * What all pods together may use.
+   * Returns the resources that all pods together may use.
    *
-   * @param capacity of the machine
-   * @throws IllegalArgumentException when more is reserved than there is
+   * @param capacity the node's capacity
+   * @throws IllegalArgumentException if a reservation exceeds the capacity
    */
   public Amounts leftOf(Amounts capacity) {
     Amounts left = Amounts.NONE;
@@ -74,9 +75,9 @@ public record Reserved(Amounts amounts) {
   }
 
   /**
-   * What pods can ask for: without what has to stay free so that none is ended.
+   * Returns the node's allocatable: its capacity minus reservations and hard eviction thresholds.
    *
-   * @return quantities by resource, as a node's status has them
+   * @return quantities by resource, as in the node's status
    */
   public Map<String, io.fabric8.kubernetes.api.model.Quantity> allocatable(
       Amounts capacity, PressureSettings pressure) {

@@ -11,26 +11,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/** Kubernetes' configuration files for a kubelet, and flags that count before them. */
+/**
+ * The flags that locate the kubelet's configuration files, and the flags that override their
+ * fields.
+ */
 public final class SettingsFlags {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsFlags.class);
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "A KubeletConfiguration in YAML; flags count before it.")
+      description = "A KubeletConfiguration file in YAML. Flags override it.")
   private @Nullable Path file;
 
   @Option(
       names = "--config-dir",
       paramLabel = "DIR",
-      description = "Files *.conf of the same form, which count before --config; the last most.")
+      description = "Directory of *.conf drop-in files that override --config, in name order.")
   private @Nullable Path directory;
 
   @Option(
       names = "--pod-manifest-path",
       paramLabel = "PATH",
-      description = "Runs the pods of the manifests in this directory (staticPodPath).")
+      description = "Run static pods from the manifests in this directory (staticPodPath).")
   private @Nullable String staticPodPath;
 
   @Option(
@@ -46,7 +49,8 @@ public final class SettingsFlags {
       names = "--eviction-hard",
       paramLabel = "SIGNAL<AMOUNT,...",
       description = {
-        "Pods are ended at once when less is left (evictionHard; default: memory.available<100Mi,",
+        "Evict pods immediately below these thresholds (evictionHard; default:"
+            + " memory.available<100Mi,",
         "nodefs.available<10%%,nodefs.inodesFree<5%%,imagefs.available<15%%,imagefs.inodesFree<5%%)."
       })
   private @Nullable String evictionHard;
@@ -54,32 +58,33 @@ public final class SettingsFlags {
   @Option(
       names = "--eviction-soft",
       paramLabel = "SIGNAL<AMOUNT,...",
-      description = "Pods are ended when less is left for some time (evictionSoft).")
+      description = "Evict pods below these thresholds after a grace period (evictionSoft).")
   private @Nullable String evictionSoft;
 
   @Option(
       names = "--eviction-soft-grace-period",
       paramLabel = "SIGNAL=TIME,...",
-      description = "For how long, of each signal of --eviction-soft (evictionSoftGracePeriod).")
+      description = "Grace period for each signal of --eviction-soft (evictionSoftGracePeriod).")
   private @Nullable String evictionSoftGracePeriod;
 
   @Option(
       names = "--eviction-max-pod-grace-period",
       paramLabel = "SECONDS",
-      description = "The most that pods then get to stop (evictionMaxPodGracePeriod; default: 0).")
+      description =
+          "Maximum pod grace period in a soft eviction (evictionMaxPodGracePeriod; default: 0).")
   private @Nullable Long evictionMaxPodGracePeriod;
 
   @Option(
       names = "--eviction-minimum-reclaim",
       paramLabel = "SIGNAL=AMOUNT,...",
-      description = "So much more than the threshold is freed (evictionMinimumReclaim).")
+      description = "Amount to reclaim beyond each threshold (evictionMinimumReclaim).")
   private @Nullable String evictionMinimumReclaim;
 
   @Option(
       names = "--eviction-pressure-transition-period",
       paramLabel = "TIME",
       description = {
-        "How long the node tells of a pressure after it has gone",
+        "How long to wait before clearing a node pressure condition",
         "(evictionPressureTransitionPeriod; default: 5m)."
       })
   private @Nullable String evictionPressureTransitionPeriod;
@@ -87,98 +92,100 @@ public final class SettingsFlags {
   @Option(
       names = "--system-reserved",
       paramLabel = "RESOURCE=AMOUNT,...",
-      description = "What the system keeps of cpu, memory, ephemeral-storage (systemReserved).")
+      description =
+          "The cpu, memory and ephemeral-storage reserved for the system (systemReserved).")
   private @Nullable String systemReserved;
 
   @Option(
       names = "--kube-reserved",
       paramLabel = "RESOURCE=AMOUNT,...",
-      description = "What kubelet and container engine keep of them (kubeReserved).")
+      description = "Resources reserved for the kubelet and container runtime (kubeReserved).")
   private @Nullable String kubeReserved;
 
   @Option(
       names = "--pod-max-pids",
       paramLabel = "COUNT",
-      description = "The most processes and threads of a pod (podPidsLimit; default: -1, any).")
+      description = "Maximum processes and threads per pod (podPidsLimit; default: -1, unlimited).")
   private @Nullable String podPidsLimit;
 
   @Option(
       names = "--container-log-max-size",
       paramLabel = "SIZE",
-      description = "A larger log is moved away (containerLogMaxSize; default: 10Mi).")
+      description = "Rotate container logs above this size (containerLogMaxSize; default: 10Mi).")
   private @Nullable String containerLogMaxSize;
 
   @Option(
       names = "--container-log-max-files",
       paramLabel = "COUNT",
-      description = "So many files of a log are kept (containerLogMaxFiles; default: 5).")
+      description = "Maximum log files per container (containerLogMaxFiles; default: 5).")
   private @Nullable String containerLogMaxFiles;
 
   @Option(
       names = "--image-gc-high-threshold",
       paramLabel = "PERCENT",
       description =
-          "Unused images go from a disk so full (imageGCHighThresholdPercent; default: 85).")
+          "Disk usage at which image GC starts (imageGCHighThresholdPercent; default: 85).")
   private @Nullable String imageGcHighThresholdPercent;
 
   @Option(
       names = "--image-gc-low-threshold",
       paramLabel = "PERCENT",
-      description = "Until it is only so full (imageGCLowThresholdPercent; default: 80).")
+      description = "Disk usage at which image GC stops (imageGCLowThresholdPercent; default: 80).")
   private @Nullable String imageGcLowThresholdPercent;
 
   @Option(
       names = "--minimum-image-ttl-duration",
       paramLabel = "TIME",
-      description = "An unused image stays at least so long (imageMinimumGCAge; default: 2m).")
+      description = "Minimum time to keep an unused image (imageMinimumGCAge; default: 2m).")
   private @Nullable String imageMinimumGcAge;
 
   @Option(
       names = "--shutdown-grace-period",
       paramLabel = "TIME",
       description = {
-        "When the machine shuts down, pods are ended within this time (shutdownGracePeriod).",
-        "They run on where the kubelet alone ends."
+        "Time allowed for terminating pods when the node shuts down (shutdownGracePeriod).",
+        "Pods keep running if only the kubelet stops."
       })
   private @Nullable String shutdownGracePeriod;
 
   @Option(
       names = "--shutdown-grace-period-critical-pods",
       paramLabel = "TIME",
-      description = "The last part of it, for critical pods (shutdownGracePeriodCriticalPods).")
+      description =
+          "Part of that time reserved for critical pods (shutdownGracePeriodCriticalPods).")
   private @Nullable String shutdownGracePeriodCriticalPods;
 
   @Option(
       names = "--image-credential-provider-config",
       paramLabel = "FILE",
-      description = "A CredentialProviderConfig: programs that get credentials of registries.")
+      description = "A CredentialProviderConfig file for plugins that fetch registry credentials.")
   private @Nullable Path credentialProviderConfig;
 
   @Option(
       names = "--image-credential-provider-bin-dir",
       paramLabel = "DIR",
-      description = "Where those programs are.")
+      description = "Directory of the credential provider plugin binaries.")
   private @Nullable Path credentialProviderDirectory;
 
   /**
-   * What the files say.
+   * Returns the merged fields of the configuration files.
    *
-   * @throws IOException naming what is wrong
+   * @throws IOException describing the problem
    */
   public JsonObject files() throws IOException {
     return ConfigurationFiles.load(Optional.ofNullable(file), Optional.ofNullable(directory));
   }
 
   /**
-   * What files and flags say together. Fields that nobody has a use for are logged.
+   * Merges the flags into the files' fields and parses the result. Unsupported fields are logged.
    *
-   * @param fields of the files
-   * @throws IOException naming what is wrong
+   * @param fields the fields of the configuration files
+   * @throws IOException describing the problem
    */
   public NodeSettings read(JsonObject fields) throws IOException {
     try {
       JsonObject flags = flags();
-      // A flag stands for the whole field, and not for some of its entries.
+      // A flag replaces the whole field, not individual entries.
       flags.forEach(fields::put);
       NodeSettings settings = NodeSettings.of(fields);
       List<String> unused = fields.keys();
@@ -187,7 +194,7 @@ public final class SettingsFlags {
       }
       return withPrograms(settings);
     } catch (IllegalArgumentException wrong) {
-      throw new IOException("the kubelet's configuration: " + wrong.getMessage(), wrong);
+      throw new IOException("invalid kubelet configuration: " + wrong.getMessage(), wrong);
     }
   }
 
@@ -197,7 +204,7 @@ public final class SettingsFlags {
     }
     if (credentialProviderConfig == null || credentialProviderDirectory == null) {
       throw new IllegalArgumentException(
-          "--image-credential-provider-config and --image-credential-provider-bin-dir belong"
+          "--image-credential-provider-config and --image-credential-provider-bin-dir must be set"
               + " together");
     }
     return settings.with(
@@ -239,7 +246,7 @@ public final class SettingsFlags {
     }
   }
 
-  /** Reads {@code memory.available<100Mi,nodefs.available<10%}. */
+  /** Parses a list such as {@code memory.available<100Mi,nodefs.available<10%}. */
   private static @Nullable JsonObject pairs(String flag, @Nullable String text, String between) {
     if (text == null) {
       return null;
@@ -249,7 +256,7 @@ public final class SettingsFlags {
       String[] parts = pair.strip().split(between, 2);
       if (parts.length < 2) {
         throw new IllegalArgumentException(
-            flag + ": write NAME" + between + "VALUE instead of \"" + pair + "\"");
+            flag + ": expected NAME" + between + "VALUE, got \"" + pair + "\"");
       }
       pairs.put(parts[0], parts[1]);
     }

@@ -1,4 +1,4 @@
-/** What a kubelet is told by Kubernetes' configuration files, and by the flags of the same name. */
+/** Kubelet settings from KubeletConfiguration files and the corresponding flags. */
 @NullMarked
 package kontiki.node.kubelet.settings;
 

@@ -7,14 +7,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the machine ends, or only its kubelet: systemd calls its state {@code stopping} from the
- * moment in which a shutdown begins, before it tells any service to end. Where there is no systemd
- * nobody can tell, and the pods run on.
+ * Distinguishes a host shutdown from a stop of the kubelet alone. systemd reports the state {@code
+ * stopping} as soon as a shutdown begins, before it stops any service. Without systemd a shutdown
+ * cannot be detected, and pods keep running.
  *
- * @param question prints the state
+ * @param question the command that prints the system state
  */
 public record MachineEnd(List<String> question) {
-  /** Exits with a failure in all states but one, which says nothing here. */
+  /** The exit code is ignored, because it is non-zero in every state except "running". */
   public static final MachineEnd OF_SYSTEMD =
       new MachineEnd(List.of("systemctl", "is-system-running"));
 
@@ -27,10 +27,10 @@ public record MachineEnd(List<String> question) {
       process.getOutputStream().close();
       String state =
           new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-      LOG.info("event=told-to-end machine={}", state);
+      LOG.info("event=stop-requested systemState={}", state);
       return state.equals("stopping");
     } catch (IOException absent) {
-      LOG.info("event=told-to-end machine=unknown error={}", absent.getMessage());
+      LOG.info("event=stop-requested systemState=unknown error={}", absent.getMessage());
       return false;
     }
   }

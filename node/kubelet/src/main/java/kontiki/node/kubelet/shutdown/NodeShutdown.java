@@ -17,11 +17,11 @@ import kontiki.node.kubelet.pod.PodWorkers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the pods of a machine that ends, by their priority. Thread-safe. */
+/** Terminates pods in priority order when the node shuts down. Thread-safe. */
 public final class NodeShutdown implements NodeGate {
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /** How long the API server may take to hear the last of them. */
+  /** How long to wait for the final pod statuses to reach the API server. */
   private static final Duration TELLING = Duration.ofSeconds(5);
 
   private static final StatusFacts.Waiting WHY =
@@ -40,7 +40,7 @@ public final class NodeShutdown implements NodeGate {
     this.clock = clock;
   }
 
-  /** Why the node takes no pods; empty while it does. */
+  /** Returns why the node rejects pods, or an empty string if it is not shutting down. */
   public String closing() {
     return begun ? "node is shutting down" : "";
   }
@@ -54,7 +54,10 @@ public final class NodeShutdown implements NodeGate {
         : Optional.empty();
   }
 
-  /** Ends all pods if the machine ends; returns when they have ended or their time is over. */
+  /**
+   * Terminates all pods if the host is shutting down. Returns when they have stopped or their grace
+   * periods have expired.
+   */
   public void run(MachineEnd machine) {
     if (settings.groups().isEmpty() || !machine.hasBegun()) {
       return;
@@ -73,9 +76,9 @@ public final class NodeShutdown implements NodeGate {
                   pods.pods().stream()
                       .allMatch(pod -> PodOrigin.isStatic(pod) || PodPhase.isOver(pod)),
               TELLING);
-      LOG.info("event=shutdown-done told={}", told);
+      LOG.info("event=shutdown-done statusReported={}", told);
     } catch (CriException gone) {
-      LOG.warn("event=shutdown-cut-short error={}", gone.toString());
+      LOG.warn("event=shutdown-aborted error={}", gone.toString());
     }
   }
 
@@ -84,7 +87,7 @@ public final class NodeShutdown implements NodeGate {
     those.forEach(pod -> pods.end(pod.getMetadata().getUid(), end));
     Predicate<Pod> stopped = pod -> pods.runs(pod.getMetadata().getUid()).stopped();
     if (!await(() -> those.stream().allMatch(stopped), time)) {
-      LOG.warn("event=shutdown-time-over timeMillis={}", time.toMillis());
+      LOG.warn("event=shutdown-grace-period-expired timeMillis={}", time.toMillis());
     }
   }
 
@@ -92,7 +95,7 @@ public final class NodeShutdown implements NodeGate {
     boolean holds();
   }
 
-  /** Whether it came to hold in time. */
+  /** Waits for the condition, and returns whether it held before the timeout. */
   private boolean await(Condition condition, Duration time) {
     Instant deadline = clock.instant().plus(time);
     try {

@@ -12,17 +12,18 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.GoDuration;
 
 /**
- * How long pods get when the machine ends.
+ * The grace periods for graceful node shutdown.
  *
- * @param groups one after the other, by rising priority; none where pods are not ended
+ * @param groups terminated one after another, by ascending priority; empty if graceful shutdown is
+ *     disabled
  */
 public record ShutdownSettings(List<Group> groups) {
   private static final int CRITICAL = 2_000_000_000;
 
   /**
-   * Pods that end together.
+   * Pods that are terminated together.
    *
-   * @param priority the least of the group
+   * @param priority the lowest priority in the group
    */
   public record Group(int priority, Duration time) {}
 
@@ -31,9 +32,9 @@ public record ShutdownSettings(List<Group> groups) {
   }
 
   /**
-   * Takes the fields that it knows out of a KubeletConfiguration.
+   * Parses the shutdown fields of a KubeletConfiguration and removes them from it.
    *
-   * @throws IllegalArgumentException naming the field that is wrong
+   * @throws IllegalArgumentException naming the invalid field
    */
   public static ShutdownSettings of(JsonObject fields) {
     Duration whole = duration(fields, "shutdownGracePeriod");
@@ -42,11 +43,11 @@ public record ShutdownSettings(List<Group> groups) {
     fields.remove("shutdownGracePeriodByPodPriority");
     if (!each.isEmpty() && !whole.isZero()) {
       throw new IllegalArgumentException(
-          "shutdownGracePeriodByPodPriority: it cannot be set beside shutdownGracePeriod");
+          "shutdownGracePeriodByPodPriority: cannot be set together with shutdownGracePeriod");
     }
     if (critical.compareTo(whole) > 0) {
       throw new IllegalArgumentException(
-          "shutdownGracePeriodCriticalPods: it must not be longer than shutdownGracePeriod");
+          "shutdownGracePeriodCriticalPods: must not be longer than shutdownGracePeriod");
     }
     List<Group> groups = new ArrayList<>();
     if (!whole.isZero()) {
@@ -66,12 +67,12 @@ public record ShutdownSettings(List<Group> groups) {
     Object value = fields.remove(name);
     Long nanos = value == null ? Long.valueOf(0) : GoDuration.parse(value.toString());
     if (nanos == null || nanos < 0) {
-      throw new IllegalArgumentException(name + ": \"" + value + "\" is no duration");
+      throw new IllegalArgumentException(name + ": \"" + value + "\" is not a valid duration");
     }
     return Duration.ofNanos(nanos);
   }
 
-  /** The pods of each group; those below the lowest are in it too. */
+  /** Assigns pods to groups. Pods below the lowest priority go into the lowest group. */
   Map<Group, List<Pod>> grouped(List<Pod> pods) {
     Map<Group, List<Pod>> grouped = new LinkedHashMap<>();
     groups.forEach(group -> grouped.put(group, new ArrayList<>()));

@@ -1,4 +1,4 @@
-/** The end of a machine, as its pods see it (docs: "Node Shutdowns"). */
+/** Graceful node shutdown (docs: "Node Shutdowns"). */
 @NullMarked
 package kontiki.node.kubelet.shutdown;
 

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads what the kernel counts of control groups, in version 1 and 2, and of the networks of their
- * processes. A group that is gone, or only being made, has no figures. Each call reads anew;
- * thread-safe.
+ * Reads the kernel's stats for cgroups (v1 and v2) and for the network interfaces of their
+ * processes. A cgroup that was removed or is still being created has no stats. Nothing is cached.
+ * Thread-safe.
  */
 final class CgroupFigures {
-  /** Version 1 has a number above this where there is no limit. */
+  /** cgroup v1 reports a value above this for "no limit". */
   private static final long UNLIMITED = 1L << 62;
 
   private static final Pattern SPACE = Pattern.compile("\\s+");
@@ -31,14 +31,16 @@ final class CgroupFigures {
   private final Path proc;
   private final boolean unified;
 
-  /** For the file systems mounted there, normally {@code /sys/fs/cgroup} and {@code /proc}. */
+  /**
+   * Uses the file systems at these mount points, normally {@code /sys/fs/cgroup} and {@code /proc}.
+   */
   CgroupFigures(Path mountPoint, Path proc) {
     this.mountPoint = mountPoint;
     this.proc = proc;
     this.unified = Files.exists(mountPoint.resolve("cgroup.controllers"));
   }
 
-  /** Of the group and all below it; {@code /} is the machine. */
+  /** Returns the usage of a cgroup and its descendants. {@code /} is the whole node. */
   Optional<Usage> usage(String cgroup, Instant now) {
     Path memory = directory("memory", cgroup);
     return read(
@@ -59,7 +61,10 @@ final class CgroupFigures {
         });
   }
 
-  /** Those that the group has: without a quota there are none of throttling. */
+  /**
+   * Returns the limit metrics that apply to the cgroup. There are no throttling metrics without a
+   * CPU quota.
+   */
   Map<GroupFigure, Double> limits(String cgroup) {
     Path cpu = directory("cpu", cgroup);
     Path memory = directory("memory", cgroup);
@@ -75,7 +80,7 @@ final class CgroupFigures {
     if (unified) {
       String[] max = Files.readString(group.resolve("cpu.max")).split(" ", 2);
       quota = limit(max[0]);
-      // From a weight of 1..10000 to 2..262144 shares (KEP-2254).
+      // Converts a weight (1..10000) to shares (2..262144), as in KEP-2254.
       long shares = 2 + (number(group.resolve("cpu.weight")) - 1) * 262142 / 9999;
       figures.put(GroupFigure.PERIOD_MICROS, (double) limit(max[1]));
       figures.put(GroupFigure.SHARES, (double) shares);
@@ -112,7 +117,7 @@ final class CgroupFigures {
         count(table(events), "oom_kill"));
   }
 
-  /** 0 for none. */
+  /** Parses a limit, and returns 0 for unlimited. */
   private static long limit(String text) {
     long limit = text.startsWith("max") ? UNLIMITED : Long.parseLong(text.strip());
     return limit < UNLIMITED ? limit : 0;
@@ -138,11 +143,11 @@ final class CgroupFigures {
     if (!group.equals(mountPoint)) {
       throw new NoSuchFileException(group.resolve("memory.current").toString());
     }
-    // The root of version 2 has no such file. As in version 1, kernel memory is not counted.
+    // The cgroup v2 root has no such file. As in v1, kernel memory is not counted.
     return stat.getOrDefault("anon", 0L) + stat.getOrDefault("file", 0L);
   }
 
-  /** The processes of the group and of all below it. */
+  /** Returns the PIDs in a cgroup and its descendants. */
   List<Long> processes(String cgroup) {
     Path top = directory("memory", cgroup);
     return read(
@@ -166,7 +171,7 @@ final class CgroupFigures {
     }
   }
 
-  /** The interfaces that a process sees; none where it has ended. */
+  /** Returns the network interfaces that a process sees, or none if it has exited. */
   List<NetworkInterface> interfaces(long process) {
     Path directory = proc.resolve(Long.toString(process));
     return read(
@@ -183,7 +188,7 @@ final class CgroupFigures {
     T read() throws IOException;
   }
 
-  /** What is read there; empty if a part is not there yet, or has gone, perhaps meanwhile. */
+  /** Returns empty if a file does not exist yet or has been removed, possibly during the read. */
   private static <T> Optional<T> read(Path directory, Reading<T> reading) {
     try {
       return Optional.of(reading.read());
@@ -193,7 +198,7 @@ final class CgroupFigures {
       if (Files.notExists(directory)) {
         return Optional.empty();
       }
-      throw new UncheckedIOException("cannot read the figures of " + directory, failure);
+      throw new UncheckedIOException("cannot read stats from " + directory, failure);
     }
   }
 
@@ -201,7 +206,7 @@ final class CgroupFigures {
     return Long.parseLong(Files.readString(file).strip());
   }
 
-  /** Lines of a name, a number and perhaps a unit. */
+  /** Parses lines that have a name, a number and an optional unit. */
   private static Map<String, Long> table(Path file) throws IOException {
     Map<String, Long> values = new LinkedHashMap<>();
     for (String line : Files.readAllLines(file)) {

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The room in the volumes of claims, in the names that Kubernetes' kubelet has for it. Pure. */
+/** Writes PVC usage metrics under the upstream kubelet's names. Pure. */
 final class ClaimMetrics {
-  /** Of a metric: what the summary calls it, and what it tells. */
+  /** A metric's name, its field in the Summary API, and its help text. */
   private record Known(String name, String field, String help) {}
 
   private static final List<Known> ALL =
@@ -25,9 +25,9 @@ final class ClaimMetrics {
   private ClaimMetrics() {}
 
   /**
-   * Writes them, once for a claim that several pods have.
+   * Writes the metrics, once per PVC even if several pods use it.
    *
-   * @param volumes as the summary has them
+   * @param volumes volume stats in the format of the Summary API
    */
   static void write(MetricsText text, List<Map<String, Object>> volumes) {
     Map<Claim, Map<String, Object>> claims =

@@ -12,7 +12,7 @@ import kontiki.node.kubelet.files.TreeWalk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What lies in a directory: the disk space of its files, and how many inodes all of it takes. */
+/** The disk space and inodes that a directory tree uses. */
 record Content(long bytes, long inodes) {
   static final Content NONE = new Content(0, 0);
   private static final Logger LOG = LoggerFactory.getLogger(Content.class);
@@ -26,15 +26,17 @@ record Content(long bytes, long inodes) {
   }
 
   /**
-   * Counts a file, or a directory and everything below it. What is deleted meanwhile does not
-   * count. A tree that is too deep to count is taken to fill its file system, so that it evades no
-   * limit.
+   * Measures a file or a directory tree. Files that are deleted concurrently are skipped. A tree
+   * that is too deep to walk is assumed to fill its file system, so that it cannot evade a limit.
    */
   static Content of(Path path) {
     return of(path, _ -> true);
   }
 
-  /** The same, but tells the count so far after each entry, and stops there if told false. */
+  /**
+   * Measures a tree, passing the running total to the predicate after each entry. Stops when the
+   * predicate returns false.
+   */
   static Content of(Path path, Predicate<Content> continues) {
     Counter counter = new Counter(continues);
     try (OpenPath root = OpenPath.of(path)) {
@@ -76,7 +78,9 @@ record Content(long bytes, long inodes) {
       }
     }
 
-    /** Each name of a file counts for its share, so that no list of hard links is needed. */
+    /**
+     * Each hard link counts for its share of the file, so that visited inodes need not be tracked.
+     */
     void add(FileStatus status) {
       int names = status.isDirectory() ? 1 : Math.max(1, status.links());
       bytes += Math.ceilDiv(status.allocatedBytes(), names);

@@ -14,16 +14,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A file system at one moment, as the kernel's call {@code statvfs} has it.
+ * A snapshot of a file system's {@code statvfs} values.
  *
- * @param id tells it from those of other devices; 0 for those in memory
+ * @param id distinguishes it from file systems on other devices; 0 for in-memory file systems
  */
 record Disk(
     long id, Instant at, long capacityBytes, long availableBytes, long inodes, long inodesFree) {
-  /** Of {@code struct statvfs} on 64-bit Linux: eleven words and six small ones. */
+  /** The size of {@code struct statvfs} on 64-bit Linux: eleven longs and six ints. */
   private static final long STRUCT_BYTES = 112;
 
-  /** The places of the words that are read. */
+  /** The indexes of the fields that are read. */
   private static final int FRAGMENT_BYTES = 1;
 
   private static final int BLOCKS = 2;
@@ -39,7 +39,7 @@ record Disk(
               FunctionDescriptor.of(
                   ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.ADDRESS));
 
-  /** The one that has the path. */
+  /** Returns the stats of the file system that contains the path. */
   static Disk of(Path path, Instant now) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment words = arena.allocate(STRUCT_BYTES, Long.BYTES);
@@ -51,8 +51,7 @@ record Disk(
       }
       if (result != 0) {
         throw new UncheckedIOException(
-            new IOException(
-                "the file system of " + path + " does not tell its size: is it there?"));
+            new IOException("cannot get file system stats for " + path + ": check that it exists"));
       }
       long fragment = word(words, FRAGMENT_BYTES);
       return new Disk(
@@ -73,12 +72,15 @@ record Disk(
     return id == other.id && capacityBytes == other.capacityBytes;
   }
 
-  /** All that is used of it. */
+  /** Returns the usage of the whole file system, in the format of the Summary API. */
   Map<String, Object> whole() {
     return used(new Content(capacityBytes - availableBytes, inodes - inodesFree));
   }
 
-  /** What something uses of it, with what is left for that to grow. */
+  /**
+   * Returns the given usage with this file system's capacity and free space, in the format of the
+   * Summary API.
+   */
   Map<String, Object> used(Content content) {
     Map<String, Object> part = new LinkedHashMap<>();
     part.put("time", at.toString());

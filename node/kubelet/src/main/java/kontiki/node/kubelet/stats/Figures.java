@@ -21,8 +21,8 @@ import kontiki.node.cri.pb.ContainerStatsFilter;
 import kontiki.node.kubelet.runtime.Labels;
 
 /**
- * Gathers the figures: of the node and its pods from their control groups, of containers from the
- * engine. Each reading asks anew. Thread-safe; blocks while the engine answers.
+ * Collects node and pod stats from cgroups, and container stats from the container runtime. Nothing
+ * is cached. Thread-safe; blocks on calls to the runtime.
  */
 final class Figures {
   private final CriRuntime runtime;
@@ -33,8 +33,10 @@ final class Figures {
       new CgroupFigures(Path.of("/sys/fs/cgroup"), Path.of("/proc"));
 
   /**
-   * @param pods the pods of the node
-   * @param cgroupOf where a pod's control group is
+   * Creates a provider.
+   *
+   * @param pods supplies the node's pods
+   * @param cgroupOf returns a pod's cgroup path
    */
   Figures(
       CriRuntime runtime,
@@ -47,12 +49,12 @@ final class Figures {
     this.clock = clock;
   }
 
-  /** The interfaces of the node. */
+  /** Returns the node's network interfaces. */
   List<NetworkInterface> nodeInterfaces() {
     return cgroups.interfaces(ProcessHandle.current().pid());
   }
 
-  /** The limits of a control group, and what came of them. */
+  /** Returns a cgroup's limits and related metrics, such as throttling and OOM kills. */
   Map<GroupFigure, Double> limits(String cgroup) {
     return cgroups.limits(cgroup);
   }
@@ -61,12 +63,12 @@ final class Figures {
     return read(pod -> true);
   }
 
-  /** Without processes and networks, which take most of the time. */
+  /** Skips the process and network stats, which take most of the time. */
   Reading brief() {
     return read(pod -> true, cgroup -> List.of());
   }
 
-  /** Of some pods only. */
+  /** Reads the stats of the pods that match the filter. */
   Reading read(Predicate<Pod> which) {
     return read(which, cgroups::processes);
   }
@@ -90,7 +92,7 @@ final class Figures {
     return new Reading(now, cgroups.usage("/", now), readings);
   }
 
-  /** The running containers, by the uid of their pod. */
+  /** Returns the stats of running containers, by pod UID. */
   private Map<String, List<Reading.OfContainer>> containers() {
     Map<String, ContainerStats> stats = new LinkedHashMap<>();
     runtime

@@ -1,17 +1,18 @@
 package kontiki.node.kubelet.stats;
 
-/** The limits of a control group and what came of them, under cAdvisor's names. */
+/** The metrics for cgroup limits and their effects, under cAdvisor's names. */
 enum GroupFigure {
-  PERIODS("container_cpu_cfs_periods_total", "Periods in which a quota was enforced"),
-  THROTTLED_PERIODS("container_cpu_cfs_throttled_periods_total", "Periods in which it was used up"),
-  THROTTLED_SECONDS("container_cpu_cfs_throttled_seconds_total", "Time spent waiting for quota"),
-  PERIOD_MICROS("container_spec_cpu_period", "Length of a period in microseconds"),
-  QUOTA_MICROS("container_spec_cpu_quota", "Microseconds of processors allowed in a period"),
-  SHARES("container_spec_cpu_shares", "Share of the processors"),
-  MEMORY_LIMIT_BYTES("container_spec_memory_limit_bytes", "Limit of memory, 0 for none"),
-  CACHE_BYTES("container_memory_cache", "Bytes of files that are kept in memory"),
-  SWAP_BYTES("container_memory_swap", "Bytes that are swapped out"),
-  OOM_KILLS("container_oom_events_total", "Processes killed for want of memory");
+  PERIODS("container_cpu_cfs_periods_total", "Number of elapsed enforcement periods"),
+  THROTTLED_PERIODS("container_cpu_cfs_throttled_periods_total", "Number of throttled periods"),
+  THROTTLED_SECONDS(
+      "container_cpu_cfs_throttled_seconds_total", "Total time the container has been throttled"),
+  PERIOD_MICROS("container_spec_cpu_period", "CPU period in microseconds"),
+  QUOTA_MICROS("container_spec_cpu_quota", "CPU quota in microseconds per period"),
+  SHARES("container_spec_cpu_shares", "CPU shares of the container"),
+  MEMORY_LIMIT_BYTES("container_spec_memory_limit_bytes", "Memory limit, or 0 if unlimited"),
+  CACHE_BYTES("container_memory_cache", "Number of bytes of page cache memory"),
+  SWAP_BYTES("container_memory_swap", "Swap usage in bytes"),
+  OOM_KILLS("container_oom_events_total", "Number of processes killed by the OOM killer");
 
   private final String family;
   private final String help;
@@ -21,7 +22,7 @@ enum GroupFigure {
     this.help = help;
   }
 
-  /** Begins its family; the samples follow. */
+  /** Writes the metric family's header, which the samples must follow. */
   void begin(MetricsText text) {
     text.family(family, family.endsWith("_total") ? "counter" : "gauge", help);
   }

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What the kernel says of the whole machine. */
+/** Reads host-wide stats from /proc. */
 final class Machine {
   private static final Path PROC = Path.of("/proc");
 
@@ -27,7 +27,7 @@ final class Machine {
     });
   }
 
-  /** How many processes and threads there may be, and are. */
+  /** Returns the maximum and the current number of processes and threads. */
   static Map<String, Object> processes(Instant now) {
     Map<String, Object> limit = new LinkedHashMap<>();
     limit.put("time", now.toString());
@@ -50,7 +50,7 @@ final class Machine {
         () -> Long.parseLong(Files.readAllLines(PROC.resolve("sys").resolve(name)).getFirst()));
   }
 
-  /** What this process has of the memory. */
+  /** Returns the resident set size of this process. */
   static long residentBytes() {
     return orFail(() -> {
       try (Stream<String> lines = Files.lines(PROC.resolve("self/status"))) {

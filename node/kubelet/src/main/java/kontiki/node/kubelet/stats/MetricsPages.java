@@ -15,16 +15,16 @@ import kontiki.node.cri.pb.PodSandboxState;
 import kontiki.node.kubelet.probe.ProbeCounts;
 import kontiki.node.kubelet.probe.ProbeDurations;
 
-/** The pages below {@code /metrics}, in the names that Kubernetes' kubelet has for them. Pure. */
+/** Renders the {@code /metrics} endpoints, with the upstream kubelet's metric names. Pure. */
 final class MetricsPages {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private MetricsPages() {}
 
   /**
-   * {@code /metrics}: the kubelet itself, and the volumes of drivers.
+   * Renders {@code /metrics}: the kubelet's own metrics and those of CSI volumes.
    *
-   * @param volumes as the summary has them
+   * @param volumes volume stats in the format of the Summary API
    */
   static byte[] kubelet(
       String node,
@@ -53,16 +53,17 @@ final class MetricsPages {
     }
     states.forEach((state, count) -> text.sample(count, "container_state", state));
     if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-      text.family("process_cpu_seconds_total", "counter", "Processor time of this process")
+      text.family(
+              "process_cpu_seconds_total", "counter", "Total CPU time of this process in seconds")
           .sample(system.getProcessCpuTime() / NANOS_PER_SECOND);
     }
-    text.family("process_resident_memory_bytes", "gauge", "Memory that this process has")
+    text.family("process_resident_memory_bytes", "gauge", "Resident memory size in bytes")
         .sample(Machine.residentBytes());
     ClaimMetrics.write(text, volumes);
     return text.bytes();
   }
 
-  /** {@code /metrics/probes}. */
+  /** Renders {@code /metrics/probes}. */
   static byte[] probes(
       Map<ProbeCounts.Key, Long> counts, Map<ProbeCounts.Key, ProbeDurations> durations) {
     MetricsText text =
@@ -101,7 +102,7 @@ final class MetricsPages {
     return text.bytes();
   }
 
-  /** {@code /metrics/resource}: what the metrics server reads. */
+  /** Renders {@code /metrics/resource}, which metrics-server scrapes. */
   static byte[] resource(Reading reading) {
     MetricsText text = new MetricsText();
     text.family(
@@ -156,7 +157,7 @@ final class MetricsPages {
     }
   }
 
-  /** {@code /metrics/cadvisor}: the machine, control groups and networks. */
+  /** Renders {@code /metrics/cadvisor}: machine, cgroup and network metrics. */
   static byte[] groups(
       Reading reading,
       long machineMemoryBytes,
@@ -180,7 +181,8 @@ final class MetricsPages {
         text.sample(container.startedAt().getEpochSecond(), labels(pod, container));
       }
     }
-    text.family("container_fs_usage_bytes", "gauge", "What it has written to its own file system");
+    text.family(
+        "container_fs_usage_bytes", "gauge", "Bytes used by the container's writable layer");
     for (Reading.OfPod pod : reading.pods()) {
       for (Reading.OfContainer container : pod.containers()) {
         text.sample(container.written().bytes(), labels(pod, container));
@@ -206,7 +208,7 @@ final class MetricsPages {
     return text.bytes();
   }
 
-  /** The machine's, each pod's and each container's group. */
+  /** Writes a sample for the cgroups of the node, each pod and each container. */
   private static void groups(
       MetricsText text, Reading reading, ToDoubleFunction<Usage> value, String... more) {
     reading
@@ -249,7 +251,7 @@ final class MetricsPages {
 
   private static void network(
       MetricsText text, Reading reading, String name, ToLongFunction<NetworkInterface> value) {
-    text.family(name, "counter", "Cumulative count of the pod's interface");
+    text.family(name, "counter", "Cumulative count for the pod's network interface");
     for (Reading.OfPod pod : reading.pods()) {
       for (NetworkInterface each : pod.interfaces()) {
         text.sample(value.applyAsLong(each), and(labels(pod), "interface", each.name()));

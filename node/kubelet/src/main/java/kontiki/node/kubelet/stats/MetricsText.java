@@ -5,12 +5,12 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 
-/** A page in Prometheus' text format 0.0.4. */
+/** Writes metrics in the Prometheus text format 0.0.4. */
 final class MetricsText {
   private final StringBuilder out = new StringBuilder();
   private String family = "";
 
-  /** Begins a family; its samples follow. */
+  /** Starts a metric family, to which the following samples belong. */
   MetricsText family(String name, String type, String help) {
     family = name;
     out.append("# HELP ").append(name).append(' ').append(help).append('\n');
@@ -19,9 +19,9 @@ final class MetricsText {
   }
 
   /**
-   * A sample that is as old as the page.
+   * Writes a sample without a timestamp.
    *
-   * @param labels names and values in turn
+   * @param labels alternating names and values
    */
   MetricsText sample(double value, String... labels) {
     write(value, labels);
@@ -29,7 +29,7 @@ final class MetricsText {
     return this;
   }
 
-  /** A sample with the time at which it was taken. */
+  /** Writes a sample with a timestamp. */
   MetricsText sample(Instant at, double value, String... labels) {
     write(value, labels);
     out.append(' ').append(at.toEpochMilli()).append('\n');
@@ -37,9 +37,9 @@ final class MetricsText {
   }
 
   /**
-   * A histogram.
+   * Writes a histogram.
    *
-   * @param counts how many are at most as large as each bound
+   * @param counts the cumulative count for each bound
    */
   MetricsText histogram(
       List<Double> bounds, List<Long> counts, long count, double sum, String... labels) {

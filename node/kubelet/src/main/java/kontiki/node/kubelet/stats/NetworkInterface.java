@@ -3,7 +3,7 @@ package kontiki.node.kubelet.stats;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What went through an interface since it was made. */
+/** The cumulative traffic counters of a network interface. */
 record NetworkInterface(
     String name,
     long rxBytes,
@@ -14,7 +14,7 @@ record NetworkInterface(
     long txPackets,
     long txErrors,
     long txDropped) {
-  /** Those of the kernel's table {@code net/dev} that lead out of the pod or node. */
+  /** Parses {@code /proc/PID/net/dev}, keeping only the external interfaces of the pod or node. */
   static List<NetworkInterface> parse(List<String> table) {
     return table.stream()
         .filter(line -> line.contains(":"))

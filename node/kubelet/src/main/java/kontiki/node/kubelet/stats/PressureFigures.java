@@ -22,7 +22,7 @@ import kontiki.node.kubelet.pressure.Supply;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.SandboxSpec;
 
-/** What is left on the machine, and what pods use of it. Used by one thread. */
+/** Provides the node's available resources and the pods' usage for eviction. Not thread-safe. */
 public final class PressureFigures implements Evictor.Figures {
   private final KubeletConfig config;
   private final CriRuntime runtime;
@@ -71,7 +71,7 @@ public final class PressureFigures implements Evictor.Figures {
     return supplies;
   }
 
-  /** Some file systems have as many inodes as they need, and say that they have none. */
+  /** Some file systems allocate inodes dynamically and report zero inodes. */
   private static void put(Map<Signal, Supply> supplies, Signal bytes, Signal inodes, Disk disk) {
     supplies.put(bytes, new Supply(disk.availableBytes(), disk.capacityBytes()));
     if (disk.inodes() > 0) {

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * How much of the processors is used now: the growth between two readings that are at least {@link
- * #SHORTEST} apart. What is not asked about for {@link #FORGOTTEN} is forgotten. Thread-safe.
+ * Computes the current CPU usage from two samples that are at least {@link #SHORTEST} apart.
+ * Entries expire when they have not been queried for {@link #FORGOTTEN}. Thread-safe.
  */
 final class Rates {
   static final Duration SHORTEST = Duration.ofSeconds(1);
@@ -18,7 +18,7 @@ final class Rates {
 
   private final Map<String, Known> known = new LinkedHashMap<>();
 
-  /** In billionths of a processor; empty after the first reading of something. */
+  /** Returns the CPU usage in nanocores, or empty for the first sample of an ID. */
   synchronized OptionalLong nanoCores(String of, Usage usage) {
     Known before = known.get(of);
     if (before == null) {

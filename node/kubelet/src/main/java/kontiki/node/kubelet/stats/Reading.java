@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** All figures of a node at one moment, of the running containers only. */
+/** The stats of a node, its pods and their running containers at one point in time. */
 record Reading(Instant at, Optional<Usage> node, List<OfPod> pods) {
   /**
-   * One pod's.
+   * The stats of one pod.
    *
-   * @param cgroup its control group
-   * @param usage empty where it has ended meanwhile
+   * @param cgroup the pod's cgroup path
+   * @param usage empty if the pod has terminated in the meantime
    */
   record OfPod(
       Pod pod,
@@ -30,9 +30,9 @@ record Reading(Instant at, Optional<Usage> node, List<OfPod> pods) {
   }
 
   /**
-   * One container's.
+   * The stats of one container.
    *
-   * @param written what it has written into its own file system
+   * @param written the disk usage of its writable layer
    */
   record OfContainer(
       String name, String id, String image, Instant startedAt, Usage usage, Content written) {}

@@ -15,8 +15,8 @@ import kontiki.node.kubelet.runtime.SandboxSpec;
 import kontiki.orchestrator.client.Json;
 
 /**
- * Answers for {@code /stats/summary} and {@code /metrics} with all that is below it. Each is read
- * when it is asked for. Thread-safe; blocks while the engine answers.
+ * Serves {@code /stats/summary}, {@code /metrics} and its subpaths. Stats are collected on each
+ * request. Thread-safe; blocks on calls to the container runtime.
  */
 public final class StatsRoutes {
   private final KubeletConfig config;
@@ -28,7 +28,7 @@ public final class StatsRoutes {
   private final Figures figures;
   private final Summary summary;
 
-  /** What the figures are about. */
+  /** The sources of the stats. */
   public record Sources(
       CriRuntime runtime,
       Supplier<List<Pod>> pods,
@@ -48,7 +48,9 @@ public final class StatsRoutes {
     this.summary = new Summary(config, nodeMemory, new Rates(), sources.drivers());
   }
 
-  /** The page of that path in Prometheus' text format; empty where there is none. */
+  /**
+   * Returns the metrics for a path in the Prometheus text format, or empty if the path is unknown.
+   */
   public Optional<byte[]> metrics(String path) {
     return switch (path) {
       case "/metrics" ->
@@ -68,9 +70,9 @@ public final class StatsRoutes {
   }
 
   /**
-   * The summary, as JSON.
+   * Returns the summary as JSON.
    *
-   * @param brief processors and memory only
+   * @param brief whether to include only CPU and memory
    */
   public byte[] summary(boolean brief) {
     Reading reading = brief ? figures.brief() : figures.read();

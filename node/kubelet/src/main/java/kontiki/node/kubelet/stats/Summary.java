@@ -13,8 +13,8 @@ import kontiki.node.kubelet.csi.DriverFigures;
 import kontiki.node.kubelet.runtime.PodPaths;
 
 /**
- * The answer to {@code /stats/summary} in the form of Kubernetes' summary API v1alpha1. {@code
- * usageNanoCores} is there from the second question on.
+ * Builds the {@code /stats/summary} response in the format of Kubernetes' Summary API v1alpha1.
+ * {@code usageNanoCores} is present from the second request on.
  */
 final class Summary {
   private final KubeletConfig config;
@@ -32,7 +32,7 @@ final class Summary {
     this.drivers = drivers;
   }
 
-  /** Processors and memory alone, for those who ask often. */
+  /** Builds a summary of only CPU and memory, for clients that poll frequently. */
   Map<String, Object> brief(Reading reading) {
     List<Object> pods = new ArrayList<>();
     for (Reading.OfPod pod : reading.pods()) {
@@ -43,7 +43,7 @@ final class Summary {
     return both(node(reading), pods);
   }
 
-  /** Everything. */
+  /** Builds the full summary. */
   Map<String, Object> full(
       Reading reading, List<NetworkInterface> interfaces, List<FilesystemUsage> imageDisks) {
     Instant now = reading.at();
@@ -156,7 +156,7 @@ final class Summary {
     return memory;
   }
 
-  /** The first interface is also told as the whole's own, as in Kubernetes. */
+  /** As in Kubernetes, the first interface's stats are also reported at the top level. */
   private static Map<String, Object> network(List<NetworkInterface> interfaces, Instant now) {
     Map<String, Object> network = new LinkedHashMap<>();
     network.put("time", now.toString());

@@ -3,10 +3,9 @@ package kontiki.node.kubelet.stats;
 import java.time.Instant;
 
 /**
- * What some processes have used of processors, since they began, and use of memory.
+ * The cumulative CPU time and the current memory usage of a group of processes.
  *
- * @param workingSetBytes the memory that cannot be taken from them without harm: all but the files
- *     that nobody has read for long
+ * @param workingSetBytes the memory usage minus the inactive file cache
  */
 record Usage(
     Instant at,

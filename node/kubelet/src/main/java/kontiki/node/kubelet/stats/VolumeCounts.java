@@ -11,18 +11,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Counts the files in volumes without making the caller wait for a large one. The caller counts up
- * to a limit for each pod; the rest is counted in the background, by one task for each pod. A count
- * is valid for a minute, as in Kubernetes. Thread-safe.
+ * Measures the disk usage of volumes without making the caller wait for large ones. The caller
+ * counts up to a limit per pod, and one background task per pod counts the rest. A count is cached
+ * for a minute, as in Kubernetes. Thread-safe.
  */
 final class VolumeCounts {
-  /** How many files of one pod the caller counts itself. */
+  /** The number of files per pod that are counted on the caller's thread. */
   static final int MAX_FOREGROUND_FILES = 2_000;
 
   private static final Duration VALID = Duration.ofMinutes(1);
 
   private enum State {
-    /** Complete since its time. */
+    /** Complete as of its timestamp. */
     COMPLETE,
     /** The larger of the last complete count and what the background task has found so far. */
     RUNNING,
@@ -45,7 +45,7 @@ final class VolumeCounts {
     this.background = background;
   }
 
-  /** The content of each volume of one pod. */
+  /** Returns the disk usage of each volume of one pod. */
   Map<Path, Content> of(List<Path> volumes, Instant now) {
     Map<Path, Content> contents = new HashMap<>();
     List<Path> large = new ArrayList<>();
@@ -72,7 +72,7 @@ final class VolumeCounts {
     return contents;
   }
 
-  /** Whether some content is still being counted. */
+  /** Returns whether a background count is still running. */
   boolean isCounting() {
     return counts.values().stream().anyMatch(count -> count.state() == State.RUNNING);
   }

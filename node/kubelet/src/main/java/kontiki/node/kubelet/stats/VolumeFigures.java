@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import kontiki.node.kubelet.runtime.PodPaths;
 
-/** What the volumes use that a pod has on its node. Thread-safe. */
+/** Provides the disk usage of a pod's node-local volumes. Thread-safe. */
 final class VolumeFigures {
   /**
-   * What lies there is not the pod's: drivers know how much theirs is, images count once, and an
-   * NFS server may never respond.
+   * Not charged to the pod: CSI drivers report their own usage, images are counted separately, and
+   * an NFS server may never respond.
    */
   private static final Set<String> FOREIGN =
       Set.of("kubernetes.io~csi", "kubernetes.io~image", "kubernetes.io~nfs");
@@ -22,18 +22,18 @@ final class VolumeFigures {
   private final VolumeCounts counts = new VolumeCounts();
 
   /**
-   * A pod's volumes.
+   * The volume stats of one pod.
    *
-   * @param bytes in each volume, by its name
-   * @param total of all that lies on the disk of the node, not in memory
+   * @param bytes the usage of each volume, by name
+   * @param total the usage on the node's disk, excluding memory-backed volumes
    */
   record OfPod(List<Object> volumes, Map<String, Long> bytes, Content total) {}
 
   /**
-   * Looks at the volumes of a pod.
+   * Reads the volume stats of a pod.
    *
-   * @param directory has a directory for each plug-in, and in it one for each volume
-   * @param node the disk that pods' files lie on
+   * @param directory contains a directory per plugin, each with a directory per volume
+   * @param node the file system that holds the pods' files
    */
   OfPod read(Path directory, Disk node) {
     List<Object> volumes = new ArrayList<>();
@@ -69,7 +69,7 @@ final class VolumeFigures {
     return found == null ? List.of() : Arrays.stream(found).sorted().toList();
   }
 
-  /** Whether a large volume may hold more than {@link #read} reports. */
+  /** Returns whether a large volume may hold more than {@link #read} reports. */
   boolean isCounting() {
     return counts.isCounting();
   }

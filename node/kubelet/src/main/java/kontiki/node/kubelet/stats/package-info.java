@@ -1,4 +1,4 @@
-/** What the node, its pods and their containers use, and the pages that tell it. */
+/** Resource usage of the node, its pods and their containers, and the endpoints that serve it. */
 @NullMarked
 package kontiki.node.kubelet.stats;
 

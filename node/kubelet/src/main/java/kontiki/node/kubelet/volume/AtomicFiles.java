@@ -19,12 +19,12 @@ import kontiki.node.kubelet.files.TreeWalk;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a directory equal to a set of files so that a reader sees all of one set or all of the
- * next. The files are in a directory of their own to which the link {@code ..data} points; renaming
- * the link is the change. Each visible name is a link through {@code ..data}.
+ * Writes a set of files to a directory atomically, so that a reader sees either the old set or the
+ * new one. The files are in a hidden directory that the {@code ..data} symlink points to, and
+ * renaming that symlink commits an update. Each visible name is a symlink through {@code ..data}.
  *
- * <p>Nothing found in the directory is trusted, because a container that an older kubelet started
- * can write to it. One thread a directory.
+ * <p>The directory's content is not trusted, because a container that an older kubelet started can
+ * write to it. Only one thread may write to a directory at a time.
  */
 final class AtomicFiles {
   private static final String HIDDEN = "..";
@@ -33,10 +33,10 @@ final class AtomicFiles {
   private static final int DIRECTORY_MODE = 0755;
 
   /**
-   * A file.
+   * A file to write.
    *
-   * @param mode its permission bits
-   * @param owner null for the kubelet's user
+   * @param mode the permission bits
+   * @param owner the UID; null for the kubelet's user
    */
   record Content(byte[] bytes, int mode, @Nullable Long owner) {
     Content(byte[] bytes, int mode) {
@@ -62,9 +62,9 @@ final class AtomicFiles {
   }
 
   /**
-   * Makes the directory hold these files, by relative path.
+   * Replaces the directory's content with these files, keyed by relative path.
    *
-   * @param group owns the files; null for the group of the directory
+   * @param group the GID of the files; null for the directory's group
    */
   static void write(Path directory, Map<String, Content> files, @Nullable Long group)
       throws IOException {
@@ -73,7 +73,7 @@ final class AtomicFiles {
     }
   }
 
-  /** Whether the directory has received a set of files. */
+  /** Returns whether a set of files has been written to the directory. */
   static boolean isWritten(Path directory) {
     return Files.isSymbolicLink(directory.resolve(DATA.bytes()));
   }
@@ -127,7 +127,10 @@ final class AtomicFiles {
     }
   }
 
-  /** Adds and removes links. Other visible entries stay: they are mount points of other volumes. */
+  /**
+   * Adds and removes symlinks. Other visible entries are kept, because they are mount points of
+   * other volumes.
+   */
   private void updateNames(FileName current) throws IOException {
     Set<FileName> missing = new HashSet<>();
     files.keySet().forEach(path -> missing.add(path.getFirst()));
@@ -212,7 +215,7 @@ final class AtomicFiles {
     return count[0];
   }
 
-  /** Whether a file looks like those that are created to mount another file on. */
+  /** Returns whether a file looks like a placeholder that was created as a mount point. */
   private static boolean isMountPoint(long size, int permissions) {
     return size == 0 && permissions == 0;
   }

@@ -12,13 +12,13 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies that take longer than a request, each on a thread of its own. Who asked comes back until
- * it has heard the end. Thread-safe.
+ * Runs volume operations that can outlast a request, such as copies, each on its own thread. The
+ * caller polls until it gets the result. Thread-safe.
  */
 final class Copies {
   private static final int MAX_RUNNING = 2;
 
-  /** A small copy is over within the first request. */
+  /** Lets a small copy finish within the first request. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final Map<String, Copy> all = new ConcurrentHashMap<>();
@@ -26,10 +26,10 @@ final class Copies {
   private record Copy(FutureTask<Path> outcome, Thread thread) {}
 
   /**
-   * Begins one, unless it is under way or too many others are, and waits a little.
+   * Starts the task, unless it is already running or too many others are, and waits briefly.
    *
-   * @return whether it is complete
-   * @throws IOException why it failed; the next call begins anew
+   * @return whether the task has completed
+   * @throws IOException if the task failed; the next call restarts it
    */
   boolean advance(String name, Callable<Path> work) throws IOException, InterruptedException {
     Copy copy = begin(name, work);
@@ -47,7 +47,7 @@ final class Copies {
     if (!all.containsKey(name)
         && all.values().stream().filter(each -> each.thread.isAlive()).count() < MAX_RUNNING) {
       FutureTask<Path> outcome = new FutureTask<>(work);
-      // A virtual thread would keep its carrier from all others while the kernel copies.
+      // A virtual thread would block its carrier thread while the kernel copies.
       all.put(
           name,
           new Copy(outcome, Thread.ofPlatform().daemon().name("copy-" + name).start(outcome)));
@@ -55,7 +55,7 @@ final class Copies {
     return all.get(name);
   }
 
-  /** Ends one, if there is one; it writes nothing after that. */
+  /** Cancels the task, if any. The task writes nothing after this returns. */
   void cancel(String name) throws InterruptedIOException {
     Copy copy = all.get(name);
     if (copy == null) {
@@ -66,7 +66,7 @@ final class Copies {
       copy.thread.join();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while ending the copy " + name);
+      throw new InterruptedIOException("interrupted while cancelling the copy " + name);
     }
     all.remove(name, copy);
   }

@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** When a volume that outlives pods is given to a pod's {@code fsGroup}. */
+/** Decides when the ownership of a persistent volume is changed to a pod's {@code fsGroup}. */
 enum GroupPolicy {
   ALWAYS,
-  /** Unless its top directory is the group's already. */
+  /** Only if the volume's root directory does not already belong to the group. */
   ON_ROOT_MISMATCH;
 
-  /** The pod's {@code fsGroupChangePolicy}. */
+  /** Returns the pod's {@code fsGroupChangePolicy}, or the default if it is unset. */
   static GroupPolicy of(Pod pod, GroupPolicy byDefault) {
     PodSecurityContext context = pod.getSpec().getSecurityContext();
     if (context == null || context.getFsGroupChangePolicy() == null) {
@@ -21,7 +21,7 @@ enum GroupPolicy {
     return context.getFsGroupChangePolicy().equals("Always") ? ALWAYS : ON_ROOT_MISMATCH;
   }
 
-  /** Gives it; to nobody where the pod has no group. */
+  /** Changes the volume's group according to this policy. Does nothing if the group is null. */
   void give(Path volume, @Nullable Long group) throws IOException {
     if (group != null && (this == ALWAYS || !Ownership.isOf(volume, group))) {
       Ownership.giveTreeToGroup(volume.toRealPath(), group);

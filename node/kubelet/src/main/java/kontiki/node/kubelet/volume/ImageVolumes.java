@@ -13,8 +13,8 @@ import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.kubelet.runtime.PodPaths;
 
 /**
- * Shows the files of images to pods, only to read (KEP-4639). Called by each pod's own thread, with
- * images that are on the node.
+ * Mounts images as read-only volumes (KEP-4639). Called by each pod's own thread, with images that
+ * are already on the node.
  */
 public final class ImageVolumes {
   private static final String PLUGIN = "kubernetes.io/image";
@@ -30,10 +30,10 @@ public final class ImageVolumes {
   }
 
   /**
-   * Mounts the files of an image, unless they are.
+   * Mounts an image, unless it is already mounted.
    *
-   * @return where they are
-   * @throws VolumeException also where the engine does not show them
+   * @return the mount point
+   * @throws VolumeException also if the container runtime does not support image mounts
    */
   public Path show(Pod pod, String volume, Image image) {
     String uid = pod.getMetadata().getUid();
@@ -53,15 +53,15 @@ public final class ImageVolumes {
       }
       throw new VolumeException(
           volume,
-          "this node cannot mount images as volumes: its container engine "
+          "this node cannot mount images as volumes: its container runtime "
               + runtime.version().getRuntimeName()
-              + " does not show their files");
+              + " does not support image mounts");
     } catch (IOException unusable) {
       throw new VolumeException(volume, unusable.toString());
     }
   }
 
-  /** Unmounts the images that a pod has. Idempotent. */
+  /** Unmounts a pod's image volumes. Idempotent. */
   void release(String uid) throws IOException {
     File[] volumes = paths.volume(uid, PLUGIN, "").toFile().listFiles(File::isDirectory);
     if (volumes != null) {

@@ -22,7 +22,7 @@ import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.MountTable;
 import org.jspecify.annotations.Nullable;
 
-/** The kernel's mount and umount2 calls, through the C library. Thread-safe. */
+/** Calls mount(2) and umount2(2) through the C library. Thread-safe. */
 public final class LinuxMounts implements Mounts {
   private static final long NOSUID_NODEV = 2 | 4;
   private static final long READ_ONLY = 1;
@@ -33,7 +33,7 @@ public final class LinuxMounts implements Mounts {
   /** MNT_DETACH and UMOUNT_NOFOLLOW. */
   private static final int DETACH_NOFOLLOW = 2 | 8;
 
-  /** ENODEV: there is no file system of this type, nor a module for it. */
+  /** ENODEV: the kernel has neither this file system type nor a module for it. */
   private static final int NO_SUCH_TYPE = 19;
 
   static final StructLayout STATE = Linker.Option.captureStateLayout();
@@ -66,7 +66,8 @@ public final class LinuxMounts implements Mounts {
 
   @Override
   public boolean memory(Path directory, @Nullable Long maxBytes) throws IOException {
-    // Asked at each look at each pod's token, and the table of mounts grows with the pods.
+    // Compares devices, because this runs on every sync of every pod's token and the mount table
+    // grows with the pods.
     if (!device(directory).equals(device(Objects.requireNonNull(directory.getParent())))) {
       return false;
     }
@@ -89,7 +90,7 @@ public final class LinuxMounts implements Mounts {
     long flags = READ_ONLY | NOSUID_NODEV;
     if (image.type().equals("bind")) {
       mount("none", image.source(), directory, BIND, "");
-      // Only a second call makes it read-only.
+      // A bind mount becomes read-only only through a remount.
       mount("none", "none", directory, BIND | REMOUNT | flags, "");
     } else {
       String options =
@@ -104,15 +105,14 @@ public final class LinuxMounts implements Mounts {
   public void nfs(String export, Path directory, List<String> options) throws IOException {
     if (attempt("nfs", export, directory, 0, "") == NO_SUCH_TYPE) {
       throw new IOException(
-          "this node's kernel has no client for volumes of the kind \"nfs\": it needs its module"
-              + " nfs");
+          "this node's kernel does not support \"nfs\" volumes: load the nfs kernel module");
     }
     NfsProgram.find().mount(export, directory, options);
   }
 
   @Override
   public boolean isMounted(Path place) throws IOException {
-    // Without a look at the place itself: it may be of a server that does not answer.
+    // Does not access the mount point itself, which may belong to an unresponsive server.
     Path parent = Objects.requireNonNull(place.getParent());
     return mountPoints().contains(FileName.of(real(parent).resolve(place.getFileName())));
   }
@@ -137,7 +137,7 @@ public final class LinuxMounts implements Mounts {
     }
   }
 
-  /** Returns the kernel's error number; 0 for none. */
+  /** Returns errno, or 0 on success. */
   private int attempt(String type, String source, Path place, long flags, String options) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(STATE);
@@ -179,7 +179,7 @@ public final class LinuxMounts implements Mounts {
     }
   }
 
-  /** As the kernel's table has it, which knows no symbolic links. */
+  /** Resolves symlinks, because the mount table contains only real paths. */
   private static Path real(Path named) throws IOException {
     return Files.exists(named) ? named.toRealPath() : named;
   }

@@ -11,16 +11,17 @@ import kontiki.node.kubelet.runtime.PodPaths;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Persistent volumes of the kind {@code local}: directories and devices that people have made. An
- * empty file among a pod's says that it has got a directory, so that owners change once for it.
+ * Prepares {@code local} PVs, which are directories or devices that an administrator created. An
+ * empty marker file in the pod's directory records that a volume is set up, so that its ownership
+ * is changed only once per pod.
  */
 record LocalVolumes(PodPaths paths) {
   private static final String TAKEN = "local-volumes";
 
   /**
-   * The directory or device for a pod's containers.
+   * Returns the directory or device to mount into the pod's containers.
    *
-   * @param group that is to own it; null for none
+   * @param group the fsGroup; null for none
    */
   Path prepare(Pod pod, String name, PersistentVolume volume, @Nullable Long group)
       throws IOException {
@@ -37,7 +38,7 @@ record LocalVolumes(PodPaths paths) {
     Path mark = Path.of(TAKEN, volume.getMetadata().getName());
     if (Files.notExists(own.resolve(mark))) {
       Files.createDirectories(own.resolve(TAKEN));
-      // A pod may have started under an older kubelet, which left no marks.
+      // The pod may have started under an older kubelet, which wrote no markers.
       boolean inUse = hasStarted(pod) || anyPodHas(mark);
       GroupPolicy policy =
           inUse ? GroupPolicy.ON_ROOT_MISMATCH : GroupPolicy.of(pod, GroupPolicy.ALWAYS);
@@ -54,13 +55,13 @@ record LocalVolumes(PodPaths paths) {
     if (HostPaths.is(place, "BlockDevice")) {
       return block
           ? ""
-          : "is a block device, which this node neither formats nor mounts: mount it and name the"
-              + " directory, or say volumeMode Block";
+          : "is a block device, which this node neither formats nor mounts: mount it and specify"
+                + " the directory, or set volumeMode to Block";
     }
     if (block) {
-      return "is no block device: name one, or say volumeMode Filesystem";
+      return "is not a block device: specify one, or set volumeMode to Filesystem";
     }
-    return Files.isDirectory(place) ? "" : "is no directory: name one";
+    return Files.isDirectory(place) ? "" : "is not a directory";
   }
 
   static boolean hasStarted(Pod pod) {
@@ -73,7 +74,7 @@ record LocalVolumes(PodPaths paths) {
     }
   }
 
-  /** Forgets what a pod had whose containers have ended. Idempotent. */
+  /** Deletes the markers of a pod whose containers have stopped. Idempotent. */
   void release(String uid) throws IOException {
     TreeDeletion.delete(paths.pod(uid).resolve(TAKEN));
   }

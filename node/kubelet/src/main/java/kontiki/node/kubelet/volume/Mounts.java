@@ -6,37 +6,37 @@ import java.util.List;
 import kontiki.node.cri.ImageMount;
 import org.jspecify.annotations.Nullable;
 
-/** Mounting file systems: the kernel's, or none in tests. */
+/** Mounts and unmounts file systems. Tests substitute a fake. */
 public interface Mounts {
   /**
-   * Mounts an empty file system in memory on a directory, unless one is there.
+   * Mounts an empty tmpfs on a directory, unless one is already mounted.
    *
-   * @param maxBytes its size; null for half of the memory
-   * @return whether it was mounted now
+   * @param maxBytes its size; null for half of the node's memory
+   * @return whether this call mounted it
    */
   boolean memory(Path directory, @Nullable Long maxBytes) throws IOException;
 
-  /** Shows a file or directory at a second place, which is of its sort. */
+  /** Bind-mounts a file or directory on a target of the same type. */
   void bind(Path source, Path place) throws IOException;
 
-  /** Mounts a file system of an image on a directory. */
+  /** Mounts an image's file system read-only on a directory. */
   void readOnly(ImageMount source, Path directory) throws IOException;
 
   /**
-   * Mounts what an NFS server exports on a directory.
+   * Mounts an NFS export on a directory.
    *
    * @param export as {@code SERVER:/PATH}
-   * @param options of mount(8)
-   * @throws IOException saying what this node lacks, or what the server did not do
+   * @param options as for mount(8)
+   * @throws IOException if the node lacks NFS support or the mount fails; the message says which
    */
   void nfs(String export, Path directory, List<String> options) throws IOException;
 
-  /** Whether something is mounted at this place, which is no symbolic link itself. */
+  /** Returns whether the path is a mount point. The path itself must not be a symlink. */
   boolean isMounted(Path place) throws IOException;
 
   /**
-   * Lets containers that have a directory see what is mounted below it, and mount there for others.
-   * Nothing changes where that is so, or where something is mounted below already.
+   * Makes a directory a shared mount, so that mounts below it propagate to and from containers.
+   * Does nothing if it is already shared or already has mounts below it.
    */
   void share(Path directory) throws IOException;
 

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import kontiki.node.kubelet.files.FileName;
 
 /**
- * The arguments of mount.nfs, checked so that no field can be read as another one.
+ * The arguments of mount.nfs, validated so that no field can be interpreted as another.
  *
  * @param source as {@code SERVER:/PATH}
  */
@@ -23,7 +23,7 @@ record NfsExport(String source, List<String> options) {
       Pattern.compile("(\\w[\\w.-]*+(?:=(?:[\\w.:@/+%\\[\\]-]++|\"[\\w.:,-]++\"))?+)(?:,|\\z)");
 
   /**
-   * Checks the fields of a volume.
+   * Validates the fields of an NFS volume.
    *
    * @param mountOptions as in Kubernetes, an item may list several options, separated by commas
    */
@@ -48,7 +48,7 @@ record NfsExport(String source, List<String> options) {
       }
     }
     if (readOnly) {
-      // The last one counts.
+      // The last option wins.
       options.add("ro");
     }
     return new NfsExport(host + ":" + path, options);

@@ -11,13 +11,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The program of the package nfs-common that agrees with an NFS server on how to speak, and has the
- * kernel mount what it exports. Blocks the caller, at most {@link #PATIENCE}.
+ * Runs mount.nfs from the nfs-common package, which negotiates the protocol with an NFS server and
+ * mounts its export. Blocks the caller for at most {@link #PATIENCE}.
  */
 final class NfsProgram {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** The kubelet tries again by itself; another word of a volume's own options counts instead. */
+  /**
+   * The kubelet does its own retries. A retry option in the volume's mountOptions overrides this.
+   */
   private static final String AT_ONCE = "retry=0";
 
   private final Path program;
@@ -27,9 +29,9 @@ final class NfsProgram {
   }
 
   /**
-   * Finds it.
+   * Locates mount.nfs.
    *
-   * @throws IOException saying how to install it
+   * @throws IOException if it is missing; the message says how to install it
    */
   static NfsProgram find() throws IOException {
     return Stream.of("/usr/sbin/mount.nfs", "/sbin/mount.nfs")
@@ -39,8 +41,7 @@ final class NfsProgram {
         .map(NfsProgram::new)
         .orElseThrow(() ->
             new IOException(
-                "this node has no mount.nfs for volumes of the kind \"nfs\": install the package"
-                    + " nfs-common"));
+                "this node has no mount.nfs for \"nfs\" volumes: install the package nfs-common"));
   }
 
   void mount(String export, Path directory, List<String> options) throws IOException {
@@ -59,7 +60,7 @@ final class NfsProgram {
           throw new IOException(
               "the NFS server of "
                   + export
-                  + " does not answer since "
+                  + " did not respond within "
                   + PATIENCE.toSeconds()
                   + " s");
         }
@@ -77,11 +78,14 @@ final class NfsProgram {
     }
   }
 
-  /** Its last line: those before it are about other ways to speak, which it has tried too. */
+  /**
+   * Returns the last line of the output. Earlier lines are about other protocol versions that were
+   * tried.
+   */
   private static String words(Path said) throws IOException {
     return new String(Files.readAllBytes(said), StandardCharsets.UTF_8)
         .lines()
         .reduce((_, last) -> last)
-        .orElse("mount.nfs does not say why");
+        .orElse("mount.nfs printed no error message");
   }
 }

@@ -26,16 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The volumes on this node's own disk, a directory each, given to pods as those of other drivers.
- * What is being made or deleted has another name, so that a half of it is never mounted, and is
- * deleted whole at the next start at the latest.
+ * The built-in CSI node service for volumes on the node's local disk, with one directory per
+ * volume. A volume has a temporary name while it is created or deleted, so that a partial volume is
+ * never mounted. Leftovers are deleted at the next start at the latest.
  */
 public final class NodeDisks implements NodeService {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDisks.class);
   private static final String GONE = ".gone-";
   private static final String NEW = ".new-";
 
-  /** Any user of any container may write into it. */
+  /** Writable by any container user. */
   private static final String EVERYBODY = "0777";
 
   private final Path root;
@@ -48,7 +48,7 @@ public final class NodeDisks implements NodeService {
   }
 
   /**
-   * Opens the volumes below a directory. Leftovers are deleted; those that cannot be are logged.
+   * Opens the volumes under a directory. Deletes leftovers, and logs those that cannot be deleted.
    */
   public static NodeDisks open(Path root, Mounts mounts) throws IOException {
     if (Files.isDirectory(root)) {
@@ -66,10 +66,10 @@ public final class NodeDisks implements NodeService {
     return new NodeDisks(root, mounts);
   }
 
-  /** The directory of a volume, which is made when it is asked for first. */
+  /** Returns a volume's directory, creating it on first use. */
   private Path place(String handle, String mode) throws IOException {
     if (!NodeDisk.isMode(mode)) {
-      throw new IOException("the volume's mode \"" + mode + "\" is not octal, as 0770 is");
+      throw new IOException("the volume's mode \"" + mode + "\" is not an octal mode such as 0770");
     }
     return make(
         handle,
@@ -84,7 +84,9 @@ public final class NodeDisks implements NodeService {
     void make(Path fresh) throws IOException;
   }
 
-  /** Makes a volume that is not there, out of everybody's reach, and names it when it is whole. */
+  /**
+   * Creates a missing volume in a private directory, and renames it into place when it is complete.
+   */
   private Path make(String handle, Maker maker) throws IOException {
     Path place = root.resolve(checked(handle));
     if (Files.notExists(place)) {
@@ -101,10 +103,10 @@ public final class NodeDisks implements NodeService {
   }
 
   /**
-   * Makes a volume as a copy of another, in the background; one that is there stays as it is.
+   * Clones a volume in the background. An existing target volume is left unchanged.
    *
-   * @return whether it is whole and on the disk; if not, the caller asks again
-   * @throws IOException why the copy failed, of which nothing is left
+   * @return whether the clone is complete and synced to disk; if not, the caller retries
+   * @throws IOException if the copy failed, in which case nothing is left behind
    */
   public boolean copy(String source, String handle) throws IOException, InterruptedException {
     Path from = root.resolve(checked(source));
@@ -114,7 +116,7 @@ public final class NodeDisks implements NodeService {
           Files.copy(from, fresh, StandardCopyOption.COPY_ATTRIBUTES);
           ProjectQuotas.begin(fresh, handle);
           TreeCopy.fill(from, fresh);
-          // A source loses its name before it loses any file.
+          // Detects a concurrent deletion, which renames the source before it removes any file.
           requireSource(from);
         };
     return copies.advance(checked(handle), () -> make(handle, copy));
@@ -156,7 +158,8 @@ public final class NodeDisks implements NodeService {
   }
 
   private static CsiException unable(String what) {
-    return new CsiException(Status.Code.UNIMPLEMENTED, "a directory is nothing to " + what);
+    return new CsiException(
+        Status.Code.UNIMPLEMENTED, "a directory volume does not support " + what);
   }
 
   @Override
@@ -176,7 +179,10 @@ public final class NodeDisks implements NodeService {
     done(() -> mounts.unmountBelow(Path.of(request.getTargetPath())));
   }
 
-  /** The kernel tells the room within a directory's quota, else that on the whole disk. */
+  /**
+   * The kernel reports the space within the directory's quota if it has one, otherwise that of the
+   * whole disk.
+   */
   @Override
   public NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) throws CsiException {
     var answer = NodeGetVolumeStatsResponse.newBuilder();
@@ -204,7 +210,7 @@ public final class NodeDisks implements NodeService {
     }
   }
 
-  /** Deletes a volume with all that is in it; one that is not there is deleted already. */
+  /** Deletes a volume and its content. Succeeds if the volume does not exist. */
   public void delete(String handle) throws IOException {
     Path place = root.resolve(checked(handle));
     copies.cancel(handle);
@@ -220,7 +226,7 @@ public final class NodeDisks implements NodeService {
 
   private static String checked(String handle) {
     if (!NodeDisk.isHandle(handle)) {
-      throw new IllegalArgumentException("no volume is called \"" + handle + "\"");
+      throw new IllegalArgumentException("invalid volume handle \"" + handle + "\"");
     }
     return handle;
   }

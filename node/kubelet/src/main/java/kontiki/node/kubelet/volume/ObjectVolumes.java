@@ -15,9 +15,12 @@ import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.volume.AtomicFiles.Content;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a pod's ConfigMap, Secret, downward API and projected volumes, once. */
+/**
+ * Writes a pod's ConfigMap, Secret, downward API and projected volumes. Each instance serves one
+ * sync.
+ */
 final class ObjectVolumes {
-  /** For all such volumes of a pod: they take node memory that no container limit covers. */
+  /** The total per pod. These volumes use node memory that no container limit covers. */
   private static final long MAX_POD_BYTES = 64 << 20;
 
   private final PodPaths paths;
@@ -36,9 +39,9 @@ final class ObjectVolumes {
   }
 
   /**
-   * Brings the files of a volume up to date.
+   * Updates the files of a volume.
    *
-   * @return its directory; empty if the volume is of another kind
+   * @return its directory; empty if the volume is of another type
    */
   Optional<Path> write(Volume volume, @Nullable Long group) throws IOException {
     Optional<Path> place = place(volume);
@@ -68,7 +71,7 @@ final class ObjectVolumes {
     try {
       Files.createDirectories(place);
       if (volume.getSecret() != null || volume.getProjected() != null) {
-        // Secrets never reach a disk.
+        // Secrets must never be written to disk.
         mounts.memory(place, null);
       }
       AtomicFiles.write(place, files, group);
@@ -85,7 +88,7 @@ final class ObjectVolumes {
             .formatted(MAX_POD_BYTES >> 20));
   }
 
-  /** The directory of a volume that was written earlier. */
+  /** Returns the directory of a volume if it has been written before. */
   Optional<Path> lastContent(Volume volume) {
     return place(volume).filter(AtomicFiles::isWritten);
   }

@@ -7,7 +7,10 @@ import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.OpenPath;
 import kontiki.node.kubelet.files.TreeWalk;
 
-/** Permission bits and groups as numbers, also set-group-id, which the portable calls lack. */
+/**
+ * Reads and sets numeric modes and groups, including the setgid bit, which Java's portable API
+ * lacks.
+ */
 final class Ownership {
   private static final int SET_GROUP_ID = 02000;
 
@@ -21,12 +24,18 @@ final class Ownership {
     return (int) Files.getAttribute(path, "unix:mode") & 07777;
   }
 
-  /** Whether a tree was given to a group: what is made in it inherits that. */
+  /**
+   * Returns whether the root directory has this group and the setgid bit, so that new files inherit
+   * the group.
+   */
   static boolean isOf(Path root, long group) throws IOException {
     return (int) Files.getAttribute(root, "unix:gid") == group && (mode(root) & SET_GROUP_ID) != 0;
   }
 
-  /** Gives a whole tree to a group, which may read and write it; new files inherit the group. */
+  /**
+   * Changes the group of a whole tree and grants it read and write access. New files inherit the
+   * group.
+   */
   static void giveTreeToGroup(Path root, long group) throws IOException {
     try (OpenPath top = OpenPath.of(root)) {
       if (top.status().isDirectory()) {
@@ -45,7 +54,7 @@ final class Ownership {
       }
     }
 
-    /** A directory comes last, because its group shows that everything below it is done. */
+    /** A directory is changed last, because its group marks everything below it as done. */
     @Override
     public void leave(OpenPath directory) throws IOException {
       give(directory, SET_GROUP_ID | 0770);

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Limits what a volume's directory holds, where its file system has project quotas; does nothing
- * elsewhere. The file system alone remembers projects. Their numbers follow from the volumes'
- * handles, so that nodes that share a disk need not agree on them. Thread-safe.
+ * Limits the size of a volume's directory if its file system has project quotas, and does nothing
+ * otherwise. Only the file system stores the projects. Their IDs are derived from the volume
+ * handles, so that nodes that share a disk need not coordinate. Thread-safe.
  */
 final class ProjectQuotas {
-  /** Far above the numbers that people and container engines choose. */
+  /** Far above the IDs that administrators and container runtimes use. */
   private static final int FIRST = 1 << 30;
 
   private static final int MAX_TRIES = 8;
@@ -23,7 +23,7 @@ final class ProjectQuotas {
     return IntStream.range(first, first + MAX_TRIES).boxed().toList();
   }
 
-  /** Makes an empty directory a project, unless it lies within somebody else's. */
+  /** Assigns a project to an empty directory, unless it already belongs to another project. */
   static void begin(Path directory, String handle) throws IOException {
     try (QuotaCalls calls = new QuotaCalls(directory)) {
       if (!calls.hasQuotas() || calls.project() != 0) {
@@ -36,12 +36,12 @@ final class ProjectQuotas {
         }
       }
       throw new IOException(
-          "others have all the quota projects %s that %s may have: make its claim anew"
+          "all quota project IDs %s for volume %s are in use: recreate its PVC"
               .formatted(projects(handle), handle));
     }
   }
 
-  /** Sets the limit of a directory that was begun here; 0 is none. */
+  /** Sets the limit of a directory whose project this class assigned. 0 means unlimited. */
   static void limit(Path directory, String handle, long bytes) throws IOException {
     try (QuotaCalls calls = new QuotaCalls(directory)) {
       int project = calls.hasQuotas() ? calls.project() : 0;

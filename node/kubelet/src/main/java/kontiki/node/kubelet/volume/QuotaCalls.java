@@ -14,8 +14,9 @@ import java.nio.file.Path;
 import kontiki.node.kubelet.files.OpenPath;
 
 /**
- * The kernel's calls for project quotas on one open directory: quotactl_fd(2), of Linux 5.14, and
- * ioctl_xfs_fsgetxattr(2), which ext4 has too. For the thread that made it.
+ * The system calls for project quotas on one open directory: quotactl_fd(2), available since Linux
+ * 5.14, and ioctl_xfs_fsgetxattr(2), which ext4 also supports. Confined to the thread that created
+ * it.
  */
 final class QuotaCalls implements AutoCloseable {
   private static final long QUOTACTL_FD = 443;
@@ -25,7 +26,7 @@ final class QuotaCalls implements AutoCloseable {
 
   private static final long SET_QUOTA = 0x80000802L;
 
-  /** Of {@code struct if_dqblk}: its size, places in it, and QIF_BLIMITS. */
+  /** The size and field offsets of {@code struct if_dqblk}, and QIF_BLIMITS. */
   private static final long QUOTA_BYTES = 72;
 
   private static final long LIMIT_KIBIBYTES = 0;
@@ -36,14 +37,14 @@ final class QuotaCalls implements AutoCloseable {
   private static final long GET_ATTRIBUTES = 0x801c581fL;
   private static final long SET_ATTRIBUTES = 0x401c5820L;
 
-  /** Of {@code struct fsxattr}: its size, places in it, and FS_XFLAG_PROJINHERIT. */
+  /** The size and field offsets of {@code struct fsxattr}, and FS_XFLAG_PROJINHERIT. */
   private static final long ATTRIBUTES_BYTES = 28;
 
   private static final long FLAGS = 0;
   private static final long PROJECT = 12;
   private static final int INHERIT = 0x200;
 
-  /** ENOENT: XFS has never heard of this project. */
+  /** Returned by XFS for a project that has never been used. */
   private static final int UNKNOWN = 2;
 
   private static final MethodHandle SYSCALL =
@@ -75,13 +76,16 @@ final class QuotaCalls implements AutoCloseable {
         Linker.Option.firstVariadicArg(fixed));
   }
 
-  /** Kernels, file systems and filters of calls each say no with a number of their own. */
+  /**
+   * Any other error means no support, because kernels, file systems and seccomp filters each use a
+   * different errno.
+   */
   boolean hasQuotas() {
     return quotactl(GET_QUOTA, 0, arena.allocate(QUOTA_BYTES, Long.BYTES)) == 0
         || LinuxMounts.errno(state) == UNKNOWN;
   }
 
-  /** Whether a project has neither files nor a limit. */
+  /** Returns whether a project has neither files nor a limit. */
   boolean isFree(int project) throws IOException {
     MemorySegment quota = arena.allocate(QUOTA_BYTES, Long.BYTES);
     int result = quotactl(GET_QUOTA, project, quota);
@@ -92,7 +96,7 @@ final class QuotaCalls implements AutoCloseable {
     return quota.get(JAVA_LONG, INODES) == 0 && quota.get(JAVA_LONG, LIMIT_KIBIBYTES) == 0;
   }
 
-  /** Sets the limit of a project; 0 is none. */
+  /** Sets the limit of a project. 0 means unlimited. */
   void limit(int project, long bytes) throws IOException {
     MemorySegment quota = arena.allocate(QUOTA_BYTES, Long.BYTES);
     quota.set(JAVA_LONG, LIMIT_KIBIBYTES, Math.ceilDiv(bytes, 1024));
@@ -100,12 +104,12 @@ final class QuotaCalls implements AutoCloseable {
     LinuxMounts.check(quotactl(SET_QUOTA, project, quota), state, "set the quota of " + directory);
   }
 
-  /** The directory's; 0 for none. */
+  /** Returns the directory's project ID, or 0 if it has none. */
   int project() throws IOException {
     return attributes().get(JAVA_INT, PROJECT);
   }
 
-  /** Counts the directory to a project, with all that is made in it from now on. */
+  /** Assigns the directory, and everything created in it from now on, to a project. */
   void join(int project) throws IOException {
     MemorySegment attributes = attributes();
     attributes.set(JAVA_INT, FLAGS, attributes.get(JAVA_INT, FLAGS) | INHERIT);

@@ -24,9 +24,9 @@ public final class Recycler {
   }
 
   /**
-   * Deletes what is in the volume, in the background.
+   * Deletes the volume's content in the background.
    *
-   * @return whether it is empty; if not, the caller asks again
+   * @return whether the volume is empty; if not, the caller retries
    */
   public boolean recycle(PersistentVolume volume) throws IOException, InterruptedException {
     PersistentVolumeSpec spec = volume.getSpec();
@@ -35,9 +35,10 @@ public final class Recycler {
         || spec.getClaimRef() == null
         || (spec.getHostPath() == null && spec.getNfs() == null)) {
       throw new IOException(
-          "only a released hostPath or NFS volume with the policy Recycle is emptied");
+          "only a released hostPath or NFS volume with the reclaim policy Recycle can be recycled");
     }
-    // Named after the claim, so that the result for one claim is never taken for the next one's.
+    // The task name includes the PVC's UID, so that the result for one PVC is never reused for the
+    // next.
     String name = PodPaths.element(volume.getMetadata().getName());
     return tasks.advance(
         name + "-" + spec.getClaimRef().getUid(),

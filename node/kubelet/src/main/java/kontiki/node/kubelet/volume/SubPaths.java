@@ -14,7 +14,7 @@ import kontiki.node.kubelet.runtime.VolumeParts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mounts and reads parts of volumes. Containers can change a volume at any moment, so a path is
+ * Mounts and reads subPaths of volumes. Containers can change a volume at any moment, so a path is
  * opened once, and only the handle is used afterwards.
  */
 public final class SubPaths implements VolumeParts {
@@ -73,7 +73,7 @@ public final class SubPaths implements VolumeParts {
         return Optional.empty();
       }
       if (!file.status().isRegularFile() || file.status().size() > MAX_TEXT_BYTES) {
-        throw new IOException("it must be a regular file of at most " + MAX_TEXT_BYTES + " bytes");
+        throw new IOException("must be a regular file of at most " + MAX_TEXT_BYTES + " bytes");
       }
       return Optional.of(new String(file.readLast(MAX_TEXT_BYTES), StandardCharsets.UTF_8));
     }

@@ -15,12 +15,12 @@ import kontiki.node.kubelet.files.TreeDeletion;
 import kontiki.node.kubelet.files.TreeWalk;
 
 /**
- * Copies what is in a directory, with owners, modes, times, extended attributes, and links of both
- * sorts. A pod may change the source meanwhile; what has vanished is left out. For one copy, on one
- * thread.
+ * Copies a directory's content, preserving owners, modes, timestamps, extended attributes, symlinks
+ * and hard links. A pod may change the source concurrently; deleted files are skipped. Each
+ * instance performs one copy, on one thread.
  */
 final class TreeCopy implements TreeWalk.Visitor {
-  /** Has a hard link to the copy of each file with several names, named after the source inode. */
+  /** Holds a hard link to the copy of each multiply linked file, named after the source inode. */
   private final Path hardLinks;
 
   /** The copy of the directory that is being visited. */
@@ -31,7 +31,10 @@ final class TreeCopy implements TreeWalk.Visitor {
     this.hardLinks = hardLinks;
   }
 
-  /** Fills an empty directory that nobody else reaches; all is on the disk when it returns. */
+  /**
+   * Copies into an empty directory that nothing else can access. All data is synced to disk on
+   * return.
+   */
   static void fill(Path source, Path target) throws IOException {
     // Inside the target, because a hard link cannot cross quota projects.
     Path hardLinks = Files.createDirectory(target.resolve(UUID.randomUUID().toString()));
@@ -107,7 +110,7 @@ final class TreeCopy implements TreeWalk.Visitor {
     }
     if (status.size() > target.path().toFile().getUsableSpace()) {
       throw new IOException(
-          "the node's disk has no room for the %s bytes of %s".formatted(status.size(), name));
+          "the node's disk has no space for the %s bytes of %s".formatted(status.size(), name));
     }
     Files.copy(file.path(), copy, StandardCopyOption.COPY_ATTRIBUTES);
     if (status.links() > 1) {
@@ -116,7 +119,7 @@ final class TreeCopy implements TreeWalk.Visitor {
     sync(copy);
   }
 
-  /** Brings a file, or the names in a directory, to the disk; fails when interrupted. */
+  /** Syncs a file or directory to disk. Fails if the thread is interrupted. */
   static void sync(Path path) throws IOException {
     try (FileChannel open = FileChannel.open(path)) {
       open.force(true);

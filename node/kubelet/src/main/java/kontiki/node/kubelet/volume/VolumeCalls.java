@@ -56,6 +56,6 @@ final class VolumeCalls {
   }
 
   private static IOException notResponding() {
-    return new IOException("the volume's file system does not respond: check its server");
+    return new IOException("the volume's file system is not responding: check its server");
   }
 }

@@ -24,7 +24,7 @@ import kontiki.node.kubelet.runtime.MemoryBudget;
 import kontiki.node.kubelet.volume.AtomicFiles.Content;
 import org.jspecify.annotations.Nullable;
 
-/** The files of volumes that show objects: configMap, secret, downwardAPI, projected. */
+/** Builds the files of configMap, secret, downwardAPI and projected volumes. */
 final class VolumeContents {
   private static final int DEFAULT_MODE = 0644;
   private static final long DEFAULT_TOKEN_SECONDS = 3600;
@@ -38,7 +38,7 @@ final class VolumeContents {
   private final MemoryBudget budget;
   private final Map<String, Content> files = new LinkedHashMap<>();
 
-  /** For one volume. */
+  /** Creates a builder for one volume. */
   VolumeContents(ClusterObjects objects, Pod pod, Fields fields, MemoryBudget budget) {
     this.objects = objects;
     this.pod = pod;
@@ -47,9 +47,9 @@ final class VolumeContents {
   }
 
   /**
-   * The files by path.
+   * Returns the files by path.
    *
-   * @throws ContainerConfigException if something that is not optional is missing
+   * @throws ContainerConfigException if a required object or key is missing
    */
   Map<String, Content> of(Volume volume) {
     if (volume.getConfigMap() != null) {
@@ -96,7 +96,10 @@ final class VolumeContents {
     return "the projected source " + source + " is not supported: use a ConfigMap or a Secret";
   }
 
-  /** A token is private if the pod has a group, or one user for all its containers. */
+  /**
+   * The token file is not world-readable if the pod has an fsGroup, or all its containers run as
+   * one user.
+   */
   private void token(ServiceAccountTokenProjection projection, int mode) {
     budget.charge(MemoryBudget.LOOKUP_BYTES);
     String token =

@@ -2,7 +2,10 @@ package kontiki.node.kubelet.volume;
 
 import java.io.IOException;
 
-/** A volume cannot be made (yet): what it comes from is missing, or the node refuses. */
+/**
+ * Thrown when a volume cannot be set up, possibly only for now, because its source is missing or
+ * the node rejects it.
+ */
 public final class VolumeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -37,7 +37,7 @@ import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 import org.jspecify.annotations.Nullable;
 
-/** Makes, refreshes and removes the volumes of pods. Called by each pod's own thread. */
+/** Sets up, refreshes and tears down the volumes of pods. Called by each pod's own thread. */
 public final class Volumes {
   private static final String EMPTY_DIR = "kubernetes.io/empty-dir";
   private static final String NFS = "kubernetes.io/nfs";
@@ -45,7 +45,7 @@ public final class Volumes {
   /** Each volume can be a mount, and all pods share the kernel's limit of 100,000 mounts. */
   private static final int MAX_VOLUMES = 400;
 
-  /** Fields of a persistent volume that are no kinds. */
+  /** The fields of a PV's spec that are objects but not volume sources. */
   private static final Set<String> OTHERS = Set.of("capacity", "claimRef", "nodeAffinity");
 
   private final PodPaths paths;
@@ -74,16 +74,16 @@ public final class Volumes {
   /**
    * The volumes of a pod that are ready for its containers.
    *
-   * @param places the place of each volume on the node, by name; without those of images
-   * @param outdated why some of them could not be refreshed, and keep their last content
+   * @param places the host path of each volume, by name, excluding image volumes
+   * @param outdated the errors of volumes that could not be refreshed and keep their previous
+   *     content
    */
   public record Prepared(Map<String, Path> places, List<VolumeException> outdated) {}
 
   /**
-   * Creates what is missing and brings files up to date. One volume's failure does not stop the
-   * others.
+   * Creates missing volumes and updates their files. One volume's failure does not stop the others.
    *
-   * @throws VolumeException for the first volume that cannot be used (yet)
+   * @throws VolumeException for the first volume that is not usable yet
    */
   public Prepared prepare(Pod pod, Fields fields) {
     List<Volume> volumes = Objects.requireNonNullElse(pod.getSpec().getVolumes(), List.of());
@@ -92,7 +92,8 @@ public final class Volumes {
     VolumeException first = null;
     for (Volume volume : volumes.subList(0, Math.min(volumes.size(), MAX_VOLUMES))) {
       try {
-        // The place of an image is made when a container needs it, and the image is there.
+        // An image volume is mounted later, when a container needs it and the image has been
+        // pulled.
         if (volume.getImage() == null) {
           prepared.places.put(volume.getName(), prepare(pod, volume, files, fields));
         }
@@ -121,7 +122,7 @@ public final class Volumes {
     return images;
   }
 
-  /** Unmounts and deletes all that a pod had on the node but its logs. Idempotent. */
+  /** Unmounts and deletes all of a pod's files on the node except its logs. Idempotent. */
   public void remove(String uid) throws IOException {
     Path directory = paths.pod(uid);
     if (Files.exists(directory)) {
@@ -132,7 +133,7 @@ public final class Volumes {
     }
   }
 
-  /** Deletes what an ended pod has in its emptyDirs, and nobody can read any more. Idempotent. */
+  /** Deletes the emptyDir volumes of a terminated pod, which can no longer be read. Idempotent. */
   public void clear(String uid) throws IOException {
     Path scratch = paths.volume(uid, EMPTY_DIR, "");
     if (Files.exists(scratch)) {
@@ -142,13 +143,13 @@ public final class Volumes {
   }
 
   /**
-   * Gives drivers back what they gave to a pod whose containers have ended: another node may wait
-   * for it. Idempotent.
+   * Releases the CSI and local volumes of a pod whose containers have stopped, since another node
+   * may be waiting for them. Idempotent.
    */
   public void release(String uid) throws IOException {
     locals.release(uid);
     if (drivers.has(uid)) {
-      // Parts of volumes that are shown at places of their own keep these in use.
+      // subPath bind mounts would keep the volumes busy.
       mounts.unmountBelow(paths.subPaths(uid));
       drivers.release(uid);
     }
@@ -179,7 +180,7 @@ public final class Volumes {
     return files.write(volume, group).orElseThrow(() -> unable(volume.getName(), volume));
   }
 
-  /** Where the volume of a claim is on this node. */
+  /** Prepares the PV that a PVC is bound to, and returns its host path. */
   private Path claimed(Pod pod, Volume inPod, String claim, @Nullable Long group)
       throws IOException {
     String name = inPod.getName();
@@ -234,9 +235,9 @@ public final class Volumes {
   }
 
   /**
-   * Names the kind of a volume as its field is called, such as {@code iscsi}.
+   * Returns an error that names the volume's type by its field, such as {@code iscsi}.
    *
-   * @param source has that field
+   * @param source the object that has that field
    */
   private static VolumeException unable(String name, Object source) {
     String kind =
@@ -246,12 +247,10 @@ public final class Volumes {
             .findFirst()
             .orElse("none");
     return new VolumeException(
-        name,
-        "this node itself cannot mount a volume of the kind \"%s\" here, a CSI driver may"
-            .formatted(kind));
+        name, "volume type \"%s\" is not supported by this node: use a CSI driver".formatted(kind));
   }
 
-  /** Mounts what a server shares. Who owns what there is the server's affair, not the pod's. */
+  /** Mounts an NFS export. The server controls file ownership, so fsGroup is not applied. */
   private Path shared(Pod pod, Volume inPod, NFSVolumeSource source, List<String> options)
       throws IOException {
     Path place = paths.volume(pod.getMetadata().getUid(), NFS, inPod.getName());
@@ -264,7 +263,7 @@ public final class Volumes {
   }
 
   private Path driven(Pod pod, Source source, @Nullable Long group) throws IOException {
-    // Databases on the node's own disk rely on their private directories staying so.
+    // Databases on the node's local disk rely on their private directories staying private.
     GroupPolicy policy =
         GroupPolicy.of(
             pod,
@@ -285,19 +284,22 @@ public final class Volumes {
     }
     Files.createDirectories(place);
     if (memory) {
-      // Also empty after a restart of the machine, when its directory is there already.
+      // The tmpfs is also new after a reboot, when its directory already exists.
       fresh |= mounts.memory(place, memoryBytes(source, pod, fields));
     }
     if (fresh) {
-      // Any user of any container may write into it.
+      // Writable by any container user.
       Ownership.mode(place, 0777);
       GroupPolicy.ALWAYS.give(place, fsGroup(pod));
     }
   }
 
-  /** The least of its own limit, the pod's, and what the node has for pods (KEP-1967). */
+  /**
+   * Returns the smallest of the volume's sizeLimit, the pod's memory limit and the node's
+   * allocatable memory (KEP-1967).
+   */
   private static @Nullable Long memoryBytes(EmptyDirVolumeSource source, Pod pod, Fields fields) {
-    // A container without a limit is told the node's.
+    // For a container without a limit, the downward API returns the node's allocatable.
     String node =
         fields.resource(pod, new Container(), new ResourceFieldSelector("", null, "limits.memory"));
     Quantity own = source.getSizeLimit();

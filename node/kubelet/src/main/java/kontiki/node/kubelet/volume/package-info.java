@@ -1,4 +1,4 @@
-/** The volumes of pods: directories, and files that follow the objects they come from. */
+/** Pod volumes: directories, mounts, and files that are kept in sync with their API objects. */
 @NullMarked
 package kontiki.node.kubelet.volume;
 

@@ -38,7 +38,7 @@ class CredentialProgramsTest {
   @BeforeEach
   void writeProgram() throws IOException {
     Path program = directory.resolve("login");
-    // It answers with its argument, its variable and how often it was asked.
+    // The plugin responds with its argument, its environment variable and its invocation count.
     Files.writeString(
         program,
         """

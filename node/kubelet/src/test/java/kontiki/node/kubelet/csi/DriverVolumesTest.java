@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What drivers are asked, and what the node does itself. */
+/** Tests which volume operations go to the CSI driver and which the kubelet performs itself. */
 class DriverVolumesTest {
   private static final String NAME = "disks.test";
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When what is in a volume is given to a pod's fsGroup. */
+/** Tests when a volume's ownership is changed to a pod's fsGroup. */
 class PodGroupTest {
   private static final String VOLUME = "pvc-00000001";
   private static final String GROUP = "{'fsGroup':7}";
@@ -52,7 +52,7 @@ class PodGroupTest {
     }
   }
 
-  /** As PostgreSQL wants its directory. */
+  /** Sets the private mode that PostgreSQL requires for its data directory. */
   private static Path keepPrivate(Path volume) throws IOException {
     return Files.setAttribute(Files.createDirectory(volume.resolve("base")), "unix:mode", 0700);
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Storage drivers whose own pods end and start while others use their volumes. */
+/** Tests CSI drivers that restart while pods use their volumes. */
 class ReturningDriversTest {
   private static final String NAME = "returning.test";
 

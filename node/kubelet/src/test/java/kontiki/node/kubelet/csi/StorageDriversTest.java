@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A kubelet, an engine in memory, and drivers that mount. */
+/** Tests a kubelet with an in-memory container runtime and CSI drivers that perform mounts. */
 class StorageDriversTest {
   private static final String NAME = "disks.test";
   private static final String ATTACHED = "attached.test";
@@ -109,7 +109,7 @@ class StorageDriversTest {
         .isEmptyDirectory();
   }
 
-  /** A pod that takes its time to end. */
+  /** Runs a pod that is slow to terminate. */
   private static Pod runSlowly(String name, String claim) {
     kubelet.create(
         name,
@@ -190,7 +190,7 @@ class StorageDriversTest {
     kubelet.startAgain();
     KubeletUnderTest.await(
         () -> "still mounted: " + driver.calls("left"),
-        // Not the driver's call, which is noted before it is carried out.
+        // Does not wait for the driver call, which is recorded before it is executed.
         () -> Files.notExists(pods.place(goes, "left").getParent()));
     assertThat(driver.calls("left")).endsWith("unpublish", "unstage");
     assertThat(new LinuxMounts().isMounted(pods.place(goes, "left"))).isFalse();
@@ -212,7 +212,7 @@ class StorageDriversTest {
     assertThat(driver.published(handle).getVolumeContextMap())
         .containsEntry("csi.storage.k8s.io/ephemeral", "true");
     pods.end("inline");
-    // Drivers make it when it is published, and know of nothing before.
+    // Drivers create an inline volume when it is published, with no earlier calls.
     assertThat(driver.calls(handle)).containsExactly("publish", "unpublish");
   }
 
@@ -282,7 +282,7 @@ class StorageDriversTest {
     return volumes == null ? List.of() : volumes;
   }
 
-  /** What the attach/detach controller and the driver's own do. */
+  /** Simulates the attach/detach controller and the driver's external attacher. */
   private static void attach(String handle, String volume) {
     String name = Attaching.name(ATTACHED, handle, KubeletUnderTest.NODE);
     var _ =
@@ -329,7 +329,7 @@ class StorageDriversTest {
       assertThat(locked.secrets("publish", "safe")).isEqualTo(Map.of("key", "two"));
       assertThat(locked.secrets("expand", "safe")).isEqualTo(Map.of("key", "three"));
       theirs.secret("safe", "nodePublish", "four");
-      // The next kubelet looks at each pod at once.
+      // The restarted kubelet syncs every pod immediately.
       kubelet.restart();
       KubeletUnderTest.await(
           () -> "not asked again: " + locked.calls("safe"),
