@@ -32,14 +32,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the CustomResourceDefinitions and serves what they define, in every API server for
- * itself. Only when their objects can be read and written does the status say so. A definition that
- * is deleted is served until its last object is gone, and no longer when the definition itself
- * goes: the API server that ends it stops before, others when their watch tells them. A thread of
- * its own does all of it; what it makes is handed to the registry in one piece.
+ * Watches CustomResourceDefinitions and serves their resources. Every API server runs its own
+ * instance. A CRD's status reports it as established only once its objects can be read and written.
+ * A deleted CRD is served until its last object is gone: the API server that finalizes it stops
+ * serving it before removing the CRD, and the others stop when their watch reports the deletion.
+ * All work runs on one dedicated thread, which publishes its results to the registry atomically.
  */
 public final class DefinitionLoop implements AutoCloseable {
-  /** How soon something is tried again that failed or has to wait for others. */
+  /** Delay before retrying work that failed or is waiting on something else. */
   static final long RETRY_MILLIS = 200;
 
   static final long IDLE_MILLIS = 60_000;
@@ -55,19 +55,19 @@ public final class DefinitionLoop implements AutoCloseable {
   private final Thread thread;
   private Map<String, Resource> resources = Map.of();
 
-  /** Uids of definitions that are at their end, as long as the cache still has them. */
+  /** UIDs of finalized CRDs that are still in the cache. */
   private final Set<String> ended = new HashSet<>();
 
-  /** Why a definition could not be written when it was last tried: said once, not each time. */
+  /** The last write error of each CRD, so that a repeated error is logged only once. */
   private final Map<String, String> refused = new HashMap<>();
 
   private final CountDownLatch served = new CountDownLatch(1);
 
-  /** A custom resource as it is served. */
+  /** A served custom resource. */
   private record Resource(Definition definition, StoredResource stored) {}
 
   /**
-   * @param callouts asks the webhooks that convert objects
+   * @param callouts calls conversion webhooks
    */
   public DefinitionLoop(
       ResourceRegistry registry, StoreFeed feed, Callouts callouts, InstantSource clock) {
@@ -84,7 +84,10 @@ public final class DefinitionLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Opens when the caches are filled, and the definitions that there were then are served. */
+  /**
+   * Returns a latch that opens once the caches have synced and the CRDs existing at that time are
+   * served.
+   */
   public CountDownLatch served() {
     return served;
   }
@@ -96,7 +99,7 @@ public final class DefinitionLoop implements AutoCloseable {
   private void run() {
     try {
       while (!feed.await(0, IDLE_MILLIS)) {
-        LOG.debug("waiting for the caches");
+        LOG.debug("waiting for caches to sync");
       }
       while (true) {
         WatchCache.Snapshot state = definitions.cache().snapshot("");
@@ -104,7 +107,7 @@ public final class DefinitionLoop implements AutoCloseable {
         try {
           settled = settle(state);
         } catch (StorageException e) {
-          LOG.warn("definitions interrupted, retry_ms={} cause={}", RETRY_MILLIS, e.getMessage());
+          LOG.warn("CRD sync failed, retry_ms={} cause={}", RETRY_MILLIS, e.getMessage());
           settled = false;
         }
         WatchCache.Cursor cursor = definitions.cache().cursorAfter(state.revision());
@@ -117,7 +120,7 @@ public final class DefinitionLoop implements AutoCloseable {
     }
   }
 
-  /** Brings everything in line with the definitions; says whether nothing is left to wait for. */
+  /** Reconciles all CRDs. Returns true if no retry is needed. */
   private boolean settle(WatchCache.Snapshot state) throws InterruptedException {
     Map<String, JsonObject> trees = new LinkedHashMap<>();
     for (CachedObject each : state.objects()) {
@@ -135,7 +138,10 @@ public final class DefinitionLoop implements AutoCloseable {
     return settled;
   }
 
-  /** One that cannot be written, as after a change of the rules, does not hold up the others. */
+  /**
+   * Reconciles one CRD. A CRD that cannot be written, for example after validation rules have
+   * changed, does not block the others.
+   */
   private boolean settle(String name, JsonObject definition, @Nullable DefinitionNames decided)
       throws InterruptedException {
     try {
@@ -151,7 +157,7 @@ public final class DefinitionLoop implements AutoCloseable {
     } catch (StatusException e) {
       String cause = String.valueOf(e.getMessage());
       if (!cause.equals(refused.put(name, cause))) {
-        LOG.warn("definition not settled name={} cause={}", name, cause);
+        LOG.warn("failed to reconcile CRD name={} cause={}", name, cause);
       }
       return false;
     }
@@ -210,7 +216,7 @@ public final class DefinitionLoop implements AutoCloseable {
       Definition definition = Definition.of(tree, names.accepted(), converter(tree));
       return registry.isBuiltin(definition.stored()) ? null : definition;
     } catch (IllegalArgumentException e) {
-      LOG.warn("definition not served name={} cause={}", name, e.getMessage());
+      LOG.warn("cannot serve CRD name={} cause={}", name, e.getMessage());
       return null;
     }
   }
@@ -238,7 +244,7 @@ public final class DefinitionLoop implements AutoCloseable {
     registry.serve(types, stored);
   }
 
-  /** Writes into a definition's status what has become of it, where that is not there yet. */
+  /** Writes the accepted names and conditions to the CRD's status if they have changed. */
   private void record(String name, JsonObject tree, DefinitionNames names) {
     String now = Timestamps.seconds(clock.instant());
     JsonObject wanted = tree.deepCopy();

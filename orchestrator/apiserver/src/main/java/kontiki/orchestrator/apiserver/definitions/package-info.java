@@ -1,2 +1,2 @@
-/** Custom resources: from their definitions to what is served, and back to nothing. */
+/** The CRD lifecycle: accepting names, serving custom resources, and cleaning up after deletion. */
 package kontiki.orchestrator.apiserver.definitions;

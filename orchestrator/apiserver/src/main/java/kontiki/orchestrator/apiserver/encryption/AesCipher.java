@@ -11,13 +11,13 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES in one of two modes: the initialization vector, then the encrypted value. In the mode GCM a
- * value is bound to its place, and what was changed is refused; a key is good for 2^32 values.
+ * AES in CBC or GCM mode. The output is the IV followed by the ciphertext. GCM binds a value to its
+ * storage key and rejects modified data; one GCM key is safe for 2^32 values.
  */
 final class AesCipher implements ValueCipher {
   private static final int TAG_BITS = 128;
 
-  /** How blocks follow each other. */
+  /** The block cipher mode. */
   enum Mode {
     CBC("AES/CBC/PKCS5Padding", 16),
     GCM("AES/GCM/NoPadding", 12);
@@ -53,7 +53,7 @@ final class AesCipher implements ValueCipher {
   @Override
   public byte[] decrypt(byte[] encrypted, byte[] place) throws GeneralSecurityException {
     if (encrypted.length <= mode.vectorBytes) {
-      throw new GeneralSecurityException("it is too short");
+      throw new GeneralSecurityException("the ciphertext is too short");
     }
     byte[] vector = Arrays.copyOf(encrypted, mode.vectorBytes);
     return cipher(Cipher.DECRYPT_MODE, vector, place)

@@ -9,26 +9,26 @@ import kontiki.orchestrator.apiserver.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts values on their way into another storage, and decrypts them on their way out, as the
- * encryption configuration says. A value that cannot be decrypted is an error that names its
- * resource: nothing is left out. Thread-safe.
+ * Wraps a storage to encrypt values on write and decrypt them on read, according to the encryption
+ * configuration. A value that cannot be decrypted is never skipped: it causes an error that names
+ * its resource. Thread-safe.
  */
 public final class EncryptedStorage implements Storage {
   private final Storage storage;
   private final InUse<Encryption> encryption;
 
-  /** Takes over the storage: it is closed with this one. */
+  /** Takes ownership of {@code storage}, which is closed when this instance is closed. */
   public EncryptedStorage(Storage storage, EncryptionSettings settings) {
     this.storage = storage;
     this.encryption = new InUse<>(new Encryption(settings));
   }
 
-  /** Lets another configuration count from now on; for one thread at a time. */
+  /** Switches to a new configuration. Must not be called concurrently. */
   public void use(EncryptionSettings settings) {
     encryption.replace(new Encryption(settings));
   }
 
-  /** Why values cannot be encrypted or decrypted now, or null. */
+  /** Returns why values cannot currently be encrypted or decrypted, or null if they can. */
   public @Nullable String problem() {
     return encryption.get().problem();
   }
@@ -117,7 +117,7 @@ public final class EncryptedStorage implements Storage {
     encryption.close();
   }
 
-  /** Ends the watch at the first value that cannot be decrypted. */
+  /** Decrypts watch events, and fails the watch at the first value that cannot be decrypted. */
   private final class Decrypting implements Listener {
     private final Listener listener;
     private boolean over;

@@ -21,7 +21,7 @@ import kontiki.orchestrator.apiserver.encryption.Keyring.Named;
 import kontiki.orchestrator.apiserver.reload.InUse;
 import org.jspecify.annotations.Nullable;
 
-/** An encryption configuration at work. Thread-safe. */
+/** The keyring of each resource, built from an encryption configuration. Thread-safe. */
 final class Encryption implements InUse.Part {
   private static final String CORE = "core";
 
@@ -32,7 +32,7 @@ final class Encryption implements InUse.Part {
     for (Rule rule : settings.rules()) {
       List<Named> ciphers = rule.providers().stream().flatMap(this::ciphers).toList();
       for (GroupResource resource : rule.resources()) {
-        // The same resource may stand in several rules: their providers come one after the other.
+        // A resource may appear in several rules; their providers are concatenated.
         keyrings.merge(resource, new Keyring(ciphers), Keyring::followedBy);
       }
     }
@@ -65,7 +65,7 @@ final class Encryption implements InUse.Part {
     };
   }
 
-  /** The ciphers for the value of a key of the store. */
+  /** Returns the keyring for the value at a storage key. */
   Keyring of(String key) {
     if (keyrings.isEmpty() || !key.startsWith(StoreFeed.ROOT)) {
       return Keyring.PLAIN;
@@ -89,7 +89,7 @@ final class Encryption implements InUse.Part {
         .orElse(Keyring.PLAIN);
   }
 
-  /** Why a key management service cannot be used now, or null. */
+  /** Returns why a KMS plugin is currently unusable, or null if all are healthy. */
   @Nullable String problem() {
     String problems =
         envelopes.stream()

@@ -5,22 +5,23 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Which resources are encrypted in the store, and how: what an {@code EncryptionConfiguration}
- * says.
+ * A parsed {@code EncryptionConfiguration}: which resources are encrypted at rest, and how.
  *
- * @param rules a resource goes by the one that names it, or else its group, or else all
+ * @param rules a resource uses the rule that names it, otherwise the wildcard for its group,
+ *     otherwise the wildcard for all resources
  */
 public record EncryptionSettings(List<Rule> rules) {
-  /** Nothing is encrypted. */
+  /** Disables encryption. */
   public static final EncryptionSettings NONE = new EncryptionSettings(List.of());
 
-  /** In place of a resource or a group: any. */
+  /** The wildcard for a resource or a group. */
   public static final String ANY = "*";
 
-  /** The resource of an API group, which is empty for the core group. */
+  /** A resource and its API group. The core group is the empty string. */
   public record GroupResource(String group, String resource) {
     /**
-     * @param text as in {@code secrets}, {@code deployments.apps}, {@code *.apps} or {@code *.}
+     * @param text for example {@code secrets}, {@code deployments.apps}, {@code *.apps} or {@code
+     *     *.}
      */
     public static GroupResource parse(String text) {
       int dot = text.indexOf('.');
@@ -31,24 +32,24 @@ public record EncryptionSettings(List<Rule> rules) {
   }
 
   /**
-   * @param providers the first encrypts, all decrypt
+   * @param providers the first is used to encrypt; all are tried to decrypt
    */
   public record Rule(List<GroupResource> resources, List<Provider> providers) {}
 
-  /** A way to encrypt. */
+  /** An encryption provider. */
   public sealed interface Provider {}
 
-  /** Leaves values as they are. */
+  /** Stores values unencrypted. */
   public record Identity() implements Provider {}
 
   /**
-   * Encrypts with keys that the configuration holds.
+   * Encrypts with keys from the configuration file.
    *
-   * @param keys the first encrypts, all decrypt
+   * @param keys the first is used to encrypt; all are tried to decrypt
    */
   public record LocalKeys(Algorithm algorithm, List<Key> keys) implements Provider {}
 
-  /** What Kubernetes has, with the names that values carry in the store. */
+  /** The algorithms that Kubernetes supports, named as in the prefix of stored values. */
   public enum Algorithm {
     AESCBC(16, 24, 32),
     AESGCM(16, 24, 32),
@@ -60,21 +61,21 @@ public record EncryptionSettings(List<Rule> rules) {
       this.keyBytes = List.of(keyBytes);
     }
 
-    /** How long a key may be. */
+    /** Returns the valid key lengths in bytes. */
     public List<Integer> keyBytes() {
       return keyBytes;
     }
   }
 
-  /** A key under the name that values carry in the store. */
+  /** A key and its name, which appears in the prefix of stored values. */
   public record Key(String name, byte[] secret) {}
 
   /**
-   * Encrypts with keys that a key management service guards, which is asked through a plug-in of
-   * Kubernetes' KMS API, version 2.
+   * Encrypts with keys protected by a key management service, reached through a Kubernetes KMS v2
+   * plugin.
    *
-   * @param socket where the plug-in listens
-   * @param timeout for each question
+   * @param socket the plugin's Unix socket
+   * @param timeout for each call
    */
   public record KeyService(String name, Path socket, Duration timeout) implements Provider {}
 }

@@ -17,24 +17,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encrypts with a seed of its own, which lies beside each value, itself encrypted by a key
- * management service. The service is asked for each seed once, not for each value.
+ * KMS v2 envelope encryption. Encrypts with a locally generated seed, which the KMS plugin encrypts
+ * and which is stored with each value. The plugin is called once per seed, not once per value.
  *
- * <p>A thread of its own asks whether the service is well and which key it now has; with another
- * key there is another seed. When the service does not answer, values can be encrypted for {@link
- * #LASTS} more, and those of known seeds decrypted. Thread-safe.
+ * <p>A dedicated thread polls the plugin's health and key ID, and generates a new seed when the key
+ * changes. While the plugin is down, encryption keeps working for {@link #LASTS}, and values with
+ * cached seeds can still be decrypted. Thread-safe.
  */
 final class EnvelopeCipher implements ValueCipher, AutoCloseable {
-  /** How long a seed encrypts after the service was last seen to be well. */
+  /** How long a seed may be used to encrypt after the plugin was last seen healthy. */
   static final Duration LASTS = Duration.ofMinutes(3);
 
   private static final Duration LOOK_AGAIN = Duration.ofMinutes(1);
   private static final Duration LOOK_AGAIN_WHEN_ILL = Duration.ofSeconds(10);
 
-  /** How long the seeds of values that were read are known. */
+  /** How long decrypted seeds are cached. */
   private static final Duration REMEMBER = Duration.ofDays(1);
 
-  /** Of a name of a key, and of an encrypted seed. */
+  /** Maximum length of a key ID and of an encrypted seed. */
   private static final int NAME_MAX = 1_024;
 
   private static final Set<String> VERSIONS = Set.of("v2", "v2beta1");
@@ -42,9 +42,9 @@ final class EnvelopeCipher implements ValueCipher, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EnvelopeCipher.class);
 
   /**
-   * What encrypts now.
+   * The seed currently used to encrypt.
    *
-   * @param envelope everything that lies beside a value
+   * @param envelope the metadata stored with each value
    */
   private record Seal(ValueCipher cipher, EncryptedObject envelope, long endNanos) {}
 
@@ -61,7 +61,7 @@ final class EnvelopeCipher implements ValueCipher, AutoCloseable {
     this.thread = Thread.ofVirtual().name("key-service-" + service.name()).unstarted(this::run);
   }
 
-  /** Asks the service for the first time; it may also come later. */
+  /** Polls the plugin once and starts the polling thread. The plugin does not have to be up yet. */
   static EnvelopeCipher open(KeyService service) {
     EnvelopeCipher cipher = new EnvelopeCipher(service);
     cipher.look();
@@ -92,7 +92,7 @@ final class EnvelopeCipher implements ValueCipher, AutoCloseable {
       problem = null;
     } catch (GeneralSecurityException e) {
       if (!String.valueOf(e.getMessage()).equals(problem)) {
-        LOG.warn("key service unusable name={} cause={}", service.name(), e.getMessage());
+        LOG.warn("KMS plugin unavailable name={} cause={}", service.name(), e.getMessage());
       }
       problem = String.valueOf(e.getMessage());
     }
@@ -100,10 +100,10 @@ final class EnvelopeCipher implements ValueCipher, AutoCloseable {
 
   private String keyId(StatusResponse status) throws GeneralSecurityException {
     if (!status.getHealthz().equals("ok")) {
-      throw refused("says that it is not well: " + status.getHealthz());
+      throw refused("is unhealthy: " + status.getHealthz());
     }
     if (!VERSIONS.contains(status.getVersion())) {
-      throw refused("speaks version \"" + status.getVersion() + "\", not v2");
+      throw refused("has API version \"" + status.getVersion() + "\", expected v2");
     }
     return status.getKeyId();
   }
@@ -113,14 +113,14 @@ final class EnvelopeCipher implements ValueCipher, AutoCloseable {
     new SecureRandom().nextBytes(seed);
     EncryptResponse encrypted = client.encrypt(seed);
     if (!encrypted.getKeyId().equals(keyId)) {
-      throw refused("encrypts with another key than it says");
+      throw refused("encrypted with a different key ID than its status reports");
     }
     if (keyId.isEmpty() || keyId.length() > NAME_MAX) {
-      throw refused("must name its key, in at most " + NAME_MAX + " characters");
+      throw refused("must return a key ID of 1 to " + NAME_MAX + " characters");
     }
     ByteString source = encrypted.getCiphertext();
     if (source.isEmpty() || source.size() > NAME_MAX) {
-      throw refused("must encrypt a seed to at most " + NAME_MAX + " bytes");
+      throw refused("must return a ciphertext of 1 to " + NAME_MAX + " bytes");
     }
     EncryptedObject envelope =
         EncryptedObject.newBuilder()
@@ -131,15 +131,15 @@ final class EnvelopeCipher implements ValueCipher, AutoCloseable {
             .build();
     ValueCipher cipher = new SeededCipher(seed);
     known.keep(envelope, cipher, REMEMBER.toNanos());
-    LOG.info("key service has a new key name={}", service.name());
+    LOG.info("KMS plugin has a new key name={}", service.name());
     return new Seal(cipher, envelope, end);
   }
 
   private GeneralSecurityException refused(String why) {
-    return new GeneralSecurityException("the key service " + service.name() + " " + why);
+    return new GeneralSecurityException("KMS plugin " + service.name() + " " + why);
   }
 
-  /** Why the service cannot be used now, or null. */
+  /** Returns why the plugin is currently unusable, or null if it is healthy. */
   @Nullable String problem() {
     return problem;
   }
@@ -167,7 +167,7 @@ final class EnvelopeCipher implements ValueCipher, AutoCloseable {
           switch (value.getEncryptedDEKSourceType()) {
             case AES_GCM_KEY -> new AesCipher(AesCipher.Mode.GCM, seed);
             case HKDF_SHA256_XNONCE_AES_GCM_SEED -> new SeededCipher(seed);
-            case UNRECOGNIZED -> throw new GeneralSecurityException("it has an unknown form");
+            case UNRECOGNIZED -> throw new GeneralSecurityException("unknown DEK source type");
           };
       known.keep(envelope, cipher, REMEMBER.toNanos());
     }
@@ -191,7 +191,7 @@ final class EnvelopeCipher implements ValueCipher, AutoCloseable {
     try {
       return EncryptedObject.parseFrom(encrypted);
     } catch (InvalidProtocolBufferException e) {
-      throw new GeneralSecurityException("it was changed: " + e.getMessage(), e);
+      throw new GeneralSecurityException("the encrypted object is corrupt: " + e.getMessage(), e);
     }
   }
 

@@ -19,7 +19,7 @@ import kontiki.orchestrator.apiserver.encryption.pb.StatusRequest;
 import kontiki.orchestrator.apiserver.encryption.pb.StatusResponse;
 import kontiki.pki.transport.GrpcChannels;
 
-/** Asks the plug-in of a key management service. Every question has a deadline. Thread-safe. */
+/** A gRPC client for a KMS v2 plugin. Every call has a deadline. Thread-safe. */
 final class KeyServiceClient implements AutoCloseable {
   private final KeyService service;
   private final ManagedChannel channel;
@@ -39,7 +39,7 @@ final class KeyServiceClient implements AutoCloseable {
     return ask(stub -> stub.encrypt(request));
   }
 
-  /** The seed that a value was encrypted with. */
+  /** Decrypts the seed that a value was encrypted with. */
   byte[] decryptSeed(EncryptedObject value) throws GeneralSecurityException {
     DecryptRequest request =
         DecryptRequest.newBuilder()
@@ -60,11 +60,11 @@ final class KeyServiceClient implements AutoCloseable {
     } catch (StatusRuntimeException e) {
       Status status = e.getStatus();
       throw new GeneralSecurityException(
-          "the key service "
+          "call to KMS plugin "
               + service.name()
               + " at "
               + service.socket()
-              + " did not do it: "
+              + " failed: "
               + status.getCode()
               + (status.getDescription() == null ? "" : " " + status.getDescription()),
           e);

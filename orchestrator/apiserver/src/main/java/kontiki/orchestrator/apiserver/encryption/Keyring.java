@@ -11,25 +11,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ciphers of one resource. What lies in the store begins with the name of the cipher that
- * encrypted it, as in Kubernetes: {@code k8s:enc:aescbc:v1:NAME:}. Thread-safe.
+ * The ciphers of one resource. As in Kubernetes, a stored value starts with a prefix that
+ * identifies its cipher, such as {@code k8s:enc:aescbc:v1:NAME:}. Thread-safe.
  */
 final class Keyring {
-  /** Leaves values as they are. */
+  /** Stores values unencrypted. */
   static final Keyring PLAIN = new Keyring(List.of(new Named("", null)));
 
-  /** What every encrypted value begins with; no object does. */
+  /** The start of every encrypted value. No unencrypted object starts with it. */
   private static final byte[] ENCRYPTED = "k8s:enc:".getBytes(StandardCharsets.UTF_8);
 
   private static final int NAME_PARTS = 5;
 
-  /** Of a key, up to its resource: nothing, registry, group, resource. */
+  /** Segments of a storage key up to its resource: empty, registry, group, resource. */
   private static final int RESOURCE_PARTS = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger(Keyring.class);
 
   /**
-   * @param cipher null for the one that leaves values as they are
+   * @param cipher null for the identity provider
    */
   record Named(byte[] prefix, @Nullable ValueCipher cipher) {
     Named(String prefix, @Nullable ValueCipher cipher) {
@@ -40,7 +40,7 @@ final class Keyring {
   private final List<Named> ciphers;
 
   /**
-   * @param ciphers the first encrypts, all decrypt
+   * @param ciphers the first is used to encrypt; all are tried to decrypt
    */
   Keyring(List<Named> ciphers) {
     this.ciphers = ciphers;
@@ -51,7 +51,7 @@ final class Keyring {
   }
 
   /**
-   * @throws StorageException where the value cannot be encrypted now
+   * @throws StorageException if the value cannot currently be encrypted
    */
   byte[] encrypt(String key, byte[] value) {
     Named first = ciphers.getFirst();
@@ -69,7 +69,7 @@ final class Keyring {
   }
 
   /**
-   * @throws StorageException where no key fits
+   * @throws StorageException if no key can decrypt the value
    */
   byte[] decrypt(String key, byte[] stored) {
     if (!startsWith(stored, ENCRYPTED)) {
@@ -77,7 +77,9 @@ final class Keyring {
         return stored;
       }
       throw failure(
-          key, "is not encrypted: add the provider identity to those of its resource", null);
+          key,
+          "is not encrypted: add the identity provider to the providers of its resource",
+          null);
     }
     GeneralSecurityException failure = null;
     for (Named each : ciphers) {
@@ -85,7 +87,7 @@ final class Keyring {
         try {
           return each.cipher().decrypt(without(each.prefix(), stored), place(key));
         } catch (GeneralSecurityException e) {
-          // Another one may have a key of the same name.
+          // Another provider may have a key with the same name.
           failure = e;
         }
       }
@@ -99,15 +101,18 @@ final class Keyring {
         failure);
   }
 
-  /** Anybody may see whether the server is ready, and why not: the log alone names the object. */
+  /**
+   * Logs the storage key but leaves it out of the exception, whose message anyone can read at
+   * /readyz.
+   */
   private static StorageException failure(
       String key, String what, @Nullable GeneralSecurityException cause) {
-    LOG.warn("value unusable key={} reason=\"it {}\"", key, what);
+    LOG.warn("encryption error key={} reason=\"the value {}\"", key, what);
     String resource = key.split("/", RESOURCE_PARTS + 1)[RESOURCE_PARTS - 1];
     return new StorageException("a value of " + resource + " " + what, cause);
   }
 
-  /** Whether a value lies in the store as {@link #encrypt} would put it there now. */
+  /** Returns whether a stored value is encrypted the way {@link #encrypt} would encrypt it now. */
   boolean isCurrent(String key, byte[] stored) {
     Named first = ciphers.getFirst();
     if (first.cipher() == null) {
@@ -118,7 +123,7 @@ final class Keyring {
     }
     byte[] encrypted = without(first.prefix(), stored);
     try {
-      // Another key may have had the same name.
+      // An earlier key may have had the same name.
       first.cipher().decrypt(encrypted, place(key));
       return first.cipher().isCurrent(encrypted);
     } catch (GeneralSecurityException e) {
@@ -139,7 +144,7 @@ final class Keyring {
     return Arrays.copyOfRange(stored, prefix.length, stored.length);
   }
 
-  /** As in {@code k8s:enc:aescbc:v1:NAME:}; nothing of what follows. */
+  /** Returns only the prefix of a stored value, such as {@code k8s:enc:aescbc:v1:NAME:}. */
   private static String nameOf(byte[] stored) {
     int end = 0;
     for (int colons = 0; end < stored.length && colons < NAME_PARTS; end++) {

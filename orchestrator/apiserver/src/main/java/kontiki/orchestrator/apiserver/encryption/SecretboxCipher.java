@@ -9,8 +9,8 @@ import org.bouncycastle.crypto.params.KeyParameter;
 import org.bouncycastle.crypto.params.ParametersWithIV;
 
 /**
- * NaCl's secretbox, XSalsa20 with Poly1305: the nonce, the tag, then the encrypted value. The nonce
- * is so long that any number of values can be encrypted with one key.
+ * NaCl secretbox (XSalsa20 with Poly1305). The output is the nonce, the tag, then the ciphertext.
+ * The nonce is long enough for one key to encrypt any number of values.
  */
 final class SecretboxCipher implements ValueCipher {
   static final int NONCE_BYTES = 24;
@@ -46,14 +46,14 @@ final class SecretboxCipher implements ValueCipher {
   @Override
   public byte[] decrypt(byte[] encrypted, byte[] place) throws GeneralSecurityException {
     if (encrypted.length < OVERHEAD) {
-      throw new GeneralSecurityException("it is too short");
+      throw new GeneralSecurityException("the ciphertext is too short");
     }
     XSalsa20Engine stream = stream(encrypted);
     byte[] wanted = tag(tagKey(stream), encrypted);
     byte[] found = new byte[TAG_BYTES];
     System.arraycopy(encrypted, NONCE_BYTES, found, 0, TAG_BYTES);
     if (!MessageDigest.isEqual(wanted, found)) {
-      throw new GeneralSecurityException("the key does not fit, or it was changed");
+      throw new GeneralSecurityException("wrong key or corrupt data");
     }
     byte[] value = new byte[encrypted.length - OVERHEAD];
     stream.processBytes(encrypted, OVERHEAD, value.length, value, 0);
@@ -66,7 +66,7 @@ final class SecretboxCipher implements ValueCipher {
     return stream;
   }
 
-  /** The first bytes of the stream are the key of the tag. */
+  /** Returns the Poly1305 key, which is the start of the keystream. */
   private static byte[] tagKey(XSalsa20Engine stream) {
     byte[] tagKey = new byte[TAG_KEY_BYTES];
     stream.processBytes(tagKey, 0, TAG_KEY_BYTES, tagKey, 0);

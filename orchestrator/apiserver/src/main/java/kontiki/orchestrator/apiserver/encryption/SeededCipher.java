@@ -9,8 +9,8 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES-GCM with a key for each value, derived from a seed and random bytes, which stand before the
- * encrypted value. So one seed is good for any number of values.
+ * AES-GCM with a separate key for each value, derived with HKDF from a seed and random bytes that
+ * precede the ciphertext. One seed can therefore encrypt any number of values.
  */
 final class SeededCipher implements ValueCipher {
   static final int SEED_BYTES = 32;
@@ -23,7 +23,7 @@ final class SeededCipher implements ValueCipher {
 
   SeededCipher(byte[] seed) throws GeneralSecurityException {
     if (seed.length < SEED_BYTES) {
-      throw new GeneralSecurityException("a seed has " + SEED_BYTES + " bytes or more");
+      throw new GeneralSecurityException("the seed must be at least " + SEED_BYTES + " bytes long");
     }
     this.seed = new SecretKeySpec(seed, "HKDF");
   }
@@ -41,7 +41,7 @@ final class SeededCipher implements ValueCipher {
   @Override
   public byte[] decrypt(byte[] encrypted, byte[] place) throws GeneralSecurityException {
     if (encrypted.length < INFO_BYTES) {
-      throw new GeneralSecurityException("it is too short");
+      throw new GeneralSecurityException("the ciphertext is too short");
     }
     return derived(Arrays.copyOf(encrypted, INFO_BYTES))
         .decrypt(Arrays.copyOfRange(encrypted, INFO_BYTES, encrypted.length), place);

@@ -5,19 +5,19 @@ import java.security.GeneralSecurityException;
 /** Encrypts and decrypts values with one key. Thread-safe. */
 interface ValueCipher {
   /**
-   * @param place the key under which the value is stored: where the algorithm can, it binds the
-   *     value to it, so that nobody can move a value to another place
-   * @throws GeneralSecurityException where it cannot encrypt now
+   * @param place the key under which the value is stored; algorithms that support it bind the value
+   *     to this key, so that it cannot be moved to another one
+   * @throws GeneralSecurityException if encryption is currently not possible
    */
   byte[] encrypt(byte[] value, byte[] place) throws GeneralSecurityException;
 
   /**
-   * @throws GeneralSecurityException where it was encrypted with another key, for another place, or
-   *     has been changed
+   * @throws GeneralSecurityException if the value was encrypted with another key or for another
+   *     storage key, or has been modified
    */
   byte[] decrypt(byte[] encrypted, byte[] place) throws GeneralSecurityException;
 
-  /** Whether a value would now be encrypted with the same key. */
+  /** Returns whether the value was encrypted with the key that would be used now. */
   default boolean isCurrent(byte[] encrypted) {
     return true;
   }

@@ -1,6 +1,7 @@
 /**
- * Encryption at rest: values are encrypted before the store sees them. An {@link
- * kontiki.orchestrator.apiserver.encryption.EncryptionSettings} says which and how; the {@link
- * kontiki.orchestrator.apiserver.encryption.EncryptedStorage} stands before the store.
+ * Encryption at rest. {@link kontiki.orchestrator.apiserver.encryption.EncryptionSettings} defines
+ * which values are encrypted and how, and {@link
+ * kontiki.orchestrator.apiserver.encryption.EncryptedStorage} encrypts them before they reach the
+ * datastore.
  */
 package kontiki.orchestrator.apiserver.encryption;

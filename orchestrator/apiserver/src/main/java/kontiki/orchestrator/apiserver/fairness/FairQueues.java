@@ -6,32 +6,35 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who waits at one priority level, and whose turn it is. Each flow may use a few of the queues (its
- * hand), dealt by its hash: a flood fills its own hand, and another flow most likely has a queue
- * that the flood does not reach. Among the queues the turn is that of the one which has had the
- * least service, in seats times time.
+ * Fair queuing for one priority level. Shuffle sharding deals each flow a few queues (its hand)
+ * based on its hash, so a flood fills only its own hand and another flow most likely has an
+ * unaffected queue. The next request comes from the queue that has received the least service,
+ * measured in seats times time.
  *
- * <p>Pure: time arrives as an argument. Not thread-safe.
+ * <p>Pure: the time is passed as an argument. Not thread-safe.
  *
- * @param <T> what the caller hangs on a ticket
+ * @param <T> the caller's attachment to a ticket
  */
 final class FairQueues<T> {
-  /** What a request is taken to need until it has ended, as in the field. */
+  /** The assumed duration of a request until it finishes, as in Kubernetes. */
   static final long GUESSED_NANOS = 3_000_000;
 
   private final Shape shape;
   private final List<Queue<T>> queues;
   private int waiting;
 
-  /** The least service that any request had had when it was begun: newcomers start from here. */
+  /**
+   * The highest service that a queue had when it was dispatched from. Newly active queues start
+   * here.
+   */
   private long floor;
 
   /**
-   * How a level queues.
+   * The queuing configuration of a priority level.
    *
-   * @param count of queues
-   * @param handSize in how many of them one flow may wait
-   * @param lengthMax requests that wait in one queue
+   * @param count the number of queues
+   * @param handSize the number of queues that one flow may use
+   * @param lengthMax the maximum number of requests in one queue
    */
   record Shape(int count, int handSize, int lengthMax) {
     Shape {
@@ -49,7 +52,7 @@ final class FairQueues<T> {
     long service;
   }
 
-  /** A place in a queue, and then the right to what was waited for. */
+  /** A queued request, which holds its seats once dispatched. */
   static final class Ticket<T> {
     final int seats;
     final T waiter;
@@ -68,16 +71,16 @@ final class FairQueues<T> {
     this.queues = Stream.generate(() -> new Queue<T>()).limit(shape.count()).toList();
   }
 
-  /** How many requests wait. */
+  /** Returns the number of queued requests. */
   int waiting() {
     return waiting;
   }
 
   /**
-   * Takes a request in.
+   * Enqueues a request.
    *
-   * @param flow a hash of all 64 bits of whose request it is
-   * @return null where the flow's queues are full
+   * @param flow a 64-bit hash of the request's flow
+   * @return null if the flow's queues are full
    */
   @Nullable Ticket<T> arrive(long flow, int seats, T waiter) {
     Queue<T> queue = shortest(flow);
@@ -85,7 +88,7 @@ final class FairQueues<T> {
       return null;
     }
     if (queue.tickets.isEmpty()) {
-      // Service that was not asked for is not saved up.
+      // An idle queue does not accumulate credit.
       queue.service = Math.max(queue.service, floor);
     }
     Ticket<T> ticket = new Ticket<>(seats, waiter, queue);
@@ -95,7 +98,7 @@ final class FairQueues<T> {
     return ticket;
   }
 
-  /** Of the flow's hand, the queue with the least before the newcomer. */
+  /** Returns the queue in the flow's hand with the fewest seats waiting or in use. */
   private Queue<T> shortest(long flow) {
     int[] hand = hand(flow);
     Queue<T> best = queues.get(hand[0]);
@@ -108,7 +111,7 @@ final class FairQueues<T> {
     return best;
   }
 
-  /** Different queues, each hand as likely as any other. */
+  /** Deals distinct queue indexes. Every hand is equally likely. */
   int[] hand(long flow) {
     int[] hand = new int[shape.handSize()];
     long left = flow;
@@ -116,7 +119,7 @@ final class FairQueues<T> {
       int others = shape.count() - dealt;
       int card = (int) Long.remainderUnsigned(left, others);
       left = Long.divideUnsigned(left, others);
-      // The cards before it are sorted: step over each that is not greater.
+      // The cards dealt so far are sorted; skip each one that is not greater.
       int at = 0;
       while (at < dealt && hand[at] <= card) {
         card++;
@@ -129,10 +132,10 @@ final class FairQueues<T> {
   }
 
   /**
-   * The request whose turn it is, if there is room for it; it begins now. One that needs more seats
-   * than there are begins alone.
+   * Dispatches and returns the next request, or null if there is none or it does not fit. A request
+   * that needs more seats than the limit runs alone.
    *
-   * @param inUse seats that are taken
+   * @param inUse the number of occupied seats
    */
   @Nullable Ticket<T> poll(int inUse, int limit, long now) {
     Queue<T> next = null;
@@ -158,7 +161,7 @@ final class FairQueues<T> {
     return inUse + seats <= limit || inUse == 0;
   }
 
-  /** A request that was begun has ended: its flow is charged with what it took in truth. */
+  /** Finishes a dispatched request and charges its queue for the actual duration. */
   void finish(Ticket<T> ticket, long now) {
     Queue<T> queue = ticket.queue;
     queue.seatsInUse -= ticket.seats;
@@ -166,9 +169,9 @@ final class FairQueues<T> {
   }
 
   /**
-   * A request waits no longer.
+   * Removes a request from its queue.
    *
-   * @return false where its turn came before
+   * @return false if it has already been dispatched
    */
   boolean leave(Ticket<T> ticket) {
     if (!ticket.queue.tickets.remove(ticket)) {

@@ -13,28 +13,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The flow schemas and priority levels as they are at one time. Immutable; the lines, demands and
- * counters in it live on in the next configuration as long as their objects do.
+ * A snapshot of the flow schemas and priority levels. Immutable; its limiters, demands and counters
+ * carry over to the next snapshot for as long as their objects exist.
  *
- * @param lanes in the order in which they are tried; the last one takes what is left
+ * @param lanes in matching order; the last one catches all remaining requests
  */
 record FlowConfiguration(List<Lane> lanes, List<Level> levels) {
   private static final Logger LOG = LoggerFactory.getLogger(FlowConfiguration.class);
 
   static final FlowConfiguration NONE = new FlowConfiguration(List.of(), List.of());
 
-  /** A priority level at work. */
+  /** The runtime state of a priority level. */
   record Level(LevelSettings settings, Bounds bounds, PriorityLevel line, SeatDemand demand) {}
 
-  /** A flow schema and where it leads. */
+  /** A flow schema and its priority level. */
   record Lane(FlowSchema schema, Level level, FlowCounters counters) {}
 
-  /** The objects of one kind as the store has them, and those that must be there as they must. */
+  /** Returns the stored objects of one kind, plus any missing mandatory ones. */
   static List<JsonObject> complete(List<JsonObject> stored, List<FlowPolicy.Initial> policy) {
     Map<String, JsonObject> all = new HashMap<>();
     stored.forEach(each -> all.put(String.valueOf(each.stringAt("metadata", "name")), each));
     for (FlowPolicy.Initial initial : policy) {
-      // Before the first objects are made the whole policy counts.
+      // Until the first objects are created, the whole bootstrap configuration applies.
       if (initial.required() || stored.isEmpty()) {
         all.putIfAbsent(initial.name(), initial.object().deepCopy());
       }
@@ -42,14 +42,14 @@ record FlowConfiguration(List<Lane> lanes, List<Level> levels) {
     return List.copyOf(all.values());
   }
 
-  /** The next configuration. */
+  /** Builds the next configuration from the given objects. */
   FlowConfiguration next(int seats, List<JsonObject> schemas, List<JsonObject> priorityLevels) {
     List<LevelSettings> settings = new ArrayList<>();
     for (JsonObject each : priorityLevels) {
       try {
         settings.add(LevelSettings.of(each));
       } catch (IllegalArgumentException | ArithmeticException e) {
-        LOG.warn("priority level left out object={} cause={}", each, e.getMessage());
+        LOG.warn("ignoring invalid priority level object={} cause={}", each, e.getMessage());
       }
     }
     settings.sort(Comparator.comparing(LevelSettings::name));
@@ -75,7 +75,10 @@ record FlowConfiguration(List<Lane> lanes, List<Level> levels) {
     return new FlowConfiguration(List.copyOf(nextLanes), List.copyOf(nextLevels));
   }
 
-  /** A level that queues in another way than before starts anew beside what the old one ends. */
+  /**
+   * Reuses a level's state unless its queuing has changed. In that case a new limiter starts while
+   * the old one drains.
+   */
   private Level level(LevelSettings settings, Bounds bounds) {
     Level old = null;
     for (Level each : levels) {

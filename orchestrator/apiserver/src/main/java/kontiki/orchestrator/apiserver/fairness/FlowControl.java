@@ -19,24 +19,24 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
- * Bounds how many requests are worked on at once, and lets those wait that find no seat, so that a
- * flood of one user or of one kind never starves the others: API Priority and Fairness, after the
- * FlowSchema and PriorityLevelConfiguration objects in the cluster.
+ * API Priority and Fairness. Limits the number of concurrent requests and queues the rest,
+ * according to the cluster's FlowSchema and PriorityLevelConfiguration objects, so that a flood
+ * from one user or of one kind never starves the others.
  *
- * <p>Thread-safe. A request that need not wait costs the search for its schema and a few atomic
- * steps.
+ * <p>Thread-safe. A request that does not have to wait costs one schema lookup and a few atomic
+ * operations.
  */
 public final class FlowControl {
-  /** How long a request waits for its turn at most, as in the field. */
+  /** The maximum time a request waits in a queue, as in Kubernetes. */
   static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /** How often the demand is looked at. */
+  /** The interval between seat demand samples. */
   static final long SAMPLE_MILLIS = 200;
 
-  /** After so many looks the levels lend and borrow anew: every ten seconds. */
+  /** The number of samples between adjustments of lending and borrowing: ten seconds. */
   static final int SAMPLES_PER_PERIOD = 50;
 
-  /** A single request may take so much of a level's own seats. */
+  /** The largest fraction of a level's nominal seats that one request may occupy. */
   private static final double WIDEST = 0.15;
 
   private static final long RETRY_AFTER_SECONDS = 1;
@@ -50,12 +50,12 @@ public final class FlowControl {
   private int samples;
 
   /**
-   * @param changes how many changes the caches had seen
+   * @param changes the number of changes the caches had seen when it was built
    */
   private record Current(long changes, FlowConfiguration configuration) {}
 
   /**
-   * @param seats of all levels together
+   * @param seats the total for all priority levels
    */
   public FlowControl(int seats, WatchCache schemas, WatchCache levels, FlowPolicy policy) {
     this.seats = seats;
@@ -64,7 +64,7 @@ public final class FlowControl {
     this.policy = policy;
   }
 
-  /** Where a request belongs. */
+  /** A request classified by flow schema and priority level. */
   public static final class Flow {
     private final Lane lane;
     private final Attributes request;
@@ -74,7 +74,7 @@ public final class FlowControl {
       this.request = request;
     }
 
-    /** Of the schema's object, empty where there is none in the store. */
+    /** Returns the flow schema's UID, or an empty string if it is not stored. */
     public String schemaUid() {
       return lane.schema().uid();
     }
@@ -84,10 +84,10 @@ public final class FlowControl {
     }
 
     /**
-     * Takes seats, when it is this flow's turn.
+     * Acquires seats, queuing if necessary.
      *
-     * @param work how much the request is; 1 seat for most
-     * @throws StatusException 429 where there is no room, or the turn does not come in time
+     * @param work the estimated work; 1 seat for most requests
+     * @throws StatusException 429 if the request cannot be queued or the wait times out
      */
     public Permit enter(Work work) throws InterruptedException {
       Level level = lane.level();
@@ -119,9 +119,9 @@ public final class FlowControl {
     }
   }
 
-  /** The right to be worked on; closing it gives it back, a second time does nothing. */
+  /** The seats held by a request. Closing releases them and is idempotent. */
   public static final class Permit implements AutoCloseable {
-    /** For those that nobody counts. */
+    /** The permit for requests that flow control does not limit. */
     public static final Permit FREE =
         new Permit(new PriorityLevel(null).claim(0), new FlowCounters(), 0);
 
@@ -131,7 +131,7 @@ public final class FlowControl {
     private boolean closed;
 
     /**
-     * @param lingerNanos how long the seats are still taken when the request has ended
+     * @param lingerNanos how long the seats stay occupied after the request finishes
      */
     private Permit(Claim claim, FlowCounters counters, long lingerNanos) {
       this.claim = claim;
@@ -161,7 +161,7 @@ public final class FlowControl {
   FlowConfiguration configuration() {
     Current now = current;
     long changes = schemas.changes() + levels.changes();
-    // One builds, the others go on with what there is.
+    // One thread rebuilds while the others keep using the previous configuration.
     boolean first = now.configuration().lanes().isEmpty();
     if (now.changes() == changes || (!first && !building.tryLock())) {
       return now.configuration();
@@ -191,7 +191,9 @@ public final class FlowControl {
     return cache.snapshot("").objects().stream().map(CachedObject::tree).toList();
   }
 
-  /** Looks at the demand, and now and then divides the seats anew; for one thread. */
+  /**
+   * Samples the demand and periodically redistributes the seats. Must be called from one thread.
+   */
   void tick() {
     List<Level> all = configuration().levels();
     all.forEach(level -> level.demand().sample(level.line().demand()));
@@ -212,7 +214,7 @@ public final class FlowControl {
     }
   }
 
-  /** All series in Prometheus' text format. */
+  /** Returns the metrics in Prometheus text format. */
   public String metrics() {
     return FlowMetrics.text(configuration());
   }

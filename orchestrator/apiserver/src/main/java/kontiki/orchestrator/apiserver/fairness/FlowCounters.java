@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 import kontiki.orchestrator.apiserver.fairness.PriorityLevel.Outcome;
 
-/** What became of the requests of one flow schema. Thread-safe. */
+/** Request counters for one flow schema. Thread-safe. */
 final class FlowCounters {
   static final double[] WAIT_SECONDS = {0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30};
   private static final double NANOS_PER_SECOND = 1e9;
@@ -14,7 +14,7 @@ final class FlowCounters {
   final LongAdder inQueue = new LongAdder();
   private final LongAdder[] refused = adders(Outcome.values().length);
 
-  /** Of those that waited, and then were worked on: how many waited at most so long. */
+  /** Cumulative histogram of wait times for requests that were queued and then dispatched. */
   private final LongAdder[] waits = adders(WAIT_SECONDS.length);
 
   private final LongAdder waited = new LongAdder();
@@ -44,7 +44,10 @@ final class FlowCounters {
     }
   }
 
-  /** Requests that were begun after at most so long; most do not wait at all. */
+  /**
+   * Returns the number of requests dispatched within a bucket's bound, including those that never
+   * waited.
+   */
   long begunWithin(int bucket) {
     return dispatched.sum() - waited.sum() + waits[bucket].sum();
   }

@@ -6,11 +6,12 @@ import kontiki.orchestrator.apiserver.storage.StorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that divides the seats anew, and has objects maintained. */
+/**
+ * The background thread that redistributes seats and maintains the default flow control objects.
+ */
 public final class FlowLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FlowLoop.class);
 
-  /** How often the objects are looked after. */
   private static final long MAINTAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final FlowControl control;
@@ -18,14 +19,14 @@ public final class FlowLoop implements AutoCloseable {
   private final Thread thread = Thread.ofVirtual().name("flow-control").unstarted(this::run);
 
   /**
-   * @param maintenance keeps objects in the store as they must be
+   * @param maintenance ensures that the default objects exist with the right spec
    */
   public FlowLoop(FlowControl control, Runnable maintenance) {
     this.control = control;
     this.maintenance = maintenance;
   }
 
-  /** Starts; the objects were maintained just now. */
+  /** Starts the thread. The caller has just run the maintenance once. */
   public void start() {
     thread.start();
   }
@@ -50,7 +51,9 @@ public final class FlowLoop implements AutoCloseable {
     try {
       maintenance.run();
     } catch (StorageException | StatusException e) {
-      LOG.warn("objects not maintained, tried again in a minute cause={}", e.getMessage());
+      LOG.warn(
+          "failed to ensure default flow control objects, retrying in a minute cause={}",
+          e.getMessage());
     }
   }
 

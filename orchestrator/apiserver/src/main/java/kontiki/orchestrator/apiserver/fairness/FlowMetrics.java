@@ -5,7 +5,7 @@ import kontiki.orchestrator.apiserver.fairness.FlowConfiguration.Lane;
 import kontiki.orchestrator.apiserver.fairness.FlowConfiguration.Level;
 import kontiki.orchestrator.apiserver.fairness.PriorityLevel.Outcome;
 
-/** Writes what flow control does, in the names that dashboards for Kubernetes know. */
+/** Renders the flow control metrics under the names that Kubernetes uses. */
 final class FlowMetrics {
   private static final String PREFIX = "apiserver_flowcontrol_";
 

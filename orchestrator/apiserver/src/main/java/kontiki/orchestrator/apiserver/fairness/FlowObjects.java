@@ -17,14 +17,14 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the objects of the flow policy in the store: makes those that are missing, and gives those
- * back their spec that must have it or whose annotation asks for it. Says in each flow schema's
- * status whether its priority level exists. Several API servers may do this at once.
+ * Maintains the default flow control objects: creates missing ones, and restores the spec of those
+ * that are mandatory or have the autoupdate annotation. Also reports in each flow schema's status
+ * whether its priority level exists. Safe to run on several API servers at once.
  */
 public final class FlowObjects {
   private static final String GROUP = ".flowcontrol.apiserver.k8s.io";
 
-  /** Of the exempt level people may say how many seats it keeps from the others. */
+  /** Users may change this field of the exempt level, which sets how many seats it reserves. */
   private static final String PEOPLES_OWN = "exempt";
 
   private final ResourceRegistry registry;
@@ -76,7 +76,7 @@ public final class FlowObjects {
     try {
       registry.writer().create(call, object);
     } catch (StatusException e) {
-      // Another API server was faster.
+      // A conflict means that another API server created it first.
       if (e.code() != 409) {
         throw e;
       }

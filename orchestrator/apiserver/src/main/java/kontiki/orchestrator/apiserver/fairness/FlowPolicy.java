@@ -13,23 +13,25 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * The priority levels and flow schemas that exist from the start, read from {@code flow-policy.txt}
- * beside this class. Immutable.
+ * The default priority levels and flow schemas, read from the {@code flow-policy.txt} resource.
+ * Immutable.
  *
- * @param levels in the order of the file
- * @param schemas in the order of the file
+ * @param levels in file order
+ * @param schemas in file order
  */
 public record FlowPolicy(List<Initial> levels, List<Initial> schemas) {
-  /** With the value true the object follows this policy when a new version changes it. */
+  /**
+   * An object with this annotation set to true is updated when a new release changes the defaults.
+   */
   public static final String AUTOUPDATE = "apf.kubernetes.io/autoupdate-spec";
 
   private static final String VERSION = "flowcontrol.apiserver.k8s.io/v1";
 
   /**
-   * One object.
+   * A default object.
    *
-   * @param required whether its spec is always this
-   * @param object belongs to the policy: take a copy to change it
+   * @param required whether it is mandatory, so that its spec is always restored
+   * @param object shared; copy it before modifying it
    */
   public record Initial(boolean required, JsonObject object) {
     public String name() {

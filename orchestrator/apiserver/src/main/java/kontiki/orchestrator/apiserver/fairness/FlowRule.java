@@ -7,14 +7,15 @@ import kontiki.orchestrator.apiserver.authorization.Attributes;
 import kontiki.orchestrator.apiserver.authorization.Rule;
 
 /**
- * Whose requests for what belong to a flow schema: {@code flowcontrol/v1 PolicyRulesWithSubjects}.
+ * A {@code flowcontrol/v1 PolicyRulesWithSubjects}: the subjects and requests that a flow schema
+ * matches.
  */
 record FlowRule(List<Subject> subjects, List<Target> targets, List<Rule> paths) {
   private static final String ALL = "*";
 
   /**
    * @param kind User, Group or ServiceAccount
-   * @param namespace of a service account
+   * @param namespace used only for a service account
    */
   private record Subject(String kind, String namespace, String name) {
     static Subject of(JsonObject subject) {
@@ -42,7 +43,7 @@ record FlowRule(List<Subject> subjects, List<Target> targets, List<Rule> paths) 
   }
 
   /**
-   * @param clusterWide whether requests without a namespace are meant too
+   * @param clusterWide whether requests without a namespace also match
    */
   private record Target(Rule rule, List<String> namespaces, boolean clusterWide) {
     static Target of(JsonObject rule) {

@@ -5,11 +5,11 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authorization.Attributes;
 
 /**
- * Which requests go to which priority level, and what tells their flows apart.
+ * A parsed FlowSchema: assigns requests to a priority level and divides them into flows.
  *
- * @param uid empty for one that is not in the store
- * @param precedence the schema with the least number that matches counts
- * @param distinguisher ByUser, ByNamespace, or empty where all are one flow
+ * @param uid empty if the schema is not stored
+ * @param precedence the matching schema with the lowest value wins
+ * @param distinguisher ByUser, ByNamespace, or empty for a single flow
  */
 record FlowSchema(
     String name,
@@ -43,7 +43,7 @@ record FlowSchema(
     return false;
   }
 
-  /** Whose request it is, as a number of which all 64 bits count. */
+  /** Returns a well-mixed 64-bit hash of the request's flow. */
   long flow(Attributes request) {
     long hash = mix(mix(FNV_OFFSET, name), "/");
     hash =

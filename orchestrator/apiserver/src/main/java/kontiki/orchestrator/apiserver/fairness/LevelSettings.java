@@ -5,12 +5,13 @@ import kontiki.orchestrator.apiserver.fairness.FairQueues.Shape;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a PriorityLevelConfiguration says.
+ * A parsed PriorityLevelConfiguration.
  *
- * @param uid empty for one that is not in the store
+ * @param uid empty if the level is not stored
  * @param exempt whether its requests never wait
- * @param borrowingPercent of its own seats; null where it may borrow whatever there is
- * @param shape how requests wait; null where those that find no seat are refused
+ * @param borrowingPercent the borrowing limit as a percentage of its nominal seats; null for no
+ *     limit
+ * @param shape how requests are queued; null if requests that get no seat are rejected
  */
 record LevelSettings(
     String name,
@@ -25,10 +26,10 @@ record LevelSettings(
   private static final int HAND_SIZE = 8;
   private static final int QUEUE_LENGTH = 50;
 
-  /** More would cost room, and keep flows no better apart. */
+  /** More queues would use memory without isolating flows any better. */
   private static final int QUEUES_MAX = 1_024;
 
-  /** Reads one that was validated; what it leaves out has the defaults of the API. */
+  /** Parses a validated object, applying the API defaults to omitted fields. */
   static LevelSettings of(JsonObject level) {
     JsonObject spec = level.ensureObject("spec");
     boolean exempt = spec.string("type", "").equals("Exempt");

@@ -9,10 +9,10 @@ import kontiki.orchestrator.apiserver.fairness.FairQueues.Ticket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The seats of one priority level, and those who wait for them. While nobody waits, taking and
- * giving back a seat is one atomic step each; the lock is for when somebody does.
+ * The seats of one priority level and the requests waiting for them. When nothing is queued,
+ * acquiring or releasing a seat is a single atomic operation; the lock is used only for queuing.
  *
- * <p>Thread-safe; under the lock there is neither I/O nor a callback.
+ * <p>Thread-safe. No I/O or callback runs under the lock.
  */
 final class PriorityLevel {
   private static final int WAITING = Integer.SIZE;
@@ -20,7 +20,7 @@ final class PriorityLevel {
   private final @Nullable FairQueues<CountDownLatch> queues;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Seats that are waited for in the upper half, seats that are taken in the lower. */
+  /** Waiting seats in the upper 32 bits, occupied seats in the lower 32 bits. */
   private final AtomicLong seats = new AtomicLong();
 
   private volatile int limit = 1;
@@ -29,14 +29,14 @@ final class PriorityLevel {
     this.queues = shape == null ? null : new FairQueues<>(shape);
   }
 
-  /** How asking for seats ended. */
+  /** The result of a request for seats. */
   enum Outcome {
     STARTED(""),
     NO_SEAT("concurrency-limit"),
     QUEUE_FULL("queue-full"),
     TIME_OUT("time-out");
 
-    /** As the field's metrics name it. */
+    /** The reason label in the Kubernetes metrics. */
     final String reason;
 
     Outcome(String reason) {
@@ -44,7 +44,7 @@ final class PriorityLevel {
     }
   }
 
-  /** Seats that were asked for; used by the request's thread. */
+  /** A request for seats. Confined to the request's thread. */
   final class Claim {
     private final int wanted;
     private @Nullable Ticket<CountDownLatch> ticket;
@@ -53,7 +53,7 @@ final class PriorityLevel {
       this.wanted = wanted;
     }
 
-    /** Gives the seats back; only after {@link Outcome#STARTED}, and once. */
+    /** Releases the seats. Call once, and only after {@link Outcome#STARTED}. */
     void close() {
       boolean waitedFor = waiting(seats.addAndGet(-wanted)) > 0;
       if (waitedFor || ticket != null) {
@@ -61,7 +61,7 @@ final class PriorityLevel {
       }
     }
 
-    /** Takes seats at once, or none. */
+    /** Acquires the seats if that is possible without waiting. */
     boolean tryStart() {
       long now = seats.get();
       while (waiting(now) == 0 && FairQueues.fits(wanted, inUse(now), limit)) {
@@ -73,7 +73,7 @@ final class PriorityLevel {
       return false;
     }
 
-    /** Waits until it is this flow's turn. */
+    /** Queues the request and waits until it is dispatched or times out. */
     Outcome await(long flow, long timeoutNanos) throws InterruptedException {
       FairQueues<CountDownLatch> line = queues;
       if (line == null) {
@@ -110,7 +110,7 @@ final class PriorityLevel {
     return (int) (seats >>> WAITING);
   }
 
-  /** Seats in use and asked for, now. */
+  /** Returns the number of seats currently occupied or waited for. */
   int demand() {
     long now = seats.get();
     return inUse(now) + waiting(now);
@@ -131,14 +131,14 @@ final class PriorityLevel {
     }
   }
 
-  /** Gets in line; null where there is no room. */
+  /** Enqueues a request. Returns null if the queue is full. */
   private @Nullable Ticket<CountDownLatch> line(
       FairQueues<CountDownLatch> line, long flow, int wanted) {
     lock.lock();
     try {
       Ticket<CountDownLatch> ticket = line.arrive(flow, wanted, new CountDownLatch(1));
       if (ticket != null) {
-        // From here on nobody passes by the queues.
+        // From now on no request can bypass the queues.
         seats.addAndGet((long) wanted << WAITING);
         startNext(line);
       }
@@ -148,7 +148,7 @@ final class PriorityLevel {
     }
   }
 
-  /** Waits no longer; false where it was its turn before. */
+  /** Removes a request from its queue. Returns false if it has already been dispatched. */
   private boolean leave(FairQueues<CountDownLatch> line, Ticket<CountDownLatch> ticket) {
     lock.lock();
     try {
@@ -163,7 +163,7 @@ final class PriorityLevel {
     }
   }
 
-  /** Seats have come free. */
+  /** Dispatches queued requests after seats have become free. */
   private void settle(@Nullable Ticket<CountDownLatch> ended) {
     FairQueues<CountDownLatch> line = queues;
     if (line == null) {

@@ -4,11 +4,14 @@ import kontiki.orchestrator.apiserver.fairness.SeatShares.Bounds;
 import kontiki.orchestrator.apiserver.fairness.SeatShares.Demand;
 
 /**
- * What a level asked for lately: it grows at once, and falls slowly, so that seats are not lent to
- * and fro. For one thread.
+ * The smoothed seat demand of a priority level. It rises immediately and decays slowly, so that
+ * lending does not oscillate. For use by one thread.
  */
 final class SeatDemand {
-  /** What is left of an old demand after a period; a half after five minutes, as in the field. */
+  /**
+   * The weight of the previous demand in each period: a half-life of five minutes, as in
+   * Kubernetes.
+   */
   private static final double MEMORY = 0.977;
 
   private int samples;
@@ -24,7 +27,7 @@ final class SeatDemand {
     highest = Math.max(highest, seats);
   }
 
-  /** The demand of the period that ends now. */
+  /** Returns the demand of the current period and starts a new one. */
   Demand next(Bounds bounds) {
     double average = samples == 0 ? 0 : sum / samples;
     double variance = samples == 0 ? 0 : Math.max(0, squares / samples - average * average);

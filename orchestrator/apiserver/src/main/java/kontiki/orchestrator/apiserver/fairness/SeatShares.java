@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Divides the server's seats among priority levels, and lets busy levels borrow what idle ones can
- * lend, by the rules of KEP 1040. Pure.
+ * Divides the server's seats among priority levels, letting busy levels borrow from idle ones as
+ * specified in KEP-1040. Pure.
  */
 final class SeatShares {
   private static final int STEPS = 60;
@@ -13,22 +13,22 @@ final class SeatShares {
   private SeatShares() {}
 
   /**
-   * What a level may have.
+   * The seat limits of a level.
    *
    * @param nominal its own seats
-   * @param lower those of them that it does not lend
-   * @param upper its own and all that it may borrow
+   * @param lower the nominal seats that it does not lend
+   * @param upper the nominal seats plus those it may borrow
    */
   record Bounds(int nominal, int lower, int upper) {}
 
   /**
-   * What a level wants.
+   * The seat demand of a level.
    *
-   * @param highest seats asked for at one time
-   * @param usual what it asked for lately
+   * @param highest the peak demand in the period
+   * @param usual the smoothed demand
    */
   record Demand(Bounds bounds, double highest, double usual) {
-    /** A level gets back what it lent as soon as it needs it. */
+    /** A level reclaims the seats it lent as soon as it needs them. */
     double atLeast() {
       return Math.max(bounds.lower(), Math.min(bounds.nominal(), highest));
     }
@@ -42,7 +42,7 @@ final class SeatShares {
     }
   }
 
-  /** The bounds of each level, in the order of their settings. */
+  /** Returns the bounds of each level, in the order of {@code levels}. */
   static List<Bounds> bounds(int total, List<LevelSettings> levels) {
     long shares = Math.max(1, levels.stream().mapToLong(LevelSettings::shares).sum());
     List<Bounds> all = new ArrayList<>();
@@ -55,15 +55,15 @@ final class SeatShares {
               ? Math.max(total, nominal)
               : nominal + (int) Math.round(nominal * borrowing / 100.0);
       int lower = nominal - lendable;
-      // Nobody counts the seats of an exempt level: it only keeps its own from the others.
+      // An exempt level is not limited; its seats only reduce what the others get.
       all.add(new Bounds(nominal, lower, level.exempt() ? lower : upper));
     }
     return all;
   }
 
   /**
-   * The seats of each level for the next while: the same fraction of what each wants, within its
-   * bounds, so that together they are the server's.
+   * Returns each level's limit for the next period: the same fraction of every level's target,
+   * clamped to its bounds, such that the limits add up to the total.
    */
   static List<Integer> divide(int total, List<Demand> demands) {
     double low = 0;

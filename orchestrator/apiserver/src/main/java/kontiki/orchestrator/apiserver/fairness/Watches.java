@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Who watches what, and so how much work a write is when it is answered: everybody who is concerned
- * is told (apiserver, pkg/util/flowcontrol/request/mutating_work_estimator.go). Thread-safe.
+ * Tracks open watches in order to estimate the cost of a write, which includes notifying every
+ * interested watcher (see apiserver, pkg/util/flowcontrol/request/mutating_work_estimator.go).
+ * Thread-safe.
  */
 public final class Watches {
   private static final int WATCHES_PER_SEAT = 10;
@@ -17,14 +18,14 @@ public final class Watches {
   private final ConcurrentMap<Place, Integer> counts = new ConcurrentHashMap<>();
 
   /**
-   * What is watched or written.
+   * The scope of a watch or a write.
    *
-   * @param namespace empty for all, or for none
-   * @param name empty for all, or where it is not known yet
+   * @param namespace empty for all namespaces or a cluster-scoped resource
+   * @param name empty for all objects, or if the name is not known yet
    */
   public record Place(String group, String resource, String namespace, String name) {}
 
-  /** How much a write holds of its level: so many seats, and so long after the answer. */
+  /** The seats that a request occupies, and how long it keeps them after the response. */
   public record Work(int seats, long lingerNanos) {
     static final Work PLAIN = new Work(1, 0);
   }
@@ -37,7 +38,7 @@ public final class Watches {
     counts.computeIfPresent(place, (key, count) -> count == 1 ? null : count - 1);
   }
 
-  /** What a write there comes to. */
+  /** Estimates the work of a write to the given scope. */
   public Work workOf(Place write) {
     int watching = 0;
     List<String> namespaces =

@@ -7,8 +7,8 @@ import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.pki.ca.CertificateEnds;
 
 /**
- * When the certificates of all machines end, as each says by an annotation of its Node. So a
- * machine that is away is still warned of. Stateless but for the cache of nodes.
+ * Exports the certificate expiry times that each node reports in an annotation on its Node, so that
+ * alerts also cover unreachable nodes. Has no state other than the node cache.
  */
 public final class CertificateMetrics {
   private static final String NAME = "kontiki_certificate_end_timestamp_seconds";
@@ -20,8 +20,8 @@ public final class CertificateMetrics {
   }
 
   /**
-   * In Prometheus' text format; empty where no machine says anything. While an authority is
-   * replaced there are two of one name: the end of the first one counts.
+   * Returns the metrics in Prometheus text format, or an empty string if no node reports any.
+   * During CA rotation two certificates share a name; the earlier expiry is used.
    */
   public String text() {
     Map<String, Long> ends = new LinkedHashMap<>();

@@ -8,32 +8,33 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the API server is alive and ready, check by check. Thread-safe once filled. */
+/** The API server's liveness and readiness checks. Thread-safe once all checks have been added. */
 public final class Health {
-  /** One check; a problem is a reason in one line, no problem is null. */
+  /** A check, which supplies a one-line reason if it fails and null if it passes. */
   private record Check(boolean ofLife, Supplier<@Nullable String> problem) {}
 
   private final Map<String, Check> checks = new LinkedHashMap<>();
 
-  /** Adds a check of readiness. */
   public Health ready(String name, Supplier<@Nullable String> problem) {
     checks.put(name, new Check(false, problem));
     return this;
   }
 
-  /** Adds a check of life, which is one of readiness too. */
+  /** Adds a liveness check, which also counts toward readiness. */
   public Health live(String name, Supplier<@Nullable String> problem) {
     checks.put(name, new Check(true, problem));
     return this;
   }
 
-  /** What checks came to. */
+  /** The result of running checks. */
   public record Report(boolean ok, String text) {}
 
   /**
-   * @param readiness all checks, else those of life
-   * @param only one check by name, empty for all
-   * @return null where there is no such check
+   * Runs the checks.
+   *
+   * @param readiness true for all checks, false for liveness checks only
+   * @param only the name of a single check, or empty for all
+   * @return null if there is no such check
    */
   public @Nullable Report report(
       String endpoint, boolean readiness, String only, Set<String> excluded, boolean verbose) {

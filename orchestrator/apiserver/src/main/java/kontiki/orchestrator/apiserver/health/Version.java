@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.health;
 
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** What {@code /version} says: the Kubernetes API that is spoken, and by whom. */
+/** The {@code /version} response: the Kubernetes API version and the build information. */
 public final class Version {
   public static final String MAJOR = "1";
   public static final String MINOR = "33";

@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One line a request, with its id: writes, refusals and connections into the cluster at level info,
- * reads at debug. Also feeds the request metrics. Thread-safe.
+ * Logs one line per request, with its ID: writes, errors and upgraded connections at info level,
+ * reads at debug level. Also updates the request metrics. Thread-safe.
  */
 public final class AccessLog {
   private static final Logger LOG = LoggerFactory.getLogger("kontiki.access");
@@ -26,7 +26,7 @@ public final class AccessLog {
     }
   }
 
-  /** It is the request's turn, and it is allowed; until that is closed. */
+  /** Counts a dispatched and authorized request as in flight until the result is closed. */
   RequestMetrics.Work begin(ApiRequest request) {
     return metrics.begin(request);
   }
@@ -59,7 +59,7 @@ public final class AccessLog {
     }
   }
 
-  /** A client's text as one value: quoted where it could be read as more fields or lines. */
+  /** Quotes client-supplied text that could otherwise be read as extra fields or lines. */
   static String value(String text) {
     return text.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '"' && c != '[')
         ? text

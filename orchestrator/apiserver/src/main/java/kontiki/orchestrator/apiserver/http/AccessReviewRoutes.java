@@ -19,7 +19,7 @@ import kontiki.orchestrator.apiserver.registry.Gate;
 import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the questions who may do what: the access reviews of authorization.k8s.io/v1. */
+/** Serves the access reviews of authorization.k8s.io/v1. */
 final class AccessReviewRoutes {
   private final Gate gate;
   private final Answers answers;
@@ -121,7 +121,7 @@ final class AccessReviewRoutes {
         fields(resource.object("fieldSelector")));
   }
 
-  /** Only what a field must equal can widen somebody's rights. */
+  /** Returns the selector's terms. Only equality requirements can widen a user's permissions. */
   private static List<FieldSelector.Term> fields(@Nullable JsonObject selector) {
     if (selector == null) {
       return List.of();

@@ -9,13 +9,15 @@ import kontiki.pki.transport.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of an answer whose size nobody knows yet. Up to {@link #GZIP_FROM_BYTES} it is kept and
- * sent at once; from there on it goes out as it is written, compressed for clients that accept
- * that. An answer that fails before is not begun, so that the client can be told. Belongs to the
- * request's thread.
+ * A response body of unknown size. Up to {@link #GZIP_FROM_BYTES} it is buffered and sent in one
+ * piece; beyond that it is streamed, compressed if the client accepts gzip. A failure below the
+ * threshold leaves the response unstarted, so an error can still be sent. Confined to the request's
+ * thread.
  */
 final class AnswerBody extends OutputStream {
-  /** Answers from this size on are compressed for clients that accept it, as in the field. */
+  /**
+   * Responses of at least this size are compressed if the client accepts gzip, as in Kubernetes.
+   */
   static final int GZIP_FROM_BYTES = 128 * 1024;
 
   private static final int GZIP_BUFFER_BYTES = 64 * 1024;
@@ -68,7 +70,7 @@ final class AnswerBody extends OutputStream {
     return out;
   }
 
-  /** Sends what is left: the body is complete. */
+  /** Completes the body and sends any remaining bytes. */
   void end() throws IOException {
     OutputStream out = sending;
     if (out == null) {

@@ -16,8 +16,8 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.pki.transport.Headers;
 
 /**
- * Writes answers in the form that the client accepts. Objects from the cache are sent as the bytes
- * that are there where the form allows it. Thread-safe.
+ * Writes responses in the format that the client accepts. Cached objects are sent without
+ * re-encoding when the format allows it. Thread-safe.
  */
 public final class Answers {
   private final Tables tables;
@@ -26,7 +26,6 @@ public final class Answers {
     this.tables = tables;
   }
 
-  /** Whether objects of a type can be sent in protobuf. */
   private static boolean protobufPossible(ResourceType type) {
     return type.builtin() && KubernetesProtobuf.supports(type.apiVersion(), type.kind());
   }
@@ -35,7 +34,7 @@ public final class Answers {
     return Format.negotiate(request, protobufPossible(type));
   }
 
-  /** Sends an error, unless an answer was begun already. */
+  /** Sends an error, unless the response has already started. */
   public void error(ApiRequest request, StatusException failure) {
     if (request.exchange().responseBegun()) {
       return;
@@ -54,7 +53,7 @@ public final class Answers {
     request.respond(failure.code(), headers, whole(format, failure.toStatus()));
   }
 
-  /** Sends one object that was just made or read. */
+  /** Sends a single decoded object. */
   public void object(ApiRequest request, int code, ResourceType type, JsonObject object) {
     Format format = format(request, type);
     JsonObject shown =
@@ -66,13 +65,13 @@ public final class Answers {
     request.respond(code, format.contentType(), whole(format, shown));
   }
 
-  /** Sends an object of a kind that is not the resource's own, as Scale or Status. */
+  /** Sends an object of a different kind than the resource, such as Scale or Status. */
   public void other(ApiRequest request, int code, JsonObject object) {
     Format format = Format.negotiate(request, true);
     request.respond(code, format.contentType(), whole(format, object));
   }
 
-  /** Sends an object as it is in the cache. */
+  /** Sends an object from the cache. */
   public void cached(ApiRequest request, ResourceType type, CachedObject object) {
     Format format = format(request, type);
     if (format.equals(Format.PLAIN) && isStoredVersion(object, type)) {
@@ -100,7 +99,7 @@ public final class Answers {
     body.end();
   }
 
-  /** Sends a list of objects that were just made, without kind and version of their own. */
+  /** Sends a list of generated objects that have no kind or apiVersion of their own. */
   public void made(ApiRequest request, ResourceType type, JsonArray objects) throws IOException {
     Format format = format(request, type);
     JsonObject metadata = new JsonObject();
@@ -132,7 +131,7 @@ public final class Answers {
     send(request, format.contentType(), whole(format, list));
   }
 
-  /** Sends a whole body, compressed where it is large and the client accepts that. */
+  /** Sends a complete body, compressed if it is large and the client accepts gzip. */
   static void send(ApiRequest request, String contentType, byte[] content) throws IOException {
     AnswerBody body = new AnswerBody(request, contentType);
     body.write(content);
@@ -143,7 +142,7 @@ public final class Answers {
     return request.header("accept-encoding").contains("gzip");
   }
 
-  /** The metadata of an object, and nothing else of it. */
+  /** Returns the object as PartialObjectMetadata. */
   static JsonObject partial(JsonObject object, Format format) {
     return JsonObject.of(
         "kind",
@@ -159,7 +158,7 @@ public final class Answers {
     return format.media() == Format.Media.JSON && !format.pretty() ? line(encoded) : encoded;
   }
 
-  /** Ends with a line break, as others know it from the servers of the field. */
+  /** Appends a newline, as kube-apiserver does. */
   private static byte[] line(byte[] json) {
     byte[] line = Arrays.copyOf(json, json.length + 1);
     line[json.length] = '\n';

@@ -17,17 +17,20 @@ import kontiki.pki.transport.ResponseBody;
 import kontiki.pki.transport.SlowSenderException;
 
 /**
- * One request on its way through the chain, with what the stages before have found out about it.
- * Belongs to the request's own thread.
+ * A request passing through the handler chain, with the information added by earlier stages.
+ * Confined to the request's thread.
  */
 public final class ApiRequest {
   private static final int MAX_WARNING_CHARACTERS = 4096;
   private static final int TRUNCATED_WARNING_CHARACTERS = 256;
 
-  /** Length of a body, as the API server of the field has it. */
+  /** The maximum request body size, as in kube-apiserver. */
   public static final int BODY_LIMIT_BYTES = 3 << 20;
 
-  /** At most 99,999 bytes: who only says that a body is long gets no memory for it. */
+  /**
+   * Matches up to 99,999 bytes, so that a client cannot force a large allocation just by declaring
+   * a length.
+   */
   private static final Pattern SMALL = Pattern.compile("\\d{1,5}");
 
   private final HttpExchange exchange;
@@ -54,7 +57,7 @@ public final class ApiRequest {
     return exchange;
   }
 
-  /** The id under which the request can be followed through the house. */
+  /** Returns the ID that identifies the request across components. */
   public String id() {
     return id;
   }
@@ -67,7 +70,7 @@ public final class ApiRequest {
     return query;
   }
 
-  /** What is written down of the request. */
+  /** Returns the request's audit record. */
   AuditTrail trail() {
     return trail;
   }
@@ -84,7 +87,7 @@ public final class ApiRequest {
     user = found;
   }
 
-  /** Which flow schema and priority level the request falls under, by their uids. */
+  /** Sets the UIDs of the request's flow schema and priority level. */
   void belongsTo(String flowSchema, String priorityLevel) {
     flowSchemaUid = flowSchema;
     priorityLevelUid = priorityLevel;
@@ -94,27 +97,29 @@ public final class ApiRequest {
     settled = action;
   }
 
-  /** Says that only waiting for news is left of a request that goes on. */
+  /**
+   * Signals that a long-running request has sent its initial data and now only waits for events.
+   */
   void settled() {
     settled.run();
   }
 
-  /** What the client is told beside the answer, in Warning headers. */
+  /** Returns the warnings to send in Warning headers. */
   public List<String> warnings() {
     return warnings;
   }
 
-  /** The status that was sent, 0 as long as none was. */
+  /** Returns the response status, or 0 if none has been sent yet. */
   public int status() {
     return status;
   }
 
-  /** The header's first value, empty where there is none. */
+  /** Returns the header's first value, or an empty string if it is absent. */
   public String header(String name) {
     return exchange.header(name).orElse("");
   }
 
-  /** The whole body. */
+  /** Reads the whole request body. */
   public byte[] body() {
     try (InputStream in = exchange.wholeBody()) {
       byte[] body = readAll(in);
@@ -130,7 +135,7 @@ public final class ApiRequest {
     }
   }
 
-  /** A small body, whose length the client has said, is read without buffers that are too large. */
+  /** Reads a small body of declared length into an exactly sized buffer. */
   private byte[] readAll(InputStream in) throws IOException {
     String length = header("content-length");
     if (!SMALL.matcher(length).matches()) {
@@ -138,12 +143,12 @@ public final class ApiRequest {
     }
     byte[] body = new byte[Integer.parseInt(length)];
     if (in.readNBytes(body, 0, body.length) < body.length || in.read() >= 0) {
-      throw Failures.badRequest("the body is not as long as the request says");
+      throw Failures.badRequest("the body length does not match the Content-Length header");
     }
     return body;
   }
 
-  /** Answers at once. */
+  /** Sends a complete response. */
   public void respond(int code, String contentType, byte[] content) {
     respond(code, Headers.of("content-type", contentType), content);
   }
@@ -154,13 +159,13 @@ public final class ApiRequest {
     exchange.respond(code, complete(headers), content);
   }
 
-  /** Begins an answer that is written piece by piece. */
+  /** Starts a streamed response. */
   public ResponseBody stream(int code, Headers headers) {
     started(code);
     return exchange.stream(code, complete(headers));
   }
 
-  /** Answers 101 and turns the connection into a pipe; see {@link HttpExchange#upgrade}. */
+  /** Responds with 101 and upgrades the connection; see {@link HttpExchange#upgrade}. */
   public Duplex upgrade(Headers headers) throws IOException {
     Duplex pipe = exchange.upgrade(headers.with("audit-id", id));
     started(101);
@@ -174,7 +179,7 @@ public final class ApiRequest {
     }
   }
 
-  /** What is sent, for those who write it down; before it is compressed. */
+  /** Records the uncompressed response body for the audit log. */
   void answered(String contentType, byte[] content) {
     if (info.resourceRequest()) {
       trail.responseBody(contentType, content);
@@ -199,7 +204,8 @@ public final class ApiRequest {
   }
 
   /**
-   * As in Kubernetes: clients refuse a response with too many headers, though it was carried out.
+   * Limits warnings as Kubernetes does: clients reject a response with too many headers even though
+   * the request succeeded.
    */
   private static List<String> limited(Collection<String> warnings) {
     boolean fit = warnings.stream().mapToLong(String::length).sum() <= MAX_WARNING_CHARACTERS;

@@ -12,7 +12,7 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code pods/binding}: the scheduler's word on where a pod runs. */
+/** Serves {@code pods/binding}, which the scheduler uses to assign a pod to a node. */
 final class BindingRoute implements Subresources.Handler {
   private final ResourceRegistry registry;
   private final Answers answers;
@@ -63,7 +63,7 @@ final class BindingRoute implements Subresources.Handler {
             "code", 201L));
   }
 
-  /** The same, on the way by the path {@code bindings}. */
+  /** Converts a call to the {@code bindings} resource into a call to {@code pods/binding}. */
   private Call ofPod(Call binding) {
     StoredResource pods = registry.resource("pods");
     return new Call(
@@ -83,7 +83,8 @@ final class BindingRoute implements Subresources.Handler {
     String name = ObjectMeta.name(pod);
     String uid = ObjectMeta.uid(binding);
     if (!uid.isEmpty() && !uid.equals(ObjectMeta.uid(pod))) {
-      throw Failures.conflict("", "pods/binding", name, "the pod's uid is another");
+      throw Failures.conflict(
+          "", "pods/binding", name, "the UID in the binding does not match the pod's UID");
     }
     if (ObjectMeta.isBeingDeleted(pod)) {
       throw Failures.conflict(

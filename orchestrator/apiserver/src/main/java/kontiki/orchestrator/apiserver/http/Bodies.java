@@ -16,14 +16,14 @@ import kontiki.orchestrator.apiserver.registry.WriteOptions;
 import kontiki.orchestrator.apiserver.registry.WriteOptions.FieldValidation;
 import kontiki.orchestrator.apiserver.status.Failures;
 
-/** Reads bodies and options of requests. Stateless. */
+/** Decodes request bodies and options. Stateless. */
 final class Bodies {
   static final String ACCEPTED =
       "application/json, application/yaml, application/vnd.kubernetes.protobuf";
 
   private Bodies() {}
 
-  /** An object, and fields that it had twice. */
+  /** A decoded object and its duplicate fields. */
   record Decoded(JsonObject object, List<String> duplicates) {}
 
   static String mediaType(ApiRequest request) {
@@ -31,7 +31,7 @@ final class Bodies {
     return header.isEmpty() ? "application/json" : MediaRange.parse(header).type();
   }
 
-  /** The object that a request carries. */
+  /** Decodes the object in the request body. */
   static Decoded object(ApiRequest request) {
     byte[] body = request.body();
     List<String> duplicates = new ArrayList<>();
@@ -42,7 +42,7 @@ final class Bodies {
         if (value instanceof JsonObject object) {
           yield new Decoded(object, duplicates);
         }
-        throw Failures.badRequest("the body is not an object but " + Json.kindOf(value));
+        throw Failures.badRequest("the request body must be an object, got " + Json.kindOf(value));
       }
       case "application/yaml" ->
           new Decoded(Yaml.parseObject(body, JsonLimits.REQUEST, duplicates::add), duplicates);
@@ -52,7 +52,9 @@ final class Bodies {
     };
   }
 
-  /** An object that need not be there, as DeleteOptions; empty where it is not. */
+  /**
+   * Decodes an optional body such as DeleteOptions. Returns an empty object if there is no body.
+   */
   static JsonObject optionalObject(ApiRequest request) {
     byte[] body = request.body();
     if (body.length == 0) {
@@ -66,7 +68,7 @@ final class Bodies {
         : Json.parseObject(body);
   }
 
-  /** Refuses an object of another kind or version than the request's path says. */
+  /** Rejects an object whose kind or version does not match the request path. */
   static void checkKind(Call call, String apiVersion, String kind, JsonObject object) {
     String givenVersion = object.string("apiVersion", "");
     String givenKind = object.string("kind", "");
@@ -129,7 +131,9 @@ final class Bodies {
     };
   }
 
-  /** As in the field: the name given, else the first part of the user agent. */
+  /**
+   * Returns the fieldManager parameter or else the first part of the user agent, as in Kubernetes.
+   */
   private static String manager(ApiRequest request) {
     String given = request.query().get("fieldManager");
     if (!given.isEmpty()) {

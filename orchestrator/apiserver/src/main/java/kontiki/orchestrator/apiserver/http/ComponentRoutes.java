@@ -20,9 +20,9 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code componentstatuses}. Scheduler and controllers may run on other machines, so they
- * are judged by their leases; the store, as a whole, by whether this server can follow it.
- * Thread-safe.
+ * Serves {@code componentstatuses}. The scheduler and controller manager may run on other hosts, so
+ * their health is derived from their leases. The datastore as a whole is healthy if this server can
+ * watch it. Thread-safe.
  */
 public final class ComponentRoutes implements Dispatcher.PathRoute {
   private static final String PLURAL = "componentstatuses";
@@ -91,9 +91,9 @@ public final class ComponentRoutes implements Dispatcher.PathRoute {
     JsonObject spec = lease == null ? new JsonObject() : lease.tree().ensureObject("spec");
     Instant renewed = Timestamps.parse(spec.string("renewTime", ""));
     if (renewed == null || spec.string("holderIdentity", "").isEmpty()) {
-      return "nobody holds the lease kube-system/"
+      return "the lease kube-system/"
           + name
-          + ": it does not run, or without --leader-elect";
+          + " has no holder: the component is not running, or runs without --leader-elect";
     }
     return renewed.plusSeconds(spec.integer("leaseDurationSeconds", 0)).isBefore(clock.instant())
         ? "the lease kube-system/" + name + " was last renewed at " + Timestamps.seconds(renewed)

@@ -12,7 +12,9 @@ import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.pki.transport.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** Serves discovery: {@code /api}, {@code /apis} and what is below them. Thread-safe. */
+/**
+ * Serves API discovery: {@code /api}, {@code /apis} and their group and version paths. Thread-safe.
+ */
 public final class DiscoveryRoutes implements Dispatcher.PathRoute {
   private static final String AGGREGATED = "APIGroupDiscoveryList";
   private static final List<String> AGGREGATED_VERSIONS = List.of("v2", "v2beta1");
@@ -21,7 +23,7 @@ public final class DiscoveryRoutes implements Dispatcher.PathRoute {
   private final String serverAddress;
 
   /**
-   * @param serverAddress host and port at which the API server is reached
+   * @param serverAddress the host and port that clients use to reach the API server
    */
   public DiscoveryRoutes(Supplier<ResourceCatalog> served, String serverAddress) {
     this.served = served;

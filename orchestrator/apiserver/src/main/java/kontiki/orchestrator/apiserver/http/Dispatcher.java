@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.util.List;
 import kontiki.orchestrator.apiserver.status.Failures;
 
-/** Sends a request that may be served to what serves it. Thread-safe. */
+/** Routes an authorized request to its handler. Thread-safe. */
 public final class Dispatcher {
-  /** Serves paths that are no resources. */
+  /** A handler for paths that the registry does not serve. */
   @FunctionalInterface
   public interface PathRoute {
     /**
-     * @return whether the path is served here; if so, an answer was sent
+     * @return true if this route serves the path and has sent a response
      */
     boolean serve(ApiRequest request) throws IOException, InterruptedException;
   }
@@ -20,7 +20,7 @@ public final class Dispatcher {
   private final ResourceRoutes resources;
 
   /**
-   * @param others serve groups that are not in the registry; asked first, in their order
+   * @param others routes for groups that are not in the registry; tried first, in order
    */
   public Dispatcher(List<PathRoute> others, PathRoute paths, ResourceRoutes resources) {
     this.others = List.copyOf(others);

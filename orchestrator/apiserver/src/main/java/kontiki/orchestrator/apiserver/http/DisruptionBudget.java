@@ -8,9 +8,11 @@ import kontiki.orchestrator.apiserver.registry.ObjectMeta;
 import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
-/** What a PodDisruptionBudget says to the eviction of one of its pods. Pure. */
+/** Decides whether a PodDisruptionBudget allows one of its pods to be evicted. Pure. */
 final class DisruptionBudget {
-  /** So many evictions may be granted that the controller has not seen to happen. */
+  /**
+   * The maximum number of granted evictions that the disruption controller has not yet observed.
+   */
   static final int MAX_DISRUPTED_PODS = 2000;
 
   private static final long RETRY_SECONDS = 10;
@@ -18,8 +20,8 @@ final class DisruptionBudget {
   private DisruptionBudget() {}
 
   /**
-   * Whether a pod that is not ready may go without a grant: it is not among the healthy ones that
-   * the budget counts ({@code unhealthyPodEvictionPolicy}).
+   * Returns whether an unready pod may be evicted without using up a disruption, since it does not
+   * count as healthy ({@code unhealthyPodEvictionPolicy}).
    */
   static boolean letsUnreadyGo(JsonObject budget) {
     if ("AlwaysAllow".equals(budget.stringAt("spec", "unhealthyPodEvictionPolicy"))) {
@@ -31,9 +33,10 @@ final class DisruptionBudget {
   }
 
   /**
-   * Takes one from the allowed disruptions for this pod.
+   * Decrements the allowed disruptions and records the pod as disrupted.
    *
-   * @throws StatusException 429 where none is left or known, 403 where the status is out of bounds
+   * @throws StatusException 429 if no disruption is allowed or the status is stale, 403 if the
+   *     status is out of bounds
    */
   static JsonObject take(JsonObject budget, String pod, Instant now) {
     String name = ObjectMeta.name(budget);
@@ -66,7 +69,7 @@ final class DisruptionBudget {
     return budget;
   }
 
-  /** The budget, or what it counts, has just changed: ask again. */
+  /** Returns the retryable error for a budget that has just changed, or whose pods have. */
   static StatusException unknown(String name) {
     return refused(
         "The disruption budget " + name + " is still being processed by the server.",

@@ -8,13 +8,13 @@ import java.util.zip.GZIPOutputStream;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.pki.transport.Headers;
 
-/** Sends documents that seldom change: with an ETag, not at all to those who have them. */
+/** Sends rarely changing documents with an ETag, or 304 if the client already has them. */
 final class Documents {
   private static final int GZIP_FROM_BYTES = 8 * 1024;
 
   private Documents() {}
 
-  /** The ETag of a document, in quotation marks. */
+  /** Returns the quoted ETag of a document. */
   static String etag(byte[] document) {
     return "\"" + HexFormat.of().withUpperCase().formatHex(Sha256.of(document)) + "\"";
   }

@@ -11,14 +11,17 @@ import kontiki.orchestrator.apiserver.fairness.Watches.Work;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import org.jspecify.annotations.Nullable;
 
-/** Lets each request in when it is its turn, and says how much work it is. Thread-safe. */
+/**
+ * Applies API Priority and Fairness to each request: estimates its work and waits for seats.
+ * Thread-safe.
+ */
 public final class Entrance {
-  /** A list takes a seat for each so many objects that it looks at, as in the field. */
+  /** A list takes one seat for this many scanned objects, as in Kubernetes. */
   static final int OBJECTS_PER_SEAT = 100;
 
   static final int SEATS_MAX = 10;
 
-  /** A request that has waited so long for a thread is not the only one. */
+  /** A request that waited this long for a thread indicates that others are waiting too. */
   private static final long BUSY_NANOS = 1_000_000;
 
   private final FlowControl control;
@@ -30,7 +33,7 @@ public final class Entrance {
     this.registry = registry;
   }
 
-  /** A request that was let in, until it is closed. */
+  /** The seats and watch registration of a dispatched request, released on close. */
   record Stay(Permit permit, Runnable end) implements AutoCloseable {
     @Override
     public void close() {
@@ -40,9 +43,9 @@ public final class Entrance {
   }
 
   /**
-   * Waits for the request's turn. A watch keeps its seat until it has sent what there was when it
-   * began; other requests that last as long as the client likes take none. A write keeps seats for
-   * those who watch, until they can have been told.
+   * Waits until the request is dispatched. A watch holds its seat until it has sent its initial
+   * events; other long-running requests take no seat. A write holds extra seats for the time it
+   * takes to notify watchers.
    */
   Stay enter(ApiRequest request, Attributes attributes) throws InterruptedException {
     Flow flow = control.flowOf(attributes);
@@ -78,7 +81,10 @@ public final class Entrance {
     return new Place(info.group(), info.resource(), info.namespace(), name);
   }
 
-  /** A watch by other fields, as a kubelet's for its pods, is concerned by few writes: by none. */
+  /**
+   * Returns the scope of a watch. A watch with a selector on other fields, such as a kubelet's pod
+   * watch, sees few writes and is counted for none.
+   */
   private static Place watched(ApiRequest request) {
     RequestInfo info = request.info();
     String selected = info.name().isEmpty() ? request.query().get("fieldSelector") : info.name();
@@ -86,9 +92,9 @@ public final class Entrance {
   }
 
   /**
-   * Threads here run until they wait for something. Where work came faster than processors, those
-   * behind this one have not even asked for a seat, and it would be the order of arrival that
-   * counts: they go first, as far as to the line.
+   * Virtual threads run until they block. When the CPUs are saturated, later requests have not even
+   * asked for a seat yet, so arrival order would override fairness. Yielding lets them reach the
+   * queues.
    */
   private static void letOthersLineUp(ApiRequest request) {
     if (System.nanoTime() - request.exchange().arrivedNanos() > BUSY_NANOS) {

@@ -10,25 +10,28 @@ import kontiki.pki.transport.ResponseBody;
 import kontiki.pki.transport.streams.WebSocketConnection;
 
 /**
- * Where the events of a watch go: into the answer's body, or as messages of a WebSocket, as
- * browsers and some clients want them. For one thread.
+ * The destination of watch events: the HTTP response body, or WebSocket messages for browsers and
+ * some other clients. For use by one thread.
  */
 interface EventSink extends Closeable {
-  /** Sends an event in JSON, whose pieces are not changed later. */
+  /** Sends a JSON event. The pieces must not be modified afterwards. */
   void json(byte[]... pieces) throws IOException;
 
-  /** Sends an event in protobuf. */
+  /** Sends a protobuf event. */
   void protobuf(byte[] event) throws IOException;
 
-  /** Lets the client have what it was sent. */
+  /** Flushes buffered events to the client. */
   void flush() throws IOException;
 
-  /** Whether the client has said that it wants no more; the watcher is interrupted then. */
+  /**
+   * Returns whether the client has closed the stream, in which case the watch thread is
+   * interrupted.
+   */
   default boolean hasLeft() {
     return false;
   }
 
-  /** Begins the answer as the client wishes. */
+  /** Starts the response with the transport that the client requested. */
   static EventSink begin(ApiRequest request, Format.Media media) throws IOException {
     Headers asked = request.exchange().headers();
     if (WebSocketConnection.isWanted(asked)) {
@@ -41,7 +44,7 @@ interface EventSink extends Closeable {
     return new Body(request.stream(200, Headers.of("content-type", contentType)));
   }
 
-  /** One line of JSON an event; in protobuf each has its length before it. */
+  /** Writes one line per JSON event, or a length prefix before each protobuf event. */
   record Body(ResponseBody out) implements EventSink {
     @Override
     public void json(byte[]... pieces) throws IOException {
@@ -64,7 +67,7 @@ interface EventSink extends Closeable {
     }
   }
 
-  /** A message an event: text for JSON, else binary. */
+  /** Sends one message per event: text for JSON, binary otherwise. */
   final class Messages implements EventSink {
     private final WebSocketConnection client;
     private volatile boolean left;
@@ -106,7 +109,7 @@ interface EventSink extends Closeable {
 
     @Override
     public void flush() {
-      // Each message has gone already.
+      // Messages are not buffered.
     }
 
     @Override

@@ -18,13 +18,13 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code pods/eviction}: deletes a pod as far as the disruption budgets that select it
- * allow. Each eviction takes one from the budget's allowed disruptions by compare-and-set.
+ * Serves {@code pods/eviction}: deletes a pod if its PodDisruptionBudget allows it. Each eviction
+ * decrements the budget's allowed disruptions with a compare-and-set.
  */
 final class EvictionRoute implements Subresources.Handler {
   private static final String BUDGETS = "poddisruptionbudgets.policy";
 
-  /** How often a pod that has not started is looked at again because it has changed. */
+  /** The maximum number of attempts to evict a pending pod that keeps changing. */
   private static final int ATTEMPTS = 20;
 
   private final ResourceRegistry registry;
@@ -87,7 +87,7 @@ final class EvictionRoute implements Subresources.Handler {
     if (budget.isPresent() && !uncounted) {
       take(call, ObjectMeta.name(budget.get()), options.dryRun());
     }
-    // A pod that was judged by its state must still be in it.
+    // If the decision depended on the pod's state, delete the pod only if it is unchanged.
     boolean asSeen = options.resourceVersion() == null && (uncounted || phase.equals("Pending"));
     try {
       String version = asSeen ? ObjectMeta.resourceVersion(pod) : options.resourceVersion();
@@ -135,10 +135,10 @@ final class EvictionRoute implements Subresources.Handler {
   }
 
   /**
-   * Says in the pod why it goes: jobs tell an eviction from a failure by that.
+   * Adds the DisruptionTarget condition, which Jobs use to tell an eviction from a failure.
    *
-   * @param version that the pod must still have; null for any
-   * @return the version that the deletion must find; null for any
+   * @param version the resource version that the pod must still have; null for any
+   * @return the resource version precondition for the deletion; null for none
    */
   private @Nullable String mark(Call call, DeleteOptions options, @Nullable String version) {
     if (options.dryRun()) {

@@ -8,7 +8,9 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code namespaces/finalize}: the one way to change the finalizers of a namespace. */
+/**
+ * Serves {@code namespaces/finalize}, the only way to change a namespace's {@code spec.finalizers}.
+ */
 final class FinalizeRoute implements Subresources.Handler {
   private final ResourceRegistry registry;
   private final Answers answers;

@@ -6,9 +6,10 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In which form a client wants an answer.
+ * The negotiated format of a response.
  *
- * @param version of the transformed form: v1 or v1beta1, empty where it is not transformed
+ * @param version the Table or PartialObjectMetadata version (v1 or v1beta1); empty for the full
+ *     object
  */
 public record Format(Media media, View view, String version, boolean pretty) {
   /** The encoding. */
@@ -28,7 +29,7 @@ public record Format(Media media, View view, String version, boolean pretty) {
     }
   }
 
-  /** What is shown of an object. */
+  /** The representation of an object. */
   public enum View {
     WHOLE,
     TABLE,
@@ -42,7 +43,7 @@ public record Format(Media media, View view, String version, boolean pretty) {
       "application/json, application/yaml, application/vnd.kubernetes.protobuf";
   private static final List<String> VERSIONS = List.of("v1", "v1beta1");
 
-  /** The first form that the client accepts and the server has. */
+  /** Returns the client's most preferred format that the server supports. */
   static Format negotiate(ApiRequest request, boolean protobufPossible) {
     String accept = request.header("accept");
     boolean pretty = request.query().isTrue("pretty");
@@ -58,7 +59,10 @@ public record Format(Media media, View view, String version, boolean pretty) {
     throw Failures.notAcceptable(ACCEPTED);
   }
 
-  /** Refuses to show a table or the metadata of what has neither, as a review. */
+  /**
+   * Rejects a request that accepts only Table or metadata, for kinds such as reviews that have
+   * neither.
+   */
   static void requireWhole(ApiRequest request) {
     List<MediaRange> ranges = MediaRange.parseAll(request.header("accept"));
     if (!ranges.isEmpty() && ranges.stream().noneMatch(each -> each.parameter("as").isEmpty())) {

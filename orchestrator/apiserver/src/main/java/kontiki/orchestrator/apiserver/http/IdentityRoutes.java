@@ -21,7 +21,7 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
-/** Serves tokens and the questions whose they are. */
+/** Serves TokenRequest, TokenReview and SelfSubjectReview. */
 final class IdentityRoutes {
   static final long EXPIRATION_DEFAULT_SECONDS = 3_600;
   static final long EXPIRATION_MIN_SECONDS = 600;
@@ -33,7 +33,7 @@ final class IdentityRoutes {
   private final TokenAuthenticator bearers;
 
   /**
-   * @param bearers knows the bearer of any token
+   * @param bearers authenticates bearer tokens of every type
    */
   IdentityRoutes(
       ResourceRegistry registry,
@@ -46,7 +46,7 @@ final class IdentityRoutes {
     this.bearers = bearers;
   }
 
-  /** {@code serviceaccounts/NAME/token}: makes a token that is bound to the account. */
+  /** Serves {@code serviceaccounts/NAME/token}: issues a token bound to the service account. */
   void tokenRequest(ApiRequest request, Call call, @Nullable Subresource part)
       throws InterruptedException {
     if (!request.info().verb().equals("create")) {
@@ -174,8 +174,8 @@ final class IdentityRoutes {
                     "authenticated", true,
                     "user", user(found.user().authenticated()),
                     "audiences", JsonArray.copyOf(found.audiences())))
-            .orElseGet(() ->
-                JsonObject.of("user", new JsonObject(), "error", "the token is not good here"));
+            .orElseGet(
+                () -> JsonObject.of("user", new JsonObject(), "error", "invalid bearer token"));
     review.put("kind", "TokenReview");
     review.put("apiVersion", call.type().apiVersion());
     review.ensureObject("metadata");

@@ -20,18 +20,17 @@ import kontiki.orchestrator.apiserver.registry.Conversion;
 import kontiki.orchestrator.apiserver.registry.ObjectReader.ObjectList;
 
 /**
- * Writes a list item by item. Items that are in the cache as the client wants them are copied from
- * there; of the others only a few are trees at a time, so that a list takes little memory however
- * long it is.
+ * Writes a list item by item. Items cached in the requested format are copied as bytes, and the
+ * others are decoded a few at a time, so that even a long list uses little memory.
  */
 final class ListWriter {
-  /** A webhook may convert custom resources: it is asked about so many in one call. */
+  /** The number of custom resources per call to a conversion webhook. */
   private static final int CONVERTED_AT_ONCE = 500;
 
-  /** Stands for the items in a list that is encoded without them. */
+  /** Marks the position of the items in an encoded list envelope. */
   private static final String MARK = "the-items-of-this-list";
 
-  /** The end before a line that is not blank. */
+  /** Matches a newline followed by a non-empty line. */
   private static final Pattern LINE = Pattern.compile("\\n(?=[^\\n])");
 
   private final ResourceType type;
@@ -47,7 +46,7 @@ final class ListWriter {
   /**
    * Writes the whole list.
    *
-   * @param include what rows of a table say of their objects, as a request's includeObject has it
+   * @param include the request's includeObject parameter, for table rows
    */
   void write(OutputStream out, Tables tables, String include) throws IOException {
     if (format.media() == Format.Media.PROTOBUF) {
@@ -72,7 +71,7 @@ final class ListWriter {
     }
   }
 
-  /** What stands around the items. */
+  /** Returns the list object without its items. */
   private JsonObject head() {
     boolean partial = format.view() == Format.View.PARTIAL;
     return JsonObject.of(
@@ -99,7 +98,7 @@ final class ListWriter {
     return list.items().stream().allMatch(item -> Answers.isStoredVersion(item, type));
   }
 
-  /** Items of a built-in kind do not say it again. */
+  /** Removes kind and apiVersion, which list items of built-in kinds omit. */
   private JsonObject withoutType(JsonObject item) {
     if (type.builtin()) {
       item.remove("kind");
@@ -108,7 +107,7 @@ final class ListWriter {
     return item;
   }
 
-  /** The items in the version that was asked for. */
+  /** Returns the items converted to the requested version. */
   private Iterator<JsonObject> converted() {
     int batch = type.builtin() ? 1 : CONVERTED_AT_ONCE;
     return list.items().stream()
@@ -118,7 +117,7 @@ final class ListWriter {
         .iterator();
   }
 
-  /** Concatenates the bytes that are in the cache. */
+  /** Concatenates the cached bytes of the items. */
   private void splice(OutputStream out) throws IOException {
     byte[] begin = ascii("{");
     byte[] next = ascii(",{");
@@ -179,10 +178,10 @@ final class ListWriter {
   }
 
   /**
-   * A list as text, cut where its items are.
+   * An encoded list envelope, split at the position of its items.
    *
-   * @param between two items
-   * @param indent of an item's lines after the first; empty where an item has one line
+   * @param between the separator between items
+   * @param indent the indentation of an item's lines after the first; empty for single-line items
    */
   private record Frame(byte[] before, byte[] between, byte[] after, String indent) {
     static Frame of(Format format, JsonObject head, String key) {

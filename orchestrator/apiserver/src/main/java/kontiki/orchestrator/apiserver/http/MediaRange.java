@@ -10,15 +10,15 @@ import java.util.Map;
 /**
  * One media type of an Accept or Content-Type header.
  *
- * @param type in lower case, as {@code application/json}
- * @param parameters without q
+ * @param type in lower case, such as {@code application/json}
+ * @param parameters all parameters except q
  * @param quality from 0 to 1
  */
 record MediaRange(String type, Map<String, String> parameters, double quality) {
-  /** Types in a header that are looked at. */
+  /** The maximum number of media types parsed from a header. */
   private static final int MAX = 32;
 
-  /** The types of a header, the preferred ones first. */
+  /** Parses the media types of a header, most preferred first. */
   static List<MediaRange> parseAll(String header) {
     List<MediaRange> ranges = new ArrayList<>();
     for (String part : header.split(",", MAX + 1)) {

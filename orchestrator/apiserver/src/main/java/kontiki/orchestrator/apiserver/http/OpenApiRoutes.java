@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code /openapi/v2} and {@code /openapi/v3}. Documents are made when first asked for and
- * kept compressed: at the start none is made, and together they take little memory. What aggregated
- * API servers serve, they describe themselves. Thread-safe.
+ * Serves {@code /openapi/v2} and {@code /openapi/v3}. Documents are generated on first request and
+ * cached compressed, so they add nothing to startup time and use little memory. Aggregated API
+ * servers supply the documents for their own groups. Thread-safe.
  */
 public final class OpenApiRoutes implements Dispatcher.PathRoute {
   private static final String JSON = "application/json";
@@ -39,13 +39,13 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
   private final OtherDocuments others;
   private volatile View view;
 
-  /** A document as it is kept. */
+  /** A cached, gzip-compressed document. */
   private record Document(byte[] zipped, String etag) {}
 
-  /** The documents of what is served at one time. */
+  /** The cached documents for one set of served resources. */
   private record View(
       ResourceCatalog catalog, Map<GroupVersion, String> others, Map<String, Document> documents) {
-    /** The documents that another state leaves as they were. */
+    /** Returns a cache for a new set of resources that retains the unaffected documents. */
     View of(ResourceCatalog other, Map<GroupVersion, String> hashes) {
       Map<String, Document> kept = new ConcurrentHashMap<>();
       documents.forEach((name, document) -> {
@@ -141,7 +141,7 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
     return protobuf ? OpenApiProtobuf.encode(document) : Json.write(document);
   }
 
-  /** The documents in OpenAPI 2 of those who can be asked now. */
+  /** Fetches the OpenAPI v2 documents of the aggregated API servers that are reachable. */
   private Map<GroupVersion, JsonObject> fetched(Set<GroupVersion> versions)
       throws InterruptedException {
     Map<GroupVersion, JsonObject> found = new TreeMap<>();
@@ -149,7 +149,7 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
       try {
         found.put(version, others.second(version));
       } catch (IOException e) {
-        LOG.warn("OpenAPI 2 without {} cause={}", version, e.getMessage());
+        LOG.warn("omitting {} from OpenAPI v2 cause={}", version, e.getMessage());
       }
     }
     return found;
@@ -187,7 +187,7 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
     }
   }
 
-  /** {@code api/v1} or {@code apis/GROUP/VERSION}. */
+  /** Parses {@code api/v1} or {@code apis/GROUP/VERSION}. Returns null for any other path. */
   private static @Nullable GroupVersion versionOf(String path) {
     String[] parts = path.split("/");
     if (parts.length == 2 && parts[0].equals("api")) {

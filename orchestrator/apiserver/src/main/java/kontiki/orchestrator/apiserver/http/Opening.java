@@ -8,15 +8,15 @@ import java.util.regex.Pattern;
 import kontiki.orchestrator.apiserver.status.Failures;
 
 /**
- * Holds requests until a server that has just started knows what is in the store. Before that it
- * has no roles, accounts, policies, webhooks, quotas or custom resources: it would refuse who may,
- * admit what must not be, and miss what is there. Thread-safe.
+ * Holds requests after startup until the caches have synced. Without roles, service accounts,
+ * policies, webhooks, quotas and CRDs, RBAC would deny valid requests, admission would skip
+ * policies, and reads would return 404. Thread-safe.
  */
 public final class Opening {
-  /** So many wait at once; others are told to come again. */
+  /** The maximum number of waiting requests. Further ones get 429. */
   static final int WAITING_LIMIT = 2_000;
 
-  /** What tells how the server is, and needs nothing of the store. */
+  /** Health, version and metrics paths, which do not depend on the caches. */
   private static final Pattern OF_ITSELF =
       Pattern.compile("/(livez|readyz|healthz|version|metrics)(/.*)?");
 
@@ -25,8 +25,8 @@ public final class Opening {
   private final Semaphore places = new Semaphore(WAITING_LIMIT);
 
   /**
-   * @param known opens when the caches are filled and the custom resources served
-   * @param requestTimeout a request waits for a quarter of it, as it would for its turn
+   * @param known opens when the caches have synced and custom resources are served
+   * @param requestTimeout a request waits for up to a quarter of this, as in flow control
    */
   public Opening(CountDownLatch known, Duration requestTimeout) {
     this.known = known;
@@ -36,7 +36,7 @@ public final class Opening {
   void await(String path) throws InterruptedException {
     if (known.getCount() > 0 && !OF_ITSELF.matcher(path).matches() && !opensInTime()) {
       throw Failures.tooManyRequests(
-          "the API server has not read its store yet: /readyz?verbose says why", 1);
+          "the API server has not synced its caches yet: see /readyz?verbose for details", 1);
     }
   }
 

@@ -5,14 +5,14 @@ import java.util.Map;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** What aggregated API servers say of their resources in OpenAPI. Thread-safe. */
+/** Provides the OpenAPI documents of aggregated API servers. Thread-safe. */
 public interface OtherDocuments {
-  /** The versions of groups that they describe, each with a hash that changes with the document. */
+  /** Returns their group versions, each with a hash that changes when its document does. */
   Map<GroupVersion, String> hashes();
 
-  /** The document of a version in OpenAPI 3, as it comes. */
+  /** Fetches the unparsed OpenAPI v3 document of a group version. */
   byte[] third(GroupVersion version) throws IOException, InterruptedException;
 
-  /** The document in OpenAPI 2 of the server that has a version. */
+  /** Fetches the OpenAPI v2 document of the server for a group version. */
   JsonObject second(GroupVersion version) throws IOException, InterruptedException;
 }

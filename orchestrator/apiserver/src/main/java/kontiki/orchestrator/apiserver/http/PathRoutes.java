@@ -10,7 +10,7 @@ import kontiki.orchestrator.apiserver.health.Health;
 import kontiki.orchestrator.apiserver.health.Version;
 import kontiki.pki.transport.Headers;
 
-/** Serves paths that are no resources: health, version, metrics, discovery. Thread-safe. */
+/** Serves non-resource paths: health, version, metrics and discovery. Thread-safe. */
 public final class PathRoutes implements Dispatcher.PathRoute {
   private static final String PLAIN_TEXT = "text/plain; charset=utf-8";
 
@@ -21,7 +21,7 @@ public final class PathRoutes implements Dispatcher.PathRoute {
   private final Dispatcher.PathRoute tokens;
 
   /**
-   * @param tokens the documents by which others can check service account tokens
+   * @param tokens serves the OIDC discovery documents for verifying service account tokens
    */
   public PathRoutes(
       Health health,

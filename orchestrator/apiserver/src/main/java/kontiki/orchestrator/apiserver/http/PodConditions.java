@@ -3,7 +3,7 @@ package kontiki.orchestrator.apiserver.http;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Sets conditions of pods. Pure. */
+/** Reads and sets pod conditions. Pure. */
 final class PodConditions {
   private PodConditions() {}
 

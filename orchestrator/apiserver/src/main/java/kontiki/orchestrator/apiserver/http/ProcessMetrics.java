@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What the process has used, in the names that Prometheus' clients have for it. */
+/** Process resource usage, under the metric names that Prometheus client libraries use. */
 final class ProcessMetrics {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final double NANOS_PER_SECOND = 1e9;

@@ -11,7 +11,7 @@ import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
-/** The query of a request, decoded. Immutable. */
+/** The decoded query parameters of a request. Immutable. */
 public final class Query {
   private final Map<String, List<String>> values = new LinkedHashMap<>();
   private final String raw;
@@ -21,7 +21,7 @@ public final class Query {
   }
 
   /**
-   * @param raw what follows the question mark, or null
+   * @param raw the query string without the question mark, or null
    */
   public static Query parse(@Nullable String raw) {
     Query query = new Query(raw == null ? "" : raw);
@@ -41,7 +41,7 @@ public final class Query {
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw Failures.badRequest("the query is not well encoded: " + e.getMessage());
+      throw Failures.badRequest("invalid query string encoding: " + e.getMessage());
     }
   }
 
@@ -49,7 +49,7 @@ public final class Query {
     return raw;
   }
 
-  /** The first value of a key, empty where there is none. */
+  /** Returns the first value of a key, or an empty string if it is absent. */
   public String get(String key) {
     List<String> all = values.get(key);
     return all == null ? "" : all.getFirst();
@@ -67,7 +67,7 @@ public final class Query {
     return values.getOrDefault(key, List.of());
   }
 
-  /** Whether a key is there and neither "false" nor "0". */
+  /** Returns whether a key is present and neither "false" nor "0". */
   public boolean isTrue(String key) {
     if (!has(key)) {
       return false;
@@ -76,7 +76,7 @@ public final class Query {
     return !value.equalsIgnoreCase("false") && !value.equals("0");
   }
 
-  /** A key's number, or null where it is absent. */
+  /** Returns a key's value as an integer, or null if it is absent. */
   public @Nullable Long number(String key) {
     String value = get(key);
     if (value.isEmpty()) {
@@ -85,12 +85,13 @@ public final class Query {
     try {
       return Long.parseLong(value);
     } catch (NumberFormatException e) {
-      throw Failures.badRequest(
-          "query parameter " + key + ": \"" + value + "\" is not a whole number");
+      throw Failures.badRequest("query parameter " + key + ": \"" + value + "\" is not an integer");
     }
   }
 
-  /** What a field selector asks for; nothing where it cannot be read, which is refused later. */
+  /**
+   * Returns the field selector's terms. An invalid selector yields none here and is rejected later.
+   */
   List<FieldSelector.Term> fields() {
     try {
       return FieldSelector.parse(get("fieldSelector")).terms();
@@ -99,7 +100,7 @@ public final class Query {
     }
   }
 
-  /** The name that a field selector asks for, empty where it does not ask for one. */
+  /** Returns the name that the field selector requires, or an empty string if there is none. */
   String nameInFieldSelector() {
     return fields().stream()
         .filter(term -> term.equal() && term.field().equals("metadata.name"))

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What every request goes through, in this order and in this file: TLS identity, authentication,
- * audit, flow control, authorization, admission, registry. Runs on the request's own virtual
- * thread; an error at any stage becomes a Status object.
+ * The handler chain that every request passes through, in this order: TLS identity, authentication,
+ * audit, flow control, authorization, admission, registry. Runs on the request's virtual thread. An
+ * error at any stage becomes a Status response.
  */
 public final class RequestChain implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(RequestChain.class);
@@ -72,30 +72,30 @@ public final class RequestChain implements HttpHandler {
         .call(() -> serve(begin(exchange, id, trail)));
   }
 
-  /** The chain. */
   private boolean serve(ApiRequest request) throws Exception {
     HttpExchange exchange = request.exchange();
     try {
-      // 1. TLS identity: the listener has verified the chain that the client showed.
-      // All that follows needs what is in the store: after a start, requests wait for that.
+      // 1. TLS identity: the listener has verified the client's certificate chain. The later stages
+      // need the caches, so after startup requests wait until those have synced.
       opening.await(request.info().path());
       // 2. Authentication: certificate, bearer token, or anonymous.
       request.identify(authentication.authenticate(exchange));
-      // 3. Audit: the policy says what is written down; a log line comes at the end in any case.
+      // 3. Audit: the policy decides what is recorded. An access log line is always written at the
+      // end.
       Attributes sent = attributes(request);
       if (!request.trail().begin(sent, () -> origin(request))) {
         throw Failures.internal("the audit log cannot be written");
       }
       accessLog.received(request);
-      // Impersonation: from here on it may be somebody else's request.
+      // Impersonation: from here on the request may run as another user.
       impersonation.decide(sent, exchange.headers()).ifPresent(as -> impersonate(request, as));
-      // 4. Priority and fairness: whose turn it is; a flood waits here, before it costs anything.
+      // 4. Priority and fairness: a flood is queued here, before it uses any resources.
       Attributes attributes = attributes(request);
       Stay stay = entrance.enter(request, attributes);
       try (stay) {
-        // 5. Authorization: may this user do this.
+        // 5. Authorization.
         authorize(request, attributes);
-        // 6. and 7. Admission and registry: what is written is admitted, validated and stored.
+        // 6. and 7. Admission and registry: writes are admitted, validated and stored.
         Work work = accessLog.begin(request);
         try (work) {
           dispatcher.dispatch(request);
@@ -106,24 +106,24 @@ public final class RequestChain implements HttpHandler {
     } catch (TreeSyntaxException e) {
       refuse(request, Failures.badRequest(String.valueOf(e.getMessage())));
     } catch (StorageException e) {
-      LOG.warn("store failed request={} error={}", request.id(), e.getMessage());
+      LOG.warn("storage error request={} error={}", request.id(), e.getMessage());
       refuse(request, Failures.unavailable(String.valueOf(e.getMessage())));
     } catch (SlowReaderException e) {
       LOG.info(
-          "broke off an answer request={} user={} path={} reason={}",
+          "aborted response request={} user={} path={} reason={}",
           request.id(),
           request.user().name(),
           exchange.path(),
           e.getMessage());
     } catch (IOException | UncheckedIOException e) {
-      LOG.debug("client went away request={} cause={}", request.id(), e.getMessage());
+      LOG.debug("client disconnected request={} cause={}", request.id(), e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       refuse(request, Failures.unavailable("the API server is shutting down"));
     } catch (RuntimeException e) {
       request.trail().panicked();
       if (exchange.responseBegun()) {
-        // Half an answer must not look like a whole one: the listener logs it and breaks it off.
+        // A partial response must not look complete: the listener logs the error and aborts it.
         throw e;
       }
       LOG.error("request failed request={} path={}", request.id(), exchange.path(), e);
@@ -135,7 +135,7 @@ public final class RequestChain implements HttpHandler {
     return true;
   }
 
-  /** Answers with an error, and writes it down, also where nobody knows whose request it was. */
+  /** Sends an error response and audits it, even if the request was never authenticated. */
   private void refuse(ApiRequest request, StatusException failure) {
     AuditTrail trail = request.trail();
     if (!trail.isBegun()) {
@@ -199,7 +199,7 @@ public final class RequestChain implements HttpHandler {
         request.query().fields());
   }
 
-  /** The client's id where it is fit for a log, else an own one. */
+  /** Returns the client's request ID if it is safe to log, or else a generated one. */
   private static String requestId(HttpExchange exchange) {
     String given = exchange.header("audit-id").or(() -> exchange.header("x-request-id")).orElse("");
     return RequestScope.isUsable(given) ? given : UUID.randomUUID().toString();

@@ -5,15 +5,15 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What a request is about, read from its method, path and query alone.
+ * The attributes of a request, parsed from its method, path and query alone.
  *
- * @param resourceRequest whether it is about objects; else only verb and path count
- * @param verb for objects get, list, watch, create, update, patch, delete or deletecollection; else
- *     the method in lower case
- * @param group empty for core
+ * @param resourceRequest whether it is for an API resource; if not, only the verb and path are set
+ * @param verb get, list, watch, create, update, patch, delete or deletecollection for resources;
+ *     otherwise the method in lower case
+ * @param group empty for the core group
  * @param namespace empty for cluster-wide requests
  * @param name empty for collections
- * @param rest what follows the subresource in the path, as with proxies
+ * @param rest the path segments after the subresource, as in proxy requests
  */
 public record RequestInfo(
     String path,
@@ -34,7 +34,7 @@ public record RequestInfo(
         path, false, method.toLowerCase(Locale.ROOT), "", "", "", "", "", "", List.of());
   }
 
-  /** Reads a request as {@code k8s.io/apiserver/pkg/endpoints/request.RequestInfoFactory} does. */
+  /** Parses a request as {@code k8s.io/apiserver/pkg/endpoints/request.RequestInfoFactory} does. */
   public static RequestInfo parse(String method, String path, Query query) {
     List<String> parts = List.of(path.split("/", -1)).subList(1, path.split("/", -1).length);
     parts = parts.stream().filter(part -> !part.isEmpty()).toList();
@@ -108,7 +108,6 @@ public record RequestInfo(
     };
   }
 
-  /** Whether the request changes something. */
   public boolean isMutating() {
     return switch (verb) {
       case "get", "list", "watch", "head", "options" -> false;
@@ -116,7 +115,7 @@ public record RequestInfo(
     };
   }
 
-  /** Whether the request lives as long as the client likes. */
+  /** Returns whether the request may stay open indefinitely. */
   public boolean isLongRunning() {
     return verb.equals("watch")
         || switch (subresource) {

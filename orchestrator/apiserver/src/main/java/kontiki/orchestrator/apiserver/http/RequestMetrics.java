@@ -11,11 +11,11 @@ import java.util.function.Supplier;
 import kontiki.orchestrator.apiserver.registry.Patcher;
 
 /**
- * Counts requests by verb, resource and code, with the time they took, in the names that dashboards
- * for Kubernetes know. Thread-safe.
+ * Records request counts and latencies by verb, resource and code, under the metric names that
+ * Kubernetes uses. Thread-safe.
  */
 public final class RequestMetrics {
-  /** Different label sets kept; requests beyond are counted together. */
+  /** The maximum number of label sets. Further requests are counted by verb only. */
   static final int SERIES_MAX = 4_096;
 
   private static final double[] BUCKETS = {
@@ -23,7 +23,7 @@ public final class RequestMetrics {
   };
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** By which requests are told apart: the labels that dashboards choose by. */
+  /** The labels of a request series. */
   private record Labels(
       String group,
       String resource,
@@ -40,7 +40,7 @@ public final class RequestMetrics {
           : new Labels("", "", "", "", verb, "");
     }
 
-    /** Without what clients can make up. */
+    /** Drops the labels whose values clients control. */
     Labels brief() {
       return new Labels("", "", "", "", verb, "");
     }
@@ -52,7 +52,7 @@ public final class RequestMetrics {
       return info.namespace().isEmpty() ? "cluster" : "namespace";
     }
 
-    /** The method, but that lists, watches and applied objects have a verb of their own. */
+    /** Returns the HTTP method, or LIST, WATCH or APPLY for those operations. */
     private static String verb(ApiRequest request) {
       return switch (request.info().verb()) {
         case "watch" -> "WATCH";
@@ -102,13 +102,13 @@ public final class RequestMetrics {
   private final LongAdder writing = new LongAdder();
   private final List<Supplier<String>> others = new CopyOnWriteArrayList<>();
 
-  /** That a request is worked on, until it is closed. */
+  /** Counts a request as in flight until closed. */
   interface Work extends AutoCloseable {
     @Override
     void close();
   }
 
-  /** Requests that last as long as the client likes are counted by what they are about. */
+  /** Marks a request as in flight. Long-running requests are counted per label set. */
   Work begin(ApiRequest request) {
     RequestInfo info = request.info();
     if (info.isLongRunning()) {
@@ -123,7 +123,7 @@ public final class RequestMetrics {
     return open::decrement;
   }
 
-  /** The labels of any other request may be made up, and must not be kept. */
+  /** The labels of an unsuccessful request may be arbitrary and must not be retained. */
   private static boolean wasServed(ApiRequest request) {
     return request.status() > 0 && request.status() < 400;
   }
@@ -150,13 +150,13 @@ public final class RequestMetrics {
     return all.size() < SERIES_MAX || all.containsKey(labels) ? labels : labels.brief();
   }
 
-  /** Also shows what another part counts, in the same format. */
+  /** Adds another source of metrics in the same text format. */
   public RequestMetrics with(Supplier<String> part) {
     others.add(part);
     return this;
   }
 
-  /** All series in Prometheus' text format. */
+  /** Returns the metrics in Prometheus text format. */
   public String text() {
     StringBuilder out = new StringBuilder(4096);
     Map<String, Series> sorted = new TreeMap<>();

@@ -26,7 +26,7 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the verbs of resources, alike for every kind. Thread-safe. */
+/** Serves the standard verbs for every resource. Thread-safe. */
 public final class ResourceRoutes {
   private final ResourceRegistry registry;
   private final Subresources subresources;
@@ -88,13 +88,14 @@ public final class ResourceRoutes {
     if (type.namespaced() && info.namespace().isEmpty() && !acrossNamespaces) {
       throw Failures.methodNotAllowed();
     }
-    // The request was authorized in its namespace. The only cluster-scoped object there is itself.
+    // The request was authorized for its namespace. The only cluster-scoped object in that scope is
+    // the namespace itself.
     boolean ownNamespace =
         type.groupResource().equals("namespaces") && info.name().equals(info.namespace());
     if (!type.namespaced() && !info.namespace().isEmpty() && !ownNamespace) {
       throw Failures.noSuchPath();
     }
-    // It would be authorized for the name in the path, and create the one in the body.
+    // It would be authorized for the name in the path but create the name in the body.
     if (info.verb().equals("create") && !info.name().isEmpty() && info.subresource().isEmpty()) {
       throw Failures.methodNotAllowed();
     }
@@ -156,14 +157,14 @@ public final class ResourceRoutes {
 
   private void watch(ApiRequest request, Call call) throws IOException, InterruptedException {
     Selection selection = Selection.of(request.query(), call);
-    // A watch that was authorized for one name shows that object only.
+    // A watch that was authorized for one name returns only that object.
     String name = request.info().name();
     Predicate<CachedObject> filter =
         selection.filter().and(object -> name.isEmpty() || name.equals(object.name()));
     new WatchStream(request, call, filter, tables, registry.reader()).run(random);
   }
 
-  /** What a list, watch or deletion of a collection looks at. */
+  /** The selectors of a list, watch or deletecollection request. */
   private record Selection(LabelSelector labels, FieldSelector fields) {
     static Selection of(Query query, Call call) {
       LabelSelector labels;
@@ -183,7 +184,7 @@ public final class ResourceRoutes {
     }
 
     Predicate<CachedObject> filter() {
-      // Labels and fields are read from an object when somebody asks for them first.
+      // An object's labels and fields are parsed lazily, so skip empty selectors.
       return object ->
           (labels.isEverything() || labels.matches(object.labels()))
               && (fields.isEverything() || fields.matches(field -> object.fields().get(field)));
@@ -229,7 +230,7 @@ public final class ResourceRoutes {
     answers.object(request, written.created() ? 201 : 200, call.type(), written.object());
   }
 
-  /** An object of the right kind and place, whose fields are known. */
+  /** Checks the object's kind and namespace, and normalizes it against its schema. */
   private JsonObject checked(Call call, Bodies.Decoded decoded) {
     JsonObject object = decoded.object();
     Bodies.checkKind(call, call.type().apiVersion(), call.type().kind(), object);
@@ -314,7 +315,7 @@ public final class ResourceRoutes {
           try {
             registry.deleter().delete(one, options);
           } catch (StatusException e) {
-            // Somebody else deleted it first, which is what was wanted.
+            // A 404 means that the object has already been deleted.
             if (e.code() != 404) {
               throw e;
             }

@@ -20,9 +20,9 @@ import kontiki.orchestrator.apiserver.registry.ScaleForm;
 import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the subresource scale of workloads. */
+/** Serves the scale subresource of workloads. */
 final class ScaleRoute implements Subresources.Handler {
-  /** What is sent, in the forms of any object. */
+  /** The response type, which supports the same formats as any other object. */
   private static final ResourceType SCALE =
       new ResourceType(
           "autoscaling",
@@ -85,7 +85,7 @@ final class ScaleRoute implements Subresources.Handler {
     }
   }
 
-  /** The applier owns the number of replicas, through the scale. */
+  /** Applies a Scale, so that the field manager owns the replica count through the subresource. */
   private JsonObject applied(Call call, byte[] body) {
     JsonObject scale = Yaml.parseObject(body, JsonLimits.REQUEST, field -> {});
     Bodies.checkKind(call, "autoscaling/v1", "Scale", scale);

@@ -9,10 +9,9 @@ import kontiki.orchestrator.apiserver.audit.AuditTrail;
 import kontiki.orchestrator.apiserver.storage.RequestScope;
 
 /**
- * Does something with each of many objects for one request, some at a time: each waits for the
- * store's disk, and one sync there can be for several. Few go one after another, in their order.
- * The threads belong to the request: they have its number and its audit trail, and are over when it
- * is.
+ * Runs a task on many objects in parallel for one request. Each task waits for a disk sync in the
+ * datastore, and concurrent writes can share one. Short lists are processed sequentially, in order.
+ * The worker threads inherit the request's ID and audit record, and do not outlive the request.
  */
 final class SideBySide {
   private static final int THREADS = 16;
@@ -21,7 +20,7 @@ final class SideBySide {
   private SideBySide() {}
 
   /**
-   * Begins with the first; after a failure none is begun.
+   * Starts the tasks in list order, and starts no more after a failure.
    *
    * @throws RuntimeException the first failure
    */
@@ -59,7 +58,7 @@ final class SideBySide {
         thread.join();
       }
     } finally {
-      // Of a request that was given up nothing goes on.
+      // Stop the workers if the request was cancelled.
       threads.forEach(Thread::interrupt);
     }
     RuntimeException first = failed.get();

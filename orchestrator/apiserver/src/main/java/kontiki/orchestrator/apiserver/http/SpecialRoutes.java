@@ -7,12 +7,12 @@ import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.RuleResolver;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 
-/** Puts together what serves all that is not a plain read or write of an object. */
+/** Registers the handlers for all operations other than plain object reads and writes. */
 public final class SpecialRoutes {
   /**
-   * Who makes tokens, and who knows whose they are.
+   * The token issuer and authenticator.
    *
-   * @param bearers knows the bearer of any token, not only of a service account's
+   * @param bearers authenticates every type of bearer token, not only service account tokens
    */
   public record Tokens(ServiceAccountTokens accounts, TokenAuthenticator bearers) {}
 

@@ -7,13 +7,13 @@ import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.apiserver.registry.Call;
 import org.jspecify.annotations.Nullable;
 
-/** What serves the subresources and virtual resources that are not plain reads and writes. */
+/** The handlers for subresources and virtual resources that are not plain reads and writes. */
 public final class Subresources {
-  /** Serves one of them. */
+  /** Handles one subresource or virtual resource. */
   @FunctionalInterface
   public interface Handler {
     /**
-     * @param part the subresource, null for a virtual resource
+     * @param part the subresource, or null for a virtual resource
      */
     void serve(ApiRequest request, Call call, @Nullable Subresource part)
         throws IOException, InterruptedException;
@@ -22,8 +22,9 @@ public final class Subresources {
   private final Map<String, Handler> handlers = new HashMap<>();
 
   /**
-   * @param key as {@code pods/binding}, or {@code subjectaccessreviews.authorization.k8s.io};
-   *     {@code * /scale} stands for all resources
+   * @param key for example {@code pods/binding} or {@code
+   *     subjectaccessreviews.authorization.k8s.io}; a {@code *} in place of the resource matches
+   *     all resources
    */
   public Subresources with(String key, Handler handler) {
     handlers.put(key, handler);

@@ -9,7 +9,7 @@ import kontiki.orchestrator.api.table.TableLayout;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Objects as rows of a {@code meta.k8s.io Table}, as kubectl prints them. Thread-safe. */
+/** Converts objects to rows of a {@code meta.k8s.io Table}, which kubectl prints. Thread-safe. */
 public final class Tables {
   private final InstantSource clock;
 
@@ -17,7 +17,7 @@ public final class Tables {
     this.clock = clock;
   }
 
-  /** A table of objects in the type's version. */
+  /** Returns a table of objects, which must be in the type's version. */
   JsonObject of(ApiRequest request, ResourceType type, Format format, JsonArray objects) {
     JsonObject metadata = new JsonObject();
     if (!objects.isEmpty()) {
@@ -32,7 +32,7 @@ public final class Tables {
     return head(type, format, metadata).put("rows", rows);
   }
 
-  /** A table without its rows. */
+  /** Returns a table without rows. */
   JsonObject head(ResourceType type, Format format, JsonObject metadata) {
     return JsonObject.of(
         "kind",
@@ -46,9 +46,10 @@ public final class Tables {
   }
 
   /**
-   * Makes rows of objects in the type's version, with ages until now.
+   * Returns a function that converts an object in the type's version to a row, with ages relative
+   * to now.
    *
-   * @param include None, Object, or anything else for an object's metadata
+   * @param include None, Object, or any other value for the object's metadata
    */
   Function<JsonObject, JsonObject> row(ResourceType type, Format format, String include) {
     TableLayout layout = layout(type);

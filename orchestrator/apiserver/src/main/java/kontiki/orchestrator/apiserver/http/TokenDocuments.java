@@ -8,11 +8,11 @@ import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokens;
 import kontiki.pki.transport.Headers;
 
 /**
- * Serves the documents by which others can check service account tokens without asking: {@code
+ * Serves the documents that let other systems verify service account tokens offline: {@code
  * /.well-known/openid-configuration} and {@code /openid/v1/jwks}. Thread-safe.
  */
 public final class TokenDocuments implements Dispatcher.PathRoute {
-  /** Where the keys are, below this server's address. */
+  /** The path of the JWKS on this server. */
   public static final String KEYS_PATH = "/openid/v1/jwks";
 
   private static final String CONFIGURATION_PATH = "/.well-known/openid-configuration";
@@ -22,7 +22,7 @@ public final class TokenDocuments implements Dispatcher.PathRoute {
   private final byte[] keys;
 
   /**
-   * @param keysUri where others find the keys
+   * @param keysUri the advertised JWKS URI
    */
   public TokenDocuments(ServiceAccountTokens tokens, String keysUri) {
     this.keys = tokens.publicKeys().getBytes(StandardCharsets.UTF_8);

@@ -23,14 +23,17 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves one watch, on the request's own thread. An object is encoded once, when the cache takes it
- * in; its bytes are shared by all watchers that read JSON.
+ * Serves one watch on the request's thread. An object is encoded once, when it enters the cache,
+ * and all JSON watchers share those bytes.
  */
 final class WatchStream {
-  /** How often a bookmark says how far a watch is, for clients that allow it. */
+  /** The interval between bookmarks, for clients that allow them. */
   static final long BOOKMARK_MILLIS = 60_000;
 
-  /** How long a watch lives when the client does not say, at least; up to twice as long. */
+  /**
+   * The minimum duration of a watch without timeoutSeconds. The actual timeout is up to twice as
+   * long.
+   */
   static final long DEFAULT_TIMEOUT_SECONDS = 1_800;
 
   private static final byte[] ADDED = begin("ADDED");
@@ -65,7 +68,9 @@ final class WatchStream {
     this.bookmarks = request.query().isTrue("allowWatchBookmarks");
   }
 
-  /** Where a watch begins: with these objects, or with none, and then everything after. */
+  /**
+   * The objects that a watch sends first, if any, and the revision after which it sends changes.
+   */
   private record Start(List<CachedObject> objects, long revision, boolean marksEnd) {}
 
   void run(RandomGenerator random) throws IOException, InterruptedException {
@@ -126,7 +131,7 @@ final class WatchStream {
       return new Start(
           List.of(), reader.newest(call.resource(), call.namespace()).revision(), false);
     }
-    // 0 is any moment that the server knows of: the present one.
+    // Resource version 0 allows any starting point, so use the current one.
     long from = revision == 0 ? cache.snapshot(below).revision() : revision;
     return new Start(List.of(), from, false);
   }
@@ -186,7 +191,10 @@ final class WatchStream {
     return Failures.expired("too old resource version: " + wanted + " (" + oldest + ")");
   }
 
-  /** Sends a change as this watcher sees it: what leaves its selection is deleted to it. */
+  /**
+   * Sends a change as this watcher sees it: an object that stops matching the selector is reported
+   * as deleted.
+   */
   private void send(EventSink out, Change change) throws IOException {
     CachedObject object = change.object();
     CachedObject previous = change.previous();

@@ -6,7 +6,7 @@ import kontiki.orchestrator.apiserver.ApiServerConfiguration.Accounts;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How service accounts show who they are. */
+/** Flags for issuing and verifying service account tokens. */
 public final class AccountOptions {
   @Option(
       names = "--service-account-issuer",
@@ -19,7 +19,7 @@ public final class AccountOptions {
       names = "--service-account-jwks-uri",
       paramLabel = "URL",
       description =
-          "Where others find the keys that check service account tokens. Default: this server's"
+          "JWKS URI advertised for verifying service account tokens. Default: this server's"
               + " /openid/v1/jwks.")
   private @Nullable String keysUri;
 
@@ -29,8 +29,8 @@ public final class AccountOptions {
       split = ",",
       paramLabel = "FILE",
       description =
-          "Public keys that check service account tokens; may be repeated. To change the signing"
-              + " key, add the new one here on every server first.")
+          "Public keys that verify service account tokens; may be repeated. To rotate the signing"
+              + " key, first add the new one here on every server.")
   private List<Path> keys = List.of();
 
   @Option(
@@ -42,7 +42,7 @@ public final class AccountOptions {
   public Accounts accounts() {
     if (keysUri != null && !keysUri.startsWith("https://")) {
       throw new IllegalArgumentException(
-          "--service-account-jwks-uri: \"" + keysUri + "\" does not begin with https://");
+          "--service-account-jwks-uri: \"" + keysUri + "\" must start with https://");
     }
     return new Accounts(
         issuer,

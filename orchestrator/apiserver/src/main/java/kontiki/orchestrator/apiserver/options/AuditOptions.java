@@ -10,38 +10,38 @@ import kontiki.orchestrator.apiserver.outbound.Kubeconfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What is written down of requests. */
+/** Flags for audit logging. */
 public final class AuditOptions {
   private static final int DEFAULT_MEGABYTES = 100;
 
   @Option(
       names = "--audit-policy-file",
       paramLabel = "FILE",
-      description = "What is written down of which request: an audit.k8s.io/v1 Policy.")
+      description = "Audit policy file (an audit.k8s.io/v1 Policy).")
   private @Nullable Path policy;
 
   @Option(
       names = "--audit-log-path",
       paramLabel = "FILE",
-      description = "Where it is written, one JSON event a line; - for the standard output.")
+      description = "Audit log file, with one JSON event per line; - for standard output.")
   private @Nullable Path log;
 
   @Option(
       names = "--audit-log-maxsize",
       paramLabel = "MEGABYTES",
-      description = "Length at which the file begins anew. Default: 100.")
+      description = "Size at which the audit log is rotated. Default: 100.")
   private int maxMegabytes;
 
   @Option(
       names = "--audit-log-maxbackup",
       paramLabel = "N",
-      description = "How many old files are kept. Default: all.")
+      description = "Number of rotated audit logs to keep. Default: all.")
   private int maxBackups;
 
   @Option(
       names = "--audit-log-maxage",
       paramLabel = "DAYS",
-      description = "How long old files are kept. Default: for ever.")
+      description = "Days to keep rotated audit logs. Default: forever.")
   private int maxDays;
 
   @Option(
@@ -49,8 +49,8 @@ public final class AuditOptions {
       paramLabel = "MODE",
       defaultValue = "blocking",
       description =
-          "batch: written later, dropped when the disk is too slow; blocking: before the answer;"
-              + " blocking-strict: requests that cannot be written down are refused."
+          "batch: write asynchronously, dropping events if the disk is too slow; blocking: write"
+              + " before responding; blocking-strict: also reject requests that cannot be logged."
               + " Default: ${DEFAULT-VALUE}.")
   private String mode = "";
 
@@ -58,34 +58,36 @@ public final class AuditOptions {
       names = "--audit-log-format",
       paramLabel = "FORMAT",
       defaultValue = "json",
-      description = "json is the only one.")
+      description = "Audit log format. Only json is supported.")
   private String format = "";
 
   @Option(
       names = "--audit-webhook-config-file",
       paramLabel = "FILE",
-      description = "A kubeconfig of a server that the events are sent to.")
+      description = "Kubeconfig file for the audit webhook.")
   private @Nullable Path webhook;
 
   @Option(
       names = "--audit-webhook-batch-max-wait",
       paramLabel = "DURATION",
       defaultValue = "30s",
-      description = "How long to wait for more events to send together. Default: ${DEFAULT-VALUE}.")
+      description =
+          "How long to collect audit events before sending a batch. Default: ${DEFAULT-VALUE}.")
   private String wait = "";
 
-  /** Null where nothing is written down. */
+  /** Returns the audit configuration, or null if auditing is disabled. */
   public @Nullable AuditConfiguration audit() {
     if (!format.equals("json")) {
-      throw new IllegalArgumentException("--audit-log-format: \"" + format + "\" is not json");
+      throw new IllegalArgumentException(
+          "--audit-log-format: \"" + format + "\" is not supported: use json");
     }
     if (policy == null && log == null && webhook == null) {
       return null;
     }
     if (policy == null || log == null && webhook == null) {
       throw new IllegalArgumentException(
-          "--audit-policy-file belongs together with --audit-log-path, with"
-              + " --audit-webhook-config-file or with both");
+          "--audit-policy-file must be used together with --audit-log-path,"
+              + " --audit-webhook-config-file or both");
     }
     return new AuditConfiguration(
         Flags.file("--audit-policy-file", policy),
@@ -96,7 +98,7 @@ public final class AuditOptions {
   private File file(Path path) {
     if (maxMegabytes < 0 || maxBackups < 0 || maxDays < 0) {
       throw new IllegalArgumentException(
-          "--audit-log-maxsize, --audit-log-maxbackup and --audit-log-maxage: not less than 0");
+          "--audit-log-maxsize, --audit-log-maxbackup and --audit-log-maxage must not be negative");
     }
     long megabytes = maxMegabytes == 0 ? DEFAULT_MEGABYTES : maxMegabytes;
     return new File(

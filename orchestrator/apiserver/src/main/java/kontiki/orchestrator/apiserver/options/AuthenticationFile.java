@@ -30,24 +30,24 @@ import kontiki.orchestrator.apiserver.authentication.TokenRules.Demand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@code AuthenticationConfiguration} of apiserver.config.k8s.io: several issuers, where flags
- * can name one, and to which paths the anonymous may go. What it may say and this server does not
- * do is refused by name.
+ * A parsed {@code AuthenticationConfiguration} of apiserver.config.k8s.io. Unlike the flags, it can
+ * configure several issuers and restrict anonymous access to certain paths. Unsupported fields are
+ * rejected by name.
  *
- * @param anonymous null where the file leaves that to the flag
+ * @param anonymous null if the file leaves anonymous access to the flag
  */
 record AuthenticationFile(List<Issuer> issuers, @Nullable AnonymousAccess anonymous) {
   private static final Pattern EMAIL = RegularExpressions.compile("\\bemail\\b");
   private static final Pattern VERIFIED = RegularExpressions.compile("\\bemail_verified\\b");
 
-  /** Results that expressions about claims may have, whose types nobody knows before. */
+  /** The allowed result types of claim expressions. Claim types are not known at compile time. */
   private static final String[] TEXT = {"string", "dyn"};
 
   private static final String[] TEXTS = {"string", "list(string)", "list(dyn)", "dyn"};
 
   /**
-   * @param algorithms by which tokens may be signed
-   * @throws IllegalArgumentException saying what is wrong, and where
+   * @param algorithms the accepted token signing algorithms
+   * @throws IllegalArgumentException if the file is invalid, naming the field
    */
   static AuthenticationFile read(byte[] text, Set<String> algorithms) {
     JsonObject file =
@@ -58,7 +58,7 @@ record AuthenticationFile(List<Issuer> issuers, @Nullable AnonymousAccess anonym
       String at = "jwt[" + issuers.size() + "]";
       Issuer issuer = issuer(each, at, algorithms);
       if (!urls.add(issuer.issuer().url())) {
-        throw wrong(at + ".issuer.url", "another issuer has the same");
+        throw wrong(at + ".issuer.url", "duplicate issuer URL");
       }
       issuers.add(issuer);
     }
@@ -66,14 +66,14 @@ record AuthenticationFile(List<Issuer> issuers, @Nullable AnonymousAccess anonym
   }
 
   /**
-   * The issuers in a later version of the file. Of the anonymous it must say what this one says.
+   * Returns the issuers from a reloaded file, whose anonymous section must be unchanged.
    *
-   * @throws IllegalArgumentException saying what is wrong, and where
+   * @throws IllegalArgumentException if the file is invalid, naming the field
    */
   List<Issuer> laterIssuers(byte[] text, Set<String> algorithms) {
     AuthenticationFile later = read(text, algorithms);
     if (!Objects.equals(later.anonymous, anonymous)) {
-      throw wrong("anonymous", "it cannot change while the server runs: start it again");
+      throw wrong("anonymous", "cannot be changed at runtime: restart the API server");
     }
     return later.issuers;
   }
@@ -89,7 +89,7 @@ record AuthenticationFile(List<Issuer> issuers, @Nullable AnonymousAccess anonym
       paths.add(condition.string("path", ""));
     }
     if (!paths.isEmpty() && !anonymous.bool("enabled")) {
-      throw wrong("anonymous.conditions", "they need enabled: true");
+      throw wrong("anonymous.conditions", "requires enabled: true");
     }
     return new AnonymousAccess(anonymous.bool("enabled"), paths);
   }
@@ -114,7 +114,7 @@ record AuthenticationFile(List<Issuer> issuers, @Nullable AnonymousAccess anonym
               URI url = Flags.uri("url", text);
               String other = issuer.string("discoveryURL", "");
               if (other.equals(text)) {
-                throw wrong("discoveryURL", "it must be another one than url");
+                throw wrong("discoveryURL", "must be different from url");
               }
               URI discovery =
                   other.isEmpty() ? OidcIssuer.discoveryOf(url) : Flags.uri("discoveryURL", other);
@@ -158,7 +158,7 @@ record AuthenticationFile(List<Issuer> issuers, @Nullable AnonymousAccess anonym
     onlyKnows(mappings, at, "username", "groups", "uid", "extra");
     ClaimSource username = source(mappings, "username", at, TEXT);
     if (username == null) {
-      throw wrong(at + ".username", "it is needed");
+      throw wrong(at + ".username", "is required");
     }
     Map<String, ClaimSource> extra = new LinkedHashMap<>();
     for (JsonObject each : mappings.objects("extra")) {
@@ -166,7 +166,8 @@ record AuthenticationFile(List<Issuer> issuers, @Nullable AnonymousAccess anonym
       String key = each.string("key", "");
       if (!key.matches("[a-z0-9.-]+/[^A-Z]+") || extra.containsKey(key)) {
         throw wrong(
-            at + ".extra.key", "\"" + key + "\" is not of the form domain/name, lower case, once");
+            at + ".extra.key",
+            "\"" + key + "\" must be unique, lower case and of the form domain/name");
       }
       extra.put(key, computed(each.string("valueExpression", ""), at + ".extra", TEXTS));
     }
@@ -189,7 +190,8 @@ record AuthenticationFile(List<Issuer> issuers, @Nullable AnonymousAccess anonym
     onlyKnows(source, where, "claim", named ? "claim" : "prefix");
     String prefix = named ? "" : source.string("prefix");
     if (source.string("claim", "").isEmpty() || prefix == null) {
-      throw wrong(where, "it needs a claim and a prefix, which may be empty, or an expression");
+      throw wrong(
+          where, "requires either a claim and a prefix (which may be empty) or an expression");
     }
     return new Claim(source.string("claim", ""), prefix);
   }
@@ -198,7 +200,10 @@ record AuthenticationFile(List<Issuer> issuers, @Nullable AnonymousAccess anonym
     return new Computed(compiled(at, () -> IdentityExpressions.ofClaims(text, results)));
   }
 
-  /** An address that nobody has checked could be anybody's: something must look at that. */
+  /**
+   * Requires a check of email_verified if the username uses the email claim, since anyone can claim
+   * an unverified address.
+   */
   private static void checkEmail(TokenRules.Mappings mappings, List<Demand> claims, String at) {
     if (!(mappings.username() instanceof Computed name)
         || !EMAIL.matcher(name.expression().text()).find()) {

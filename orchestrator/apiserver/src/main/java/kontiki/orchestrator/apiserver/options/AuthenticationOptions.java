@@ -21,7 +21,7 @@ import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** By what users may show who they are, besides certificates and service account tokens. */
+/** Flags for authentication methods other than client certificates and service account tokens. */
 public final class AuthenticationOptions {
   private static final Set<String> ALGORITHMS =
       Set.of("RS256", "RS384", "RS512", "ES256", "ES384", "ES512", "PS256", "PS384", "PS512");
@@ -31,14 +31,13 @@ public final class AuthenticationOptions {
       arity = "0..1",
       paramLabel = "BOOL",
       fallbackValue = "true",
-      description =
-          "Whether requests are let through that do not say who sends them. Default: true.")
+      description = "Allow anonymous requests. Default: true.")
   private @Nullable Boolean anonymous;
 
   @Option(
       names = "--token-auth-file",
       paramLabel = "FILE",
-      description = "Tokens and their bearers, one a line: token,user,uid,\"group1,group2\".")
+      description = "Static token file, with one entry per line: token,user,uid,\"group1,group2\".")
   private @Nullable Path tokens;
 
   @Option(
@@ -47,20 +46,20 @@ public final class AuthenticationOptions {
       paramLabel = "BOOL",
       defaultValue = "false",
       fallbackValue = "true",
-      description = "Let new nodes come with a token from a secret in kube-system.")
+      description = "Let new nodes authenticate with bootstrap tokens from Secrets in kube-system.")
   private boolean bootstrapTokens;
 
   @Option(
       names = "--requestheader-client-ca-file",
       paramLabel = "FILE",
-      description = "Authority of the proxies in front whose headers say who the user is.")
+      description = "CA of the front proxies whose identity headers are trusted.")
   private @Nullable Path proxyAuthority;
 
   @Option(
       names = "--requestheader-allowed-names",
       split = ",",
       paramLabel = "NAME",
-      description = "Common names of those proxies' certificates. Default: any.")
+      description = "Allowed common names in front proxy certificates. Default: any.")
   private List<String> proxyNames = List.of();
 
   @Option(
@@ -68,7 +67,7 @@ public final class AuthenticationOptions {
       split = ",",
       paramLabel = "HEADER",
       defaultValue = "X-Remote-User",
-      description = "Headers with the user's name. Default: ${DEFAULT-VALUE}.")
+      description = "Headers that carry the username. Default: ${DEFAULT-VALUE}.")
   private List<String> userHeaders = List.of();
 
   @Option(
@@ -76,7 +75,7 @@ public final class AuthenticationOptions {
       split = ",",
       paramLabel = "HEADER",
       defaultValue = "X-Remote-Group",
-      description = "Headers with the user's groups. Default: ${DEFAULT-VALUE}.")
+      description = "Headers that carry the user's groups. Default: ${DEFAULT-VALUE}.")
   private List<String> groupHeaders = List.of();
 
   @Option(
@@ -84,52 +83,51 @@ public final class AuthenticationOptions {
       split = ",",
       paramLabel = "PREFIX",
       defaultValue = "X-Remote-Extra-",
-      description = "Headers with more about the user. Default: ${DEFAULT-VALUE}.")
+      description = "Prefixes of headers that carry extra user info. Default: ${DEFAULT-VALUE}.")
   private List<String> extraPrefixes = List.of();
 
   @Option(
       names = "--oidc-issuer-url",
       paramLabel = "URL",
-      description = "OpenID Connect issuer whose id tokens are believed; https.")
+      description = "HTTPS URL of the OpenID Connect issuer whose ID tokens are trusted.")
   private @Nullable String issuer;
 
   @Option(
       names = "--oidc-client-id",
       paramLabel = "ID",
-      description = "Client for whom the tokens must be.")
+      description = "Client ID that tokens must be issued for.")
   private @Nullable String clientId;
 
   @Option(
       names = "--oidc-username-claim",
       paramLabel = "CLAIM",
       defaultValue = "sub",
-      description = "Claim with the user's name. Default: ${DEFAULT-VALUE}.")
+      description = "Claim to use as the username. Default: ${DEFAULT-VALUE}.")
   private String usernameClaim = "";
 
   @Option(
       names = "--oidc-username-prefix",
       paramLabel = "TEXT",
-      description =
-          "Put before the name; - for nothing. Default: URL#, for the claim email nothing.")
+      description = "Prefix for usernames; - for none. Default: URL#, or none for the email claim.")
   private @Nullable String usernamePrefix;
 
   @Option(
       names = "--oidc-groups-claim",
       paramLabel = "CLAIM",
-      description = "Claim with the user's groups.")
+      description = "Claim to use as the user's groups.")
   private @Nullable String groupsClaim;
 
   @Option(
       names = "--oidc-groups-prefix",
       paramLabel = "TEXT",
       defaultValue = "",
-      description = "Put before each group.")
+      description = "Prefix for group names.")
   private String groupsPrefix = "";
 
   @Option(
       names = "--oidc-required-claim",
       paramLabel = "CLAIM=VALUE",
-      description = "What a token must say; may be repeated.")
+      description = "Claim and value that a token must have; may be repeated.")
   private Map<String, String> required = new LinkedHashMap<>();
 
   @Option(
@@ -137,39 +135,42 @@ public final class AuthenticationOptions {
       split = ",",
       paramLabel = "ALGORITHM",
       defaultValue = "RS256",
-      description = "How tokens may be signed. Default: ${DEFAULT-VALUE}.")
+      description = "Accepted token signing algorithms. Default: ${DEFAULT-VALUE}.")
   private List<String> algorithms = List.of();
 
   @Option(
       names = "--oidc-ca-file",
       paramLabel = "FILE",
-      description = "Authority of the issuer's serving certificate. Default: those of the JDK.")
+      description = "CA of the issuer's serving certificate. Default: the JDK's trusted CAs.")
   private @Nullable Path issuerAuthority;
 
   @Option(
       names = "--authentication-config",
       paramLabel = "FILE",
-      description = "An AuthenticationConfiguration with several issuers, in place of --oidc-*.")
+      description =
+          "AuthenticationConfiguration file, which supports several issuers; replaces --oidc-*.")
   private @Nullable Path file;
 
   @Option(
       names = "--authentication-token-webhook-config-file",
       paramLabel = "FILE",
-      description = "A kubeconfig of the server that is asked about tokens nobody else knows.")
+      description = "Kubeconfig file for the webhook that authenticates otherwise unknown tokens.")
   private @Nullable Path webhook;
 
   @Option(
       names = "--authentication-token-webhook-version",
       paramLabel = "VERSION",
       defaultValue = "v1beta1",
-      description = "Of the TokenReviews that it is sent. Default: ${DEFAULT-VALUE}.")
+      description =
+          "API version of the TokenReviews sent to the webhook. Default: ${DEFAULT-VALUE}.")
   private String webhookVersion = "";
 
   @Option(
       names = "--authentication-token-webhook-cache-ttl",
       paramLabel = "DURATION",
       defaultValue = "2m",
-      description = "How long its word counts. Default: ${DEFAULT-VALUE}.")
+      description =
+          "How long to cache responses from the token webhook. Default: ${DEFAULT-VALUE}.")
   private String webhookCounts = "";
 
   public AuthenticationSettings settings() {
@@ -196,7 +197,7 @@ public final class AuthenticationOptions {
   private AuthenticationSettings settings(Path named) {
     if (issuer != null || clientId != null) {
       throw new IllegalArgumentException(
-          "--authentication-config and --oidc-issuer-url: give one of them");
+          "--authentication-config and --oidc-issuer-url are mutually exclusive");
     }
     String flag = "--authentication-config";
     byte[] content = Flags.content(flag, named);
@@ -205,7 +206,8 @@ public final class AuthenticationOptions {
     AnonymousAccess access = first.anonymous();
     if (access != null && anonymous != null) {
       throw new IllegalArgumentException(
-          "--anonymous-auth: --authentication-config has its own word on the anonymous");
+          "--anonymous-auth cannot be set when --authentication-config configures anonymous"
+              + " access");
     }
     return settings(
         access == null ? anonymousAccess() : access,
@@ -242,11 +244,11 @@ public final class AuthenticationOptions {
     }
     if (issuer == null || clientId == null) {
       throw new IllegalArgumentException(
-          "--oidc-issuer-url and --oidc-client-id belong together: give both");
+          "--oidc-issuer-url and --oidc-client-id must be specified together");
     }
     if (!ALGORITHMS.containsAll(algorithms)) {
       throw new IllegalArgumentException(
-          "--oidc-signing-algs: " + algorithms + " are not all among " + ALGORITHMS);
+          "--oidc-signing-algs: " + algorithms + " must be a subset of " + ALGORITHMS);
     }
     String client = clientId;
     String url = issuer;
@@ -270,7 +272,9 @@ public final class AuthenticationOptions {
     return List.of(new Issuer(made, authority));
   }
 
-  /** Without a prefix an issuer could name anybody, also the cluster's own parts. */
+  /**
+   * Without a prefix, an issuer could assert any username, including those of cluster components.
+   */
   private String usernamePrefix(String url) {
     if (usernamePrefix == null) {
       return usernameClaim.equals("email") ? "" : url + "#";

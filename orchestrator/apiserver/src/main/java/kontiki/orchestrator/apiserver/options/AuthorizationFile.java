@@ -22,8 +22,8 @@ import kontiki.orchestrator.apiserver.authorization.ReviewAuthorizer.Settings;
 import kontiki.orchestrator.apiserver.outbound.Kubeconfig;
 
 /**
- * An {@code AuthorizationConfiguration} of apiserver.config.k8s.io: who decides, in their order.
- * What it may say and this server does not do is refused by name.
+ * Parses an {@code AuthorizationConfiguration} of apiserver.config.k8s.io: the ordered list of
+ * authorizers. Unsupported fields are rejected by name.
  */
 final class AuthorizationFile {
   static final Duration ALLOWED_COUNTS = Duration.ofMinutes(5);
@@ -35,7 +35,7 @@ final class AuthorizationFile {
   private AuthorizationFile() {}
 
   /**
-   * @throws IllegalArgumentException saying what is wrong, and where
+   * @throws IllegalArgumentException if the file is invalid, naming the field
    */
   static List<Decider> read(byte[] text) {
     JsonObject file = ConfigurationFile.read(text, "AuthorizationConfiguration", "authorizers");
@@ -48,26 +48,27 @@ final class AuthorizationFile {
       String name = each.string("name", "");
       boolean webhook = type.equals("Webhook");
       if (name.isEmpty() || !seen.add("name " + name) || !webhook && !seen.add("type " + type)) {
-        throw wrong(at, "each authorizer needs a name of its own, and only webhooks come twice");
+        throw wrong(
+            at, "each authorizer must have a unique name, and only type Webhook may be repeated");
       }
       if (webhook != each.has("webhook")) {
-        throw wrong(at + ".webhook", "it belongs to type: Webhook, and to no other");
+        throw wrong(at + ".webhook", "is required for type Webhook and forbidden for other types");
       }
       deciders.add(
           webhook ? webhook(each.ensureObject("webhook"), at + ".webhook") : mode(type, at));
     }
     if (deciders.isEmpty()) {
-      throw wrong("authorizers", "at least one is needed");
+      throw wrong("authorizers", "at least one is required");
     }
     return deciders;
   }
 
   /**
-   * Reads what a file says later. As in the field only webhooks come and go while a server runs,
-   * and what allows everything may come: nobody should lose the roles by a slip.
+   * Parses a reloaded file. As in Kubernetes, only webhooks may be added or removed at runtime, so
+   * that RBAC cannot be lost by mistake. AlwaysAllow may also be added.
    *
-   * @param first who decided at the start
-   * @throws IllegalArgumentException saying what is wrong, and where
+   * @param first the authorizers at startup
+   * @throws IllegalArgumentException if the file is invalid, naming the field
    */
   static List<Decider> readLater(byte[] text, List<Decider> first) {
     List<Decider> deciders = read(text);
@@ -75,7 +76,8 @@ final class AuthorizationFile {
       boolean mayCome = mode == AuthorizationMode.ALWAYS_ALLOW;
       if (first.contains(mode) ? !deciders.contains(mode) : deciders.contains(mode) && !mayCome) {
         throw wrong(
-            "authorizers", "only webhooks come and go while the server runs: start it again");
+            "authorizers",
+            "only webhooks can be added or removed at runtime: restart the API server");
       }
     }
     return deciders;
@@ -107,7 +109,7 @@ final class AuthorizationFile {
         "matchConditions");
     Duration timeout = duration(webhook, "timeout", at, Duration.ZERO);
     if (timeout.isZero() || timeout.toSeconds() > MOST_SECONDS) {
-      throw wrong(at + ".timeout", "it is needed, and at most " + MOST_SECONDS + "s");
+      throw wrong(at + ".timeout", "is required and must be at most " + MOST_SECONDS + "s");
     }
     List<Expression> conditions = conditions(webhook.objects("matchConditions"), at);
     if (!conditions.isEmpty()) {
@@ -130,7 +132,7 @@ final class AuthorizationFile {
   private static List<Expression> conditions(List<JsonObject> conditions, String at) {
     String where = at + ".matchConditions";
     if (conditions.size() > MOST_CONDITIONS) {
-      throw wrong(where, "at most " + MOST_CONDITIONS);
+      throw wrong(where, "must have at most " + MOST_CONDITIONS + " items");
     }
     List<Expression> made = new ArrayList<>();
     for (JsonObject each : conditions) {
@@ -154,7 +156,7 @@ final class AuthorizationFile {
   private static String choice(JsonObject object, String key, String at, String... choices) {
     String value = object.string(key, "");
     if (!List.of(choices).contains(value)) {
-      throw wrong(at + "." + key, "it must be " + String.join(" or ", choices));
+      throw wrong(at + "." + key, "must be " + String.join(" or ", choices));
     }
     return value;
   }
@@ -173,7 +175,7 @@ final class AuthorizationFile {
     }
     Long nanos = GoDuration.parse(text);
     if (nanos == null || nanos < 0) {
-      throw wrong(at + "." + key, "\"" + text + "\" is no duration as 30s or 5m");
+      throw wrong(at + "." + key, "\"" + text + "\" is not a duration such as 30s or 5m");
     }
     return Duration.ofNanos(nanos);
   }

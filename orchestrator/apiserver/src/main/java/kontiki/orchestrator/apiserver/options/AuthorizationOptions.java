@@ -15,7 +15,7 @@ import kontiki.orchestrator.apiserver.reload.Reloadable.Source;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who decides what a user may do. */
+/** Flags for authorization. */
 public final class AuthorizationOptions {
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
 
@@ -24,48 +24,51 @@ public final class AuthorizationOptions {
       split = ",",
       paramLabel = "MODE",
       description =
-          "Who decides what a user may do: Node, RBAC, AlwaysAllow, Webhook. Default: Node,RBAC.")
+          "Authorizers to use, in order: Node, RBAC, AlwaysAllow, Webhook. Default: Node,RBAC.")
   private List<String> modes = List.of();
 
   @Option(
       names = "--authorization-config",
       paramLabel = "FILE",
-      description = "An AuthorizationConfiguration, in place of the other --authorization flags.")
+      description = "AuthorizationConfiguration file; replaces the other --authorization flags.")
   private @Nullable Path file;
 
   @Option(
       names = "--authorization-webhook-config-file",
       paramLabel = "FILE",
-      description = "For the mode Webhook: a kubeconfig of the server that is asked.")
+      description = "Kubeconfig file for the authorization webhook, used in Webhook mode.")
   private @Nullable Path webhook;
 
   @Option(
       names = "--authorization-webhook-version",
       paramLabel = "VERSION",
       defaultValue = "v1beta1",
-      description = "Of the SubjectAccessReviews that it is sent. Default: ${DEFAULT-VALUE}.")
+      description =
+          "API version of the SubjectAccessReviews sent to the webhook. Default: ${DEFAULT-VALUE}.")
   private String version = "";
 
   @Option(
       names = "--authorization-webhook-cache-authorized-ttl",
       paramLabel = "DURATION",
       defaultValue = "5m",
-      description = "How long it counts that it allowed something. Default: ${DEFAULT-VALUE}.")
+      description =
+          "How long to cache approvals from the authorization webhook. Default: ${DEFAULT-VALUE}.")
   private String allowed = "";
 
   @Option(
       names = "--authorization-webhook-cache-unauthorized-ttl",
       paramLabel = "DURATION",
       defaultValue = "30s",
-      description = "How long it counts that it did not. Default: ${DEFAULT-VALUE}.")
+      description =
+          "How long to cache denials from the authorization webhook. Default: ${DEFAULT-VALUE}.")
   private String others = "";
 
-  /** In the order in which they are asked. */
+  /** Returns the authorizers in the order in which they are consulted. */
   public Reloadable<List<Decider>> deciders() {
     if (file != null) {
       if (!modes.isEmpty() || webhook != null) {
         throw new IllegalArgumentException(
-            "--authorization-config and --authorization-mode: give one of them");
+            "--authorization-config and --authorization-mode are mutually exclusive");
       }
       byte[] content = Flags.content("--authorization-config", file);
       List<Decider> first =
@@ -100,7 +103,7 @@ public final class AuthorizationOptions {
     String flag = "--authorization-webhook-config-file";
     Path given = webhook;
     if (given == null) {
-      throw new IllegalArgumentException(flag + ": the mode Webhook needs it");
+      throw new IllegalArgumentException(flag + ": required for Webhook mode");
     }
     return new AuthorizationWebhook(
         new Settings(

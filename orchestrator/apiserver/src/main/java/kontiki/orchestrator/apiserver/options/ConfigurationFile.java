@@ -8,7 +8,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.yaml.Yaml;
 
-/** Reads files of apiserver.config.k8s.io; what is wrong is said with its place. */
+/** Parses apiserver.config.k8s.io files. Errors include the path of the invalid field. */
 final class ConfigurationFile {
   private static final String GROUP = "apiserver.config.k8s.io/";
 
@@ -19,10 +19,10 @@ final class ConfigurationFile {
     try {
       file = Yaml.parseObject(text, JsonLimits.REQUEST, field -> {});
     } catch (TreeSyntaxException e) {
-      throw new IllegalArgumentException("not YAML: " + e.getMessage(), e);
+      throw new IllegalArgumentException("invalid YAML: " + e.getMessage(), e);
     }
     if (!file.string("apiVersion", "").startsWith(GROUP) || !file.string("kind", "").equals(kind)) {
-      throw new IllegalArgumentException("it must have apiVersion: " + GROUP + "v1, kind: " + kind);
+      throw new IllegalArgumentException("must have apiVersion: " + GROUP + "v1, kind: " + kind);
     }
     file.remove("apiVersion");
     file.remove("kind");
@@ -30,11 +30,11 @@ final class ConfigurationFile {
     return file;
   }
 
-  /** What may stand in a file and this server does not do is refused by name. */
+  /** Rejects any field other than {@code keys}, naming it in the error. */
   static void onlyKnows(JsonObject object, String at, String... keys) {
     for (String key : object.keys()) {
       if (!List.of(keys).contains(key)) {
-        throw wrong((at.isEmpty() ? "" : at + ".") + key, "this server does not know that");
+        throw wrong((at.isEmpty() ? "" : at + ".") + key, "unknown or unsupported field");
       }
     }
   }
@@ -43,7 +43,7 @@ final class ConfigurationFile {
     return new IllegalArgumentException(at + ": " + why);
   }
 
-  /** Compiles an expression. */
+  /** Compiles an expression, adding the field path to any error. */
   static <T> T compiled(String at, Supplier<T> compile) {
     try {
       return compile.get();

@@ -24,8 +24,8 @@ import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.Provider;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.Rule;
 
 /**
- * An {@code EncryptionConfiguration} of apiserver.config.k8s.io: what lies encrypted in the store.
- * No message of this class contains a key.
+ * Parses an {@code EncryptionConfiguration} of apiserver.config.k8s.io. Error messages never
+ * contain key material.
  */
 final class EncryptionFile {
   private static final String KEY_SERVICE_TIMEOUT = "3s";
@@ -37,7 +37,7 @@ final class EncryptionFile {
   private EncryptionFile() {}
 
   /**
-   * @throws IllegalArgumentException saying what is wrong, and where
+   * @throws IllegalArgumentException if the file is invalid, naming the field
    */
   static EncryptionSettings read(byte[] text) {
     JsonObject file = ConfigurationFile.read(text, "EncryptionConfiguration", "resources");
@@ -47,7 +47,7 @@ final class EncryptionFile {
       rules.add(reader.rule(each, "resources[" + rules.size() + "]"));
     }
     if (rules.isEmpty()) {
-      throw wrong("resources", "at least one is needed");
+      throw wrong("resources", "at least one is required");
     }
     return new EncryptionSettings(rules);
   }
@@ -63,7 +63,7 @@ final class EncryptionFile {
       providers.add(provider(each, at + ".providers[" + providers.size() + "]"));
     }
     if (resources.isEmpty() || providers.isEmpty()) {
-      throw wrong(at, "it needs resources and providers, at least one of each");
+      throw wrong(at, "at least one resource and one provider are required");
     }
     return new Rule(resources, providers);
   }
@@ -72,20 +72,21 @@ final class EncryptionFile {
     GroupResource resource = GroupResource.parse(text);
     String any = EncryptionSettings.ANY;
     if (!text.equals(text.toLowerCase(Locale.ROOT))) {
-      throw wrong(at, "\"" + text + "\" has capital letters: write the plural, as in secrets");
+      throw wrong(
+          at, "\"" + text + "\" has capital letters: use the lower-case plural, such as secrets");
     }
     if (text.equals(any)) {
-      throw wrong(at, "write *. for all resources of the core group, *.* for all there are");
+      throw wrong(at, "use *. for all resources of the core group, or *.* for all resources");
     }
     if (resource.group().equals("events.k8s.io")) {
-      throw wrong(at, "these events lie in the core group: write events");
+      throw wrong(at, "events are stored in the core group: use events");
     }
     if (resource.group().equals(any) && !resource.resource().equals(any)) {
-      throw wrong(at, "\"" + text + "\": name the group, or write *.* for all resources");
+      throw wrong(at, "\"" + text + "\": specify the group, or use *.* for all resources");
     }
     GroupResource group = new GroupResource(resource.group(), any);
     if (named.contains(new GroupResource(any, any)) || named.contains(group)) {
-      throw wrong(at, "\"" + text + "\" can never count: one before it has the same resources");
+      throw wrong(at, "\"" + text + "\" has no effect: it is masked by an earlier wildcard");
     }
     named.add(resource);
     return resource;
@@ -94,7 +95,7 @@ final class EncryptionFile {
   private Provider provider(JsonObject provider, String at) {
     onlyKnows(provider, at, "identity", "aescbc", "aesgcm", "secretbox", "kms");
     if (provider.size() != 1) {
-      throw wrong(at, "one of identity, aescbc, aesgcm, secretbox and kms is needed, and no more");
+      throw wrong(at, "exactly one of identity, aescbc, aesgcm, secretbox and kms is required");
     }
     String kind = provider.keyAt(0);
     JsonObject settings = provider.ensureObject(kind);
@@ -117,12 +118,12 @@ final class EncryptionFile {
       onlyKnows(each, place, "name", "secret");
       String name = each.string("name", "");
       if (name.isEmpty()) {
-        throw wrong(place + ".name", "it is needed: values carry it in the store");
+        throw wrong(place + ".name", "is required: it identifies the key in stored values");
       }
       keys.add(new Key(name, secret(each.string("secret", ""), algorithm, place + ".secret")));
     }
     if (keys.isEmpty()) {
-      throw wrong(at + ".keys", "at least one is needed");
+      throw wrong(at + ".keys", "at least one is required");
     }
     return new LocalKeys(algorithm, keys);
   }
@@ -132,15 +133,15 @@ final class EncryptionFile {
     try {
       secret = Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      // Its message shows part of the key.
+      // The exception's message would reveal part of the key.
       secret = new byte[0];
     }
     if (!algorithm.keyBytes().contains(secret.length)) {
       throw wrong(
           at,
-          "it must be Base64 of as many random bytes as one of "
+          "must be a base64-encoded key whose length in bytes is one of "
               + algorithm.keyBytes()
-              + ", as from: head -c 32 /dev/urandom | base64");
+              + "; generate one with: head -c 32 /dev/urandom | base64");
     }
     return secret;
   }
@@ -148,20 +149,20 @@ final class EncryptionFile {
   private KeyService keyService(JsonObject settings, String at) {
     onlyKnows(settings, at, "apiVersion", "name", "endpoint", "timeout");
     if (!settings.string("apiVersion", "").equals("v2")) {
-      throw wrong(at + ".apiVersion", "it must be v2: version 1 has had its day");
+      throw wrong(at + ".apiVersion", "must be v2: KMS v1 is not supported");
     }
     String name = settings.string("name", "");
     if (name.isEmpty() || name.contains(":") || !keyServices.add(name)) {
-      throw wrong(at + ".name", "it is needed, without a colon, and for one service alone");
+      throw wrong(at + ".name", "is required, must be unique and must not contain a colon");
     }
     String endpoint = settings.string("endpoint", "");
     if (!endpoint.startsWith(UNIX + "/")) {
-      throw wrong(at + ".endpoint", "it must be a socket on this machine, as unix:///run/kms.sock");
+      throw wrong(at + ".endpoint", "must be a Unix socket, such as unix:///run/kms.sock");
     }
     String timeout = settings.string("timeout", KEY_SERVICE_TIMEOUT);
     Long nanos = GoDuration.parse(timeout);
     if (nanos == null || nanos <= 0) {
-      throw wrong(at + ".timeout", "\"" + timeout + "\" is no duration as 3s");
+      throw wrong(at + ".timeout", "\"" + timeout + "\" is not a duration such as 3s");
     }
     Path socket = Path.of(endpoint.substring(UNIX.length()));
     return new KeyService(name, socket, Duration.ofNanos(nanos));

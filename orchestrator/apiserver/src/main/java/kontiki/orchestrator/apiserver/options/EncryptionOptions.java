@@ -7,21 +7,19 @@ import kontiki.orchestrator.apiserver.reload.Reloadable.Source;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What lies encrypted in the store. */
+/** Flags for encryption at rest. */
 public final class EncryptionOptions {
   private static final String FLAG = "--encryption-provider-config";
 
   @Option(
       names = FLAG,
       paramLabel = "FILE",
-      description =
-          "What lies encrypted in the store, and how: an EncryptionConfiguration. Default:"
-              + " nothing.")
+      description = "EncryptionConfiguration file for encryption at rest. Default: no encryption.")
   private @Nullable Path file;
 
   @Option(
       names = "--encryption-provider-config-automatic-reload",
-      description = "Let that file count anew when it has changed.")
+      description = "Reload the encryption configuration when the file changes.")
   private boolean reload;
 
   public Reloadable<EncryptionSettings> settings() {
@@ -29,7 +27,7 @@ public final class EncryptionOptions {
     if (given == null) {
       if (reload) {
         throw new IllegalArgumentException(
-            "--encryption-provider-config-automatic-reload: it needs " + FLAG);
+            "--encryption-provider-config-automatic-reload: requires " + FLAG);
       }
       return Reloadable.fixed(EncryptionSettings.NONE);
     }

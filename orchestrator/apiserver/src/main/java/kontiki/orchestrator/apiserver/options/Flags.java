@@ -13,7 +13,7 @@ import java.util.function.Function;
 import kontiki.orchestrator.api.value.GoDuration;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the values of flags; one that is wrong is one clear line that names its flag. */
+/** Parses flag values. An invalid value causes a one-line error that names the flag. */
 public final class Flags {
   private Flags() {}
 
@@ -21,7 +21,7 @@ public final class Flags {
     try {
       return new URI(text);
     } catch (URISyntaxException e) {
-      throw new IllegalArgumentException(flag + ": \"" + text + "\" is no URL", e);
+      throw new IllegalArgumentException(flag + ": \"" + text + "\" is not a valid URL", e);
     }
   }
 
@@ -31,12 +31,12 @@ public final class Flags {
         return InetAddress.getByName(text);
       }
     } catch (UnknownHostException e) {
-      // Told below, like a name.
+      // Reported below, the same way as a host name.
     }
     throw new IllegalArgumentException(flag + ": \"" + text + "\" is not an IP address");
   }
 
-  /** A value whose own words say what is wrong with it. */
+  /** Parses a value, prefixing the parser's error message with the flag. */
   public static <T> T checked(String flag, String text, Function<String, T> parse) {
     try {
       return parse.apply(text);
@@ -52,7 +52,10 @@ public final class Flags {
   static Path file(String flag, Path file) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw new IllegalArgumentException(
-          flag + ": " + file + " does not exist or cannot be read: check the path and its rights");
+          flag
+              + ": "
+              + file
+              + " does not exist or cannot be read: check the path and its permissions");
     }
     return file;
   }
@@ -68,12 +71,13 @@ public final class Flags {
   public static Duration duration(String flag, String text) {
     Long nanos = GoDuration.parse(text);
     if (nanos == null || nanos < 0) {
-      throw new IllegalArgumentException(flag + ": \"" + text + "\" is no duration as 30s or 5m");
+      throw new IllegalArgumentException(
+          flag + ": \"" + text + "\" is not a duration such as 30s or 5m");
     }
     return Duration.ofNanos(nanos);
   }
 
-  /** The version of the reviews that a webhook is sent. */
+  /** Validates the API version of the reviews sent to a webhook. */
   static String reviewVersion(String flag, String text) {
     if (!text.equals("v1") && !text.equals("v1beta1")) {
       throw new IllegalArgumentException(flag + ": \"" + text + "\" is not v1 or v1beta1");

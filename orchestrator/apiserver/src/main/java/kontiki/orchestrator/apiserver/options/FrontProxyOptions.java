@@ -6,24 +6,24 @@ import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.Prox
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags that say under which certificate aggregated API servers are called. */
+/** Flags for the client certificate used to call aggregated API servers. */
 public final class FrontProxyOptions {
   @Option(
       names = "--proxy-client-cert-file",
       paramLabel = "FILE",
-      description = "Own certificate towards aggregated API servers.")
+      description = "Client certificate for calling aggregated API servers.")
   private @Nullable Path certificate;
 
   @Option(
       names = "--proxy-client-key-file",
       paramLabel = "FILE",
-      description = "Key of that certificate.")
+      description = "Private key of the proxy client certificate.")
   private @Nullable Path privateKey;
 
   /**
-   * Null where none of them is given.
+   * Returns the configuration, or null if neither flag is set.
    *
-   * @param believed by whose authority aggregated API servers know the certificate
+   * @param believed provides the CA that aggregated API servers use to verify the certificate
    */
   public @Nullable FrontProxy configuration(@Nullable Proxy believed) {
     if (certificate == null && privateKey == null) {
@@ -32,7 +32,7 @@ public final class FrontProxyOptions {
     if (certificate == null || privateKey == null || believed == null) {
       throw new IllegalArgumentException(
           "--proxy-client-cert-file, --proxy-client-key-file and --requestheader-client-ca-file"
-              + " belong together: give all three");
+              + " must be specified together");
     }
     return new FrontProxy(
         believed.authority(),

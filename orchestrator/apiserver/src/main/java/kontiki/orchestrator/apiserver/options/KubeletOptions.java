@@ -5,27 +5,27 @@ import kontiki.orchestrator.apiserver.ApiServerConfiguration.Kubelets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How kubelets are reached. */
+/** Flags for connecting to kubelets. */
 public final class KubeletOptions {
   @Option(
       names = "--kubelet-client-certificate",
       paramLabel = "FILE",
-      description = "Own certificate towards kubelets.")
+      description = "Client certificate for connecting to kubelets.")
   private @Nullable Path certificate;
 
   @Option(
       names = "--kubelet-client-key",
       paramLabel = "FILE",
-      description = "Key of that certificate.")
+      description = "Private key of the kubelet client certificate.")
   private @Nullable Path key;
 
   @Option(
       names = "--kubelet-certificate-authority",
       paramLabel = "FILE",
-      description = "Authority of the kubelets' serving certificates.")
+      description = "CA of the kubelets' serving certificates.")
   private @Nullable Path authority;
 
-  /** Null where the server was not told. */
+  /** Returns the configuration, or null if none of the flags is set. */
   public @Nullable Kubelets kubelets() {
     if (certificate == null && key == null && authority == null) {
       return null;
@@ -33,7 +33,7 @@ public final class KubeletOptions {
     if (certificate == null || key == null || authority == null) {
       throw new IllegalArgumentException(
           "--kubelet-client-certificate, --kubelet-client-key and --kubelet-certificate-authority"
-              + " belong together: give all three");
+              + " must be specified together");
     }
     return new Kubelets(
         Flags.file("--kubelet-certificate-authority", authority),

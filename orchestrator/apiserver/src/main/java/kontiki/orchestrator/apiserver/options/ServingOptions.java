@@ -9,7 +9,7 @@ import kontiki.orchestrator.apiserver.registry.AddressRange;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the server listens, and whose certificates it takes and shows. */
+/** Flags for the listen addresses, the serving certificate and the client CAs. */
 public final class ServingOptions {
   private static final int PORT_MAX = 65_535;
 
@@ -31,7 +31,7 @@ public final class ServingOptions {
   @Option(
       names = "--advertise-address",
       paramLabel = "IP",
-      description = "Where clients in pods reach this server. Default: the first bind address.")
+      description = "Address at which pods reach this server. Default: the first bind address.")
   private @Nullable String advertiseAddress;
 
   @Option(
@@ -45,7 +45,7 @@ public final class ServingOptions {
       names = "--tls-private-key-file",
       required = true,
       paramLabel = "FILE",
-      description = "Key of the serving certificate.")
+      description = "Private key of the serving certificate.")
   private Path privateKey = Path.of("");
 
   @Option(
@@ -53,14 +53,14 @@ public final class ServingOptions {
       required = true,
       split = ",",
       paramLabel = "FILE",
-      description = "Authorities of client certificates; may be repeated.")
+      description = "CAs for client certificates; may be repeated.")
   private List<Path> clientAuthorities = List.of();
 
   @Option(
       names = "--node-client-ca-file",
       split = ",",
       paramLabel = "FILE",
-      description = "Authorities whose certificates may only be users system:node:*.")
+      description = "CAs whose client certificates are valid only for system:node:* users.")
   private List<Path> nodeAuthorities = List.of();
 
   public List<InetSocketAddress> listen() {
@@ -76,15 +76,16 @@ public final class ServingOptions {
   }
 
   /**
-   * Where clients in pods reach this server; null for the first address that it listens on.
+   * Returns the address at which pods reach this server, or null to use the first bind address.
    *
-   * @param services the first range of services, in whose family the service {@code kubernetes} is
+   * @param services the primary service CIDR, which determines the IP family of the {@code
+   *     kubernetes} Service
    */
   public @Nullable String advertised(AddressRange services) {
     if (advertiseAddress != null) {
       var unused = Flags.address("--advertise-address", advertiseAddress);
       if (IpFamily.of(advertiseAddress) != services.family()) {
-        // In kube-apiserver's words, and what to do.
+        // The kube-apiserver message, followed by advice.
         throw new IllegalArgumentException(
             "service IP family \"%s\" must match public address family \"%s\": give"
                     .formatted(services, advertiseAddress)

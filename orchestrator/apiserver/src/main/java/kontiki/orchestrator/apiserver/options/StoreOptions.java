@@ -6,35 +6,35 @@ import java.util.List;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.Store;
 import picocli.CommandLine.Option;
 
-/** How the store is reached. */
+/** Flags for connecting to the datastore. */
 public final class StoreOptions {
   @Option(
       names = "--etcd-servers",
       required = true,
       split = ",",
       paramLabel = "URL",
-      description = "Where the store is: https://HOST:PORT, several separated by commas.")
+      description = "Comma-separated etcd endpoints, each as https://HOST:PORT.")
   private List<String> servers = List.of();
 
   @Option(
       names = "--etcd-cafile",
       required = true,
       paramLabel = "FILE",
-      description = "Authority of the store's certificates.")
+      description = "CA of the etcd serving certificates.")
   private Path authority = Path.of("");
 
   @Option(
       names = "--etcd-certfile",
       required = true,
       paramLabel = "FILE",
-      description = "Own certificate towards the store.")
+      description = "Client certificate for connecting to etcd.")
   private Path certificate = Path.of("");
 
   @Option(
       names = "--etcd-keyfile",
       required = true,
       paramLabel = "FILE",
-      description = "Key of that certificate.")
+      description = "Private key of the etcd client certificate.")
   private Path key = Path.of("");
 
   @Option(
@@ -42,8 +42,8 @@ public final class StoreOptions {
       defaultValue = "5m",
       paramLabel = "DURATION",
       description = {
-        "For how long the store keeps what was (default: 5m); 0 leaves that to others.",
-        "So far back go 'kontiki ctl history' and 'undo'."
+        "How long etcd history is kept (default: 5m); 0 disables compaction by this server.",
+        "Limits how far back 'kontiki ctl history' and 'undo' can go."
       })
   private String history = "5m";
 

@@ -24,12 +24,12 @@ import kontiki.pki.transport.ServerProof;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * Asks webhooks: posts a JSON document and reads one. Connections are kept for the next call. The
- * API server shows no certificate of its own, as by Kubernetes' default; the other side must prove
- * who it is. Thread-safe.
+ * Calls webhooks: posts a JSON document and reads the JSON response. Connections are reused. As in
+ * Kubernetes by default, the API server sends no client certificate but verifies the webhook's.
+ * Thread-safe.
  */
 public final class Callouts implements AutoCloseable {
-  /** Servers to which connections are kept; the one not used for longest makes room. */
+  /** The maximum number of servers with pooled connections. The least recently used is evicted. */
   static final int SERVERS_MAX = 64;
 
   private static final int ERROR_SHOWN_CHARS = 512;
@@ -42,7 +42,7 @@ public final class Callouts implements AutoCloseable {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<ServerProof, HttpsClient> eldest) {
-          // Not closed: it ends by itself when the calls under way do.
+          // The client is not closed: it shuts down by itself once its in-flight calls finish.
           return size() > SERVERS_MAX;
         }
       };
@@ -52,18 +52,19 @@ public final class Callouts implements AutoCloseable {
   }
 
   /**
-   * What a call may take.
+   * The limits of one call.
    *
-   * @param time from the first packet to the end of the answer; the server is told it
-   * @param answerBytes length of the answer
+   * @param time the timeout from connecting to the end of the response, which is also sent to the
+   *     server
+   * @param answerBytes the maximum response size
    */
   public record Limits(Duration time, long answerBytes) {}
 
   /**
-   * Posts a document and waits for the answer.
+   * Posts a document and waits for the response.
    *
-   * @throws IOException where there is none that can be read in time, in the words that clients of
-   *     Kubernetes know: {@code Post "https://...?timeout=10s": context deadline exceeded}
+   * @throws IOException if no valid response arrives in time, worded as in Kubernetes: {@code Post
+   *     "https://...?timeout=10s": context deadline exceeded}
    */
   public JsonObject post(Target target, JsonObject document, Limits limits)
       throws IOException, InterruptedException {
@@ -123,7 +124,7 @@ public final class Callouts implements AutoCloseable {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException failed ? failed : new IOException(e.getCause());
     } finally {
-      // Without effect where the answer is there; else nothing of the call goes on.
+      // Aborts the call if it is still in flight.
       answer.cancel(true);
     }
   }
@@ -133,7 +134,7 @@ public final class Callouts implements AutoCloseable {
     if (answer.statusCode() < 200 || answer.statusCode() > 299) {
       String text = new String(body, StandardCharsets.UTF_8).strip();
       throw new IOException(
-          "the server answered "
+          "the server responded with status "
               + answer.statusCode()
               + ": "
               + Json.writeText(text.substring(0, Math.min(text.length(), ERROR_SHOWN_CHARS))));
@@ -142,11 +143,14 @@ public final class Callouts implements AutoCloseable {
       return Json.parseObject(
           body, new JsonLimits(JsonLimits.REQUEST.depth(), limits.answerBytes(), KEYS_MAX));
     } catch (TreeSyntaxException e) {
-      throw new IOException("the answer cannot be read: " + e.getMessage(), e);
+      throw new IOException("cannot parse the response: " + e.getMessage(), e);
     }
   }
 
-  /** The first message on the way to the cause: connections fail without one of their own. */
+  /**
+   * Returns the first message in the cause chain, since connection failures may have none of their
+   * own.
+   */
   private static String reason(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       String message = cause.getMessage();

@@ -13,15 +13,15 @@ import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server and how this one shows who it is there, as a kubeconfig file says it: that of the
- * current context, or the only one that there is.
+ * The server and client credentials from a webhook's kubeconfig file: those of the current context,
+ * or the only ones in the file.
  *
- * @param url begins with https
- * @param serverName that the certificate must be good for; null for the host of the URL
- * @param authorities of the server's certificate, in PEM; null for those of the JDK
- * @param certificate to show, in PEM; null for none
- * @param key of it; null for none
- * @param token to send; empty for none
+ * @param url an https URL
+ * @param serverName the name that the server's certificate must match; null for the URL's host
+ * @param authorities the server's CAs in PEM; null for the JDK's trusted CAs
+ * @param certificate the client certificate in PEM; null for none
+ * @param key its private key; null for none
+ * @param token the bearer token; empty for none
  */
 public record Kubeconfig(
     String url,
@@ -32,27 +32,27 @@ public record Kubeconfig(
     String token) {
 
   /**
-   * Reads a file, and those that it names.
+   * Reads a kubeconfig file and the files it refers to.
    *
-   * @throws IllegalArgumentException saying what is wrong with it
+   * @throws IllegalArgumentException if it is invalid
    */
   public static Kubeconfig read(Path file) {
     JsonObject tree;
     try {
       tree = Yaml.parseObject(Files.readAllBytes(file), JsonLimits.REQUEST, field -> {});
     } catch (IOException | TreeSyntaxException e) {
-      throw new IllegalArgumentException(file + " is no kubeconfig: " + e.getMessage(), e);
+      throw new IllegalArgumentException(file + " is not a valid kubeconfig: " + e.getMessage(), e);
     }
     JsonObject context = named(tree, "context", tree.string("current-context", ""));
     JsonObject cluster = named(tree, "cluster", context.string("cluster", ""));
     JsonObject user = named(tree, "user", context.string("user", ""));
     String url = cluster.string("server", "");
     if (!url.startsWith("https://")) {
-      throw new IllegalArgumentException(file + ": it needs a cluster with server: https://...");
+      throw new IllegalArgumentException(file + ": a cluster with server: https://... is required");
     }
     if (cluster.bool("insecure-skip-tls-verify")) {
       throw new IllegalArgumentException(
-          file + ": insecure-skip-tls-verify is not taken: give certificate-authority");
+          file + ": insecure-skip-tls-verify is not supported: set certificate-authority");
     }
     String token = content(file, user, "token", "tokenFile");
     return new Kubeconfig(
@@ -64,7 +64,10 @@ public record Kubeconfig(
         token == null ? "" : token.strip());
   }
 
-  /** One of the {@code clusters}, {@code users} or {@code contexts}; an empty one where none is. */
+  /**
+   * Returns an entry of {@code clusters}, {@code users} or {@code contexts}, or an empty object if
+   * there is none.
+   */
   private static JsonObject named(JsonObject tree, String kind, String name) {
     for (JsonObject each : tree.objects(kind + "s")) {
       JsonObject found = each.object(kind);
@@ -75,7 +78,10 @@ public record Kubeconfig(
     return new JsonObject();
   }
 
-  /** What stands there, in base64 where the field's name ends so, or in the file that it names. */
+  /**
+   * Returns the inline value, base64-decoded for a {@code -data} field, or else the content of the
+   * referenced file.
+   */
   private static @Nullable String content(
       Path file, JsonObject object, String field, String fileField) {
     String inline = object.string(field, "");

@@ -13,18 +13,21 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.pki.transport.HttpsClient;
 import org.jspecify.annotations.Nullable;
 
-/** Where kubelets are, and the one client with which they are reached. Thread-safe. */
+/** Resolves kubelet addresses and holds the shared client for calling them. Thread-safe. */
 public final class Kubelets {
   private static final long PORT_DEFAULT = 10_250;
 
-  /** As {@code --kubelet-preferred-address-types} has it here: what the certificates name. */
+  /**
+   * The equivalent of {@code --kubelet-preferred-address-types}: the addresses in kubelet
+   * certificates.
+   */
   private static final List<String> ADDRESS_TYPES = List.of("InternalIP", "ExternalIP", "Hostname");
 
   private final ResourceRegistry registry;
   private final @Nullable HttpsClient client;
 
   /**
-   * @param client null where the server was not given a certificate for kubelets
+   * @param client null if no kubelet client certificate is configured
    */
   public Kubelets(ResourceRegistry registry, @Nullable HttpsClient client) {
     this.registry = registry;
@@ -35,14 +38,14 @@ public final class Kubelets {
     HttpsClient given = client;
     if (given == null) {
       throw Failures.internal(
-          "this API server has no certificate for kubelets: start it with"
+          "this API server has no kubelet client certificate: start it with"
               + " --kubelet-client-certificate, --kubelet-client-key and"
               + " --kubelet-certificate-authority");
     }
     return given;
   }
 
-  /** The address of a path of a node's kubelet. */
+  /** Returns the URL of a path on a node's kubelet. */
   public URI address(String node, String pathAndQuery) {
     StoredResource nodes = registry.resource("nodes");
     CachedObject cached = nodes.cache().get(nodes.key("", node));

@@ -5,11 +5,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What others answered, for as long as that counts; of too many answers those not asked for longest
- * are forgotten. Thread-safe.
+ * A bounded LRU cache with a TTL for each entry. Thread-safe.
  *
- * @param <K> the question
- * @param <V> the answer
+ * @param <K> the key type
+ * @param <V> the value type
  */
 public final class Remembered<K, V> {
   private static final int MOST = 8_192;
@@ -26,7 +25,7 @@ public final class Remembered<K, V> {
         }
       };
 
-  /** Null where there is no answer that still counts. */
+  /** Returns the value, or null if it is absent or expired. */
   public synchronized @Nullable V find(K question) {
     Answer<V> known = answers.get(question);
     if (known == null) {

@@ -13,8 +13,8 @@ import kontiki.pki.transport.ServerProof;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * A server of somebody else's that is sent documents: reviews, who somebody is or what he may do,
- * which it completes; or audit events. Thread-safe.
+ * A client for a webhook configured by a kubeconfig file. Sends TokenReviews, SubjectAccessReviews
+ * or audit events. Thread-safe.
  */
 public final class ReviewServer implements AutoCloseable {
   private static final int ANSWER_MAX_BYTES = 1 << 20;
@@ -31,23 +31,23 @@ public final class ReviewServer implements AutoCloseable {
   }
 
   /**
-   * The review as the server completed it.
+   * Posts a review and returns it with the status filled in.
    *
-   * @throws IOException where it did not in time, with the reason
+   * @throws IOException if the call fails or times out
    */
   public JsonObject complete(JsonObject review, Duration patience)
       throws IOException, InterruptedException {
     try {
       return Json.parseObject(post(Json.write(review), patience));
     } catch (TreeSyntaxException e) {
-      throw new IOException(config.url() + " answered no review: " + e.getMessage(), e);
+      throw new IOException(config.url() + " returned an invalid review: " + e.getMessage(), e);
     }
   }
 
   /**
-   * What the server answers to a JSON document that it takes.
+   * Posts a JSON document and returns the response body.
    *
-   * @throws IOException where it does not in time, with the reason
+   * @throws IOException if the call fails or times out
    */
   public byte[] post(byte[] document, Duration patience) throws IOException, InterruptedException {
     HttpRequest.Builder request =
@@ -65,7 +65,7 @@ public final class ReviewServer implements AutoCloseable {
             HttpResponse.BodyHandlers.limiting(
                 HttpResponse.BodyHandlers.ofByteArray(), ANSWER_MAX_BYTES));
     if (answer.statusCode() < 200 || answer.statusCode() > 299) {
-      throw new IOException(config.url() + " answered " + answer.statusCode());
+      throw new IOException(config.url() + " responded with status " + answer.statusCode());
     }
     return answer.body();
   }

@@ -6,24 +6,23 @@ import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 
 /**
- * Where a service of the cluster is reached from the API server: at its own address, as by
- * Kubernetes' default, so that the machine needs a route to the range of services and none to pods.
- * Thread-safe.
+ * Resolves a Service to its cluster IP, as Kubernetes does by default. The host therefore needs a
+ * route to the service CIDR, but none to pods. Thread-safe.
  */
 public final class ServiceAddresses {
   private final StoredResource services;
 
   /**
-   * @param services the resource of that name
+   * @param services the {@code services} resource
    */
   public ServiceAddresses(StoredResource services) {
     this.services = services;
   }
 
   /**
-   * The host to connect to.
+   * Returns the host to connect to.
    *
-   * @throws IOException where there is no such service or it has no address, with the reason
+   * @throws IOException if the Service does not exist or has no address
    */
   public String host(String namespace, String name, long port) throws IOException {
     CachedObject cached = services.cache().get(services.key(namespace, name));

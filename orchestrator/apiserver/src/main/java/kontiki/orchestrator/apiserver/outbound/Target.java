@@ -6,13 +6,12 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server of somebody else's, as a {@code clientConfig} describes it: by a URL, or by a service of
- * the cluster.
+ * A webhook or aggregated API server as described by a {@code clientConfig}: a URL or a Service.
  *
- * @param url empty where it is a service
- * @param path begins with '/'; of the service
- * @param authorities of its certificate, in PEM; null for those of the JDK
- * @param unproven whether any certificate will do
+ * @param url empty for a Service
+ * @param path the path on the Service, starting with '/'
+ * @param authorities the server's CAs in PEM; null for the JDK's trusted CAs
+ * @param unproven whether any server certificate is accepted
  */
 public record Target(
     String url,
@@ -25,9 +24,9 @@ public record Target(
   private static final long HTTPS = 443;
 
   /**
-   * Reads a {@code clientConfig}, or the {@code spec} of an APIService.
+   * Parses a {@code clientConfig} or the {@code spec} of an APIService.
    *
-   * @throws IllegalArgumentException where its bundle is not base64
+   * @throws IllegalArgumentException if the CA bundle is not valid base64
    */
   public static Target of(JsonObject clientConfig) {
     JsonObject service = clientConfig.object("service");
@@ -43,7 +42,7 @@ public record Target(
         clientConfig.bool("insecureSkipTLSVerify"));
   }
 
-  /** A bundle in base64 as PEM; null where it is empty. */
+  /** Decodes a base64 CA bundle to PEM. Returns null if it is empty. */
   public static @Nullable String authorities(String bundle) {
     return bundle.isEmpty()
         ? null
@@ -54,12 +53,12 @@ public record Target(
     return url.isEmpty();
   }
 
-  /** The name that the service's certificate must be good for. */
+  /** Returns the name that the Service's certificate must match. */
   public String serverName() {
     return service + "." + namespace + ".svc";
   }
 
-  /** The address as messages name it. */
+  /** Returns the URL to use in messages. */
   String shown() {
     return isService() ? "https://" + serverName() + ":" + port + path : url;
   }

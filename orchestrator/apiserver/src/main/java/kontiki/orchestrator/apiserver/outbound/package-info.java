@@ -1,2 +1,2 @@
-/** Calls to the servers of others: where they are, what they must prove, how long they may take. */
+/** Outbound calls to webhooks and kubelets: address resolution, TLS verification and timeouts. */
 package kontiki.orchestrator.apiserver.outbound;

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries bytes between a client and a server behind this one, as they come: no more than a buffer
- * of them is held, so that a slow side slows the other down. Stateless.
+ * Streams bytes between a client and a backend. At most one buffer is held, so a slow side applies
+ * backpressure to the other. Stateless.
  */
 public final class Passage {
   private static final Logger LOG = LoggerFactory.getLogger(Passage.class);
@@ -28,7 +28,7 @@ public final class Passage {
 
   private Passage() {}
 
-  /** The client's body, read while it is sent. */
+  /** Returns a publisher that streams the client's request body. */
   public static BodyPublisher body(ApiRequest request) {
     HttpExchange exchange = request.exchange();
     String length = exchange.header("content-length").orElse("");
@@ -43,9 +43,9 @@ public final class Passage {
   }
 
   /**
-   * Answers with what the server sends. Where it breaks off, so does the answer.
+   * Streams the backend's response to the client, and aborts it if the backend fails.
    *
-   * @param from is closed when the client goes, who may be the only one to end it
+   * @param from closed when the client disconnects, which may be the only way the stream ever stops
    */
   public static void answer(ApiRequest request, int status, Headers headers, InputStream from)
       throws IOException {
@@ -69,8 +69,8 @@ public final class Passage {
   }
 
   /**
-   * Leaves client and server to each other, whatever they agreed to speak, until one of them ends
-   * it. Where the server did not agree, its answer goes to the client.
+   * Relays an upgraded connection in any protocol until either side closes it. If the backend
+   * rejected the upgrade, its response is forwarded instead.
    */
   public static void join(ApiRequest request, UpgradedConnection server)
       throws IOException, InterruptedException {
@@ -83,13 +83,13 @@ public final class Passage {
     Relay.run(request.exchange(), request.upgrade(agreed.build()), server);
   }
 
-  /** The error for a backend's redirect, which a client would follow with its credentials. */
+  /** Returns the error for a backend redirect, which a client would follow with its credentials. */
   public static StatusException refusedRedirect() {
     return Failures.badGateway(
         "the backend attempted to redirect this request, which is not permitted");
   }
 
-  /** Tells the client how the server refused another protocol. A redirect is not passed on. */
+  /** Forwards the backend's rejection of an upgrade to the client. Redirects are not forwarded. */
   public static void refuse(ApiRequest request, UpgradedConnection server) throws IOException {
     if (server.status() < 400) {
       throw Failures.badGateway("invalid upgrade response: status code " + server.status());
@@ -111,28 +111,31 @@ public final class Passage {
     request.respond(server.status(), headers.build(), body);
   }
 
-  /** Ends something that is over in any case. */
+  /** Closes a resource that is no longer needed, logging any failure. */
   public static void close(Closeable over) {
     try {
       over.close();
     } catch (IOException e) {
-      LOG.debug("closing failed cause={}", e.getMessage());
+      LOG.debug("close failed cause={}", e.getMessage());
     }
   }
 
-  /** The same from an event loop, which must not wait. */
+  /** Closes a resource on another thread, for event loops that must not block. */
   public static void closeSoon(Closeable over) {
     Thread.startVirtualThread(() -> close(over));
   }
 
-  /** Whether the client asks for another protocol. */
+  /** Returns whether the client requests a protocol upgrade. */
   public static boolean isUpgrade(ApiRequest request) {
     return request.exchange().headers().all("connection").stream()
             .anyMatch(line -> line.toLowerCase(Locale.ROOT).contains("upgrade"))
         && !request.header("upgrade").isEmpty();
   }
 
-  /** What {@link #join} needs of a request that another client's builder has collected. */
+  /**
+   * Returns the headers of {@code collected} plus the upgrade headers, to open a connection for
+   * {@link #join}.
+   */
   public static Headers upgrade(HttpRequest collected, String protocol) {
     Headers.Builder headers = Headers.builder().add("connection", "Upgrade");
     collected.headers().map().forEach((name, values) -> values.forEach(v -> headers.add(name, v)));

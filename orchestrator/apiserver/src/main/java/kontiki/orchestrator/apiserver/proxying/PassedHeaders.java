@@ -12,12 +12,12 @@ import kontiki.orchestrator.apiserver.http.ApiRequest;
 import kontiki.pki.transport.Headers;
 
 /**
- * Which header fields go through this server. What belongs to one connection does not, nor does
- * what a client says of who it is or wants to be: that was heard here, and only this server may
- * tell others.
+ * Selects the headers that are forwarded through this server. Hop-by-hop headers are dropped, as
+ * are the client's authentication and impersonation headers: those are handled here, and only this
+ * server may assert an identity to a backend.
  */
 public final class PassedHeaders {
-  /** Begins the names of fields that only a front proxy may send. */
+  /** The prefix of headers that only a front proxy may send. */
   public static final String FRONT_PROXY_PREFIX = "x-remote-";
 
   private static final String PROTOCOLS = "sec-websocket-protocol";
@@ -36,13 +36,13 @@ public final class PassedHeaders {
           "transfer-encoding",
           "upgrade");
 
-  /** The new request says these for itself. */
+  /** Headers that the outgoing request sets itself. */
   private static final Set<String> OF_ONE_REQUEST =
       Set.of("authorization", "content-length", "host", "proxy-authorization");
 
   private PassedHeaders() {}
 
-  /** Gives the fields of a client's request that the server behind may see. */
+  /** Passes the request headers that the backend may see to {@code to}. */
   public static void request(ApiRequest request, BiConsumer<String, String> to) {
     Headers headers = request.exchange().headers();
     Set<String> named = namedByConnection(headers.all("connection"));
@@ -57,7 +57,7 @@ public final class PassedHeaders {
     });
   }
 
-  /** The fields of a server's answer that its client may see. */
+  /** Returns the backend's response headers that the client may see. */
   public static Headers.Builder answer(Map<String, List<String>> given) {
     Set<String> named = namedByConnection(given.getOrDefault("connection", List.of()));
     Headers.Builder passed = Headers.builder();
@@ -69,7 +69,7 @@ public final class PassedHeaders {
     return passed;
   }
 
-  /** The same for an answer that was read as it came. */
+  /** Returns the headers of a raw backend response that the client may see. */
   public static Headers.Builder answer(Headers given) {
     Set<String> named = namedByConnection(given.all("connection"));
     Headers.Builder passed = Headers.builder();
@@ -81,7 +81,7 @@ public final class PassedHeaders {
     return passed;
   }
 
-  /** Fields that a peer declares to be of its connection only (RFC 9110, 7.6.1). */
+  /** Returns the headers that the peer declares hop-by-hop (RFC 9110, 7.6.1). */
   private static Set<String> namedByConnection(List<String> lines) {
     Set<String> names = new HashSet<>();
     for (String line : lines) {

@@ -1,2 +1,2 @@
-/** Carries requests, answers and other protocols between clients and servers behind this one. */
+/** Proxies requests, responses and upgraded connections between clients and backends. */
 package kontiki.orchestrator.apiserver.proxying;

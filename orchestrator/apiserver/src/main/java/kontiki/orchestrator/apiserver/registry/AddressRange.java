@@ -8,24 +8,24 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * A range of addresses in CIDR form.
+ * A CIDR from which Service cluster IPs are allocated.
  *
  * @param base the first address, as a number
- * @param bits length of the prefix
+ * @param bits the prefix length
  */
 public record AddressRange(IpFamily family, BigInteger base, int bits) {
-  /** Addresses in the largest part of a range that is given out, as a power of two. */
+  /** At most 2 to this power addresses of a CIDR are used for allocation. */
   private static final int MOST_BITS = 62;
 
-  /** Smallest and largest number of addresses kept for those who ask for one by name. */
+  /** Bounds on the number of addresses reserved for static allocation. */
   private static final long NAMED_MIN = 16;
 
   private static final long NAMED_MAX = 256;
 
   /**
-   * One range, or one of each family with a comma between them.
+   * Parses one CIDR, or a comma-separated pair with one of each IP family.
    *
-   * @throws IllegalArgumentException where the text is none, with the reason
+   * @throws IllegalArgumentException if the text is invalid
    */
   public static List<AddressRange> parseAll(String cidrs) {
     List<AddressRange> ranges =
@@ -33,23 +33,20 @@ public record AddressRange(IpFamily family, BigInteger base, int bits) {
     if (ranges.size() > 2
         || ranges.stream().map(AddressRange::family).distinct().count() < ranges.size()) {
       throw new IllegalArgumentException(
-          "\"" + cidrs + "\": give one range, or one of IPv4 and one of IPv6");
+          "\"" + cidrs + "\": specify one CIDR, or one IPv4 and one IPv6 CIDR");
     }
     return ranges;
   }
 
   /**
-   * @throws IllegalArgumentException where the text is no such range, with the reason
+   * @throws IllegalArgumentException if the text is not a CIDR of a supported size
    */
   public static AddressRange parse(String cidr) {
     AddressRange range =
         of(cidr)
             .orElseThrow(() ->
                 new IllegalArgumentException(
-                    "\""
-                        + cidr
-                        + "\" is not a range of addresses such as 10.96.0.0/16 or"
-                        + " fd00:10:96::/112"));
+                    "\"" + cidr + "\" is not a CIDR such as 10.96.0.0/16 or fd00:10:96::/112"));
     int shortest = range.family == IpFamily.IPV4 ? 12 : 64;
     int longest = range.family.bits() - 2;
     if (range.bits < shortest || range.bits > longest) {
@@ -59,7 +56,7 @@ public record AddressRange(IpFamily family, BigInteger base, int bits) {
     return range;
   }
 
-  /** The range in a text, of any size; empty where it is none. */
+  /** Parses a CIDR of any size. Returns empty if the text is not a CIDR. */
   static Optional<AddressRange> of(String cidr) {
     if (!IpAddresses.isCidr(cidr)) {
       return Optional.empty();
@@ -72,17 +69,21 @@ public record AddressRange(IpFamily family, BigInteger base, int bits) {
     return Optional.of(new AddressRange(family, address.shiftRight(rest).shiftLeft(rest), bits));
   }
 
-  /** How many addresses there are to give out, the first and the last of the range among them. */
+  /**
+   * Returns the number of addresses used for allocation, including the first and last of the CIDR.
+   */
   long size() {
     return 1L << Math.min(family.bits() - bits, MOST_BITS);
   }
 
-  /** The address with this number, counted from 0. */
+  /** Returns the address at a zero-based offset. */
   String address(long number) {
     return IpAddresses.text(base.add(BigInteger.valueOf(number)), family);
   }
 
-  /** Whether a service may have the address: neither the first nor the last of the range. */
+  /**
+   * Returns whether a Service may use the address: it is in the CIDR, and neither first nor last.
+   */
   boolean offers(String address) {
     if (!IpAddresses.isAddress(address) || IpFamily.of(address) != family) {
       return false;
@@ -92,12 +93,12 @@ public record AddressRange(IpFamily family, BigInteger base, int bits) {
     return number.signum() > 0 && number.compareTo(last) < 0;
   }
 
-  /** The first address that can be handed out: that of the service kubernetes. */
+  /** Returns the first allocatable address, which belongs to the {@code kubernetes} Service. */
   public String first() {
     return address(1);
   }
 
-  /** How many addresses at the beginning are left for those who ask for one by name. */
+  /** Returns the number of addresses at the start of the CIDR reserved for static allocation. */
   long named() {
     return Math.min(Math.max(NAMED_MIN, size() / 16), Math.min(NAMED_MAX, size() / 4));
   }

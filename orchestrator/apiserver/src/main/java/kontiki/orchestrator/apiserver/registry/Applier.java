@@ -15,9 +15,9 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
-/** Server-side apply: makes or changes an object so that it holds what a manager wants of it. */
+/** Server-side apply: creates or updates an object to match a field manager's configuration. */
 final class Applier {
-  /** An object may come or go between looking and writing; then it is tried again. */
+  /** The object may be created or deleted between the read and the write, which causes a retry. */
   private static final int ATTEMPTS = 4;
 
   private final ObjectWriter writer;
@@ -64,16 +64,16 @@ final class Applier {
   private static void check(Call call, JsonObject config) {
     String name = ObjectMeta.name(config);
     if (config.string("kind", "").isEmpty() || config.string("apiVersion", "").isEmpty()) {
-      throw Failures.badRequest("the applied configuration needs apiVersion and kind");
+      throw Failures.badRequest("the applied configuration must have apiVersion and kind");
     }
     if (!config.string("kind", "").equals(call.type().kind())
         || !config.string("apiVersion", "").equals(call.type().apiVersion())) {
       throw Failures.badRequest(
-          "the applied configuration is of "
+          "the applied configuration is a "
               + config.string("apiVersion", "")
               + " "
               + config.string("kind", "")
-              + ", but the request is about "
+              + ", but the request is for "
               + call.type().apiVersion()
               + " "
               + call.type().kind());
@@ -138,7 +138,7 @@ final class Applier {
         clock.instant());
   }
 
-  /** What the request cannot change. */
+  /** Returns the fields that this request cannot change. */
   private static List<List<String>> ignored(Call call) {
     if (call.subresource().equals("status")) {
       List<List<String>> unchangeable = new ArrayList<>();

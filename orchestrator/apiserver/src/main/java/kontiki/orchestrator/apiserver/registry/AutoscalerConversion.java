@@ -8,8 +8,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Horizontal pod autoscalers between autoscaling/v1 and autoscaling/v2. Version 1 knows one metric,
- * the CPU utilization; what else version 2 has it carries in annotations, as Kubernetes does. Pure.
+ * Converts HorizontalPodAutoscalers between autoscaling/v1 and autoscaling/v2. The only metric in
+ * v1 is CPU utilization; the other v2 fields are preserved in annotations, as in Kubernetes. Pure.
  */
 final class AutoscalerConversion {
   private static final String METRICS = "autoscaling.alpha.kubernetes.io/metrics";
@@ -39,7 +39,7 @@ final class AutoscalerConversion {
     spec.remove("metrics");
     annotate(object, METRICS, others.isEmpty() ? null : others);
     annotate(object, BEHAVIOR, spec.remove("behavior"));
-    // The old form has no way to leave these out.
+    // These fields are required in v1.
     JsonObject status = object.ensureObject("status");
     status.put("currentReplicas", status.integer("currentReplicas", 0));
     status.put("desiredReplicas", status.integer("desiredReplicas", 0));
@@ -104,7 +104,7 @@ final class AutoscalerConversion {
     return object;
   }
 
-  /** Takes an annotation away and returns what it holds. */
+  /** Removes an annotation and returns its parsed value. */
   private static @Nullable Object annotation(JsonObject object, String key) {
     JsonObject annotations = object.objectAt("metadata", "annotations");
     if (annotations == null || !(annotations.remove(key) instanceof String text)) {

@@ -8,11 +8,11 @@ import kontiki.orchestrator.apiserver.authentication.User;
 /**
  * One operation on one resource.
  *
- * @param type the version in which the client speaks
- * @param namespace empty for cluster-wide resources, or for all namespaces
+ * @param type the API version that the client uses
+ * @param namespace empty for cluster-scoped resources or for all namespaces
  * @param name empty for collections
  * @param subresource empty for the object itself
- * @param warnings collects what the client is told beside the answer
+ * @param warnings collects the warnings for the response
  */
 public record Call(
     User user,
@@ -24,7 +24,7 @@ public record Call(
     WriteOptions options,
     List<String> warnings) {
 
-  /** A call of the API server itself, in the storage version. */
+  /** Returns a call by the API server itself, in the storage version. */
   public static Call internal(StoredResource resource, String namespace, String name) {
     return new Call(
         User.apiServer(),
@@ -49,17 +49,20 @@ public record Call(
     return new Call(user, resource, type, namespace, name, otherSubresource, options, warnings);
   }
 
-  /** The same, without effect. */
+  /** Returns a copy that is a dry run. */
   public Call dry() {
     return with(options.asDryRun());
   }
 
-  /** The same, where there was nothing to change: who may only change may not make it. */
+  /**
+   * Returns a copy for an update that creates a missing object, which also requires create
+   * permission.
+   */
   Call ofMissing() {
     return with(options.asMissing());
   }
 
-  /** The same, of which webhooks and policies know already. */
+  /** Returns a copy that skips admission webhooks and policies, because they have already run. */
   public Call admitted() {
     return with(options.asOwn());
   }
@@ -72,7 +75,7 @@ public record Call(
     return resource.key(namespace, name);
   }
 
-  /** Tells the client something beside the answer, once however often the write is tried. */
+  /** Adds a warning to the response, only once even if the write is retried. */
   public void warn(String warning) {
     if (!warnings.contains(warning)) {
       warnings.add(warning);

@@ -10,7 +10,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
-/** Gives services the addresses that they have in the cluster: one of each of their families. */
+/** Allocates the cluster IPs of Services, one for each IP family. */
 final class ClusterAddresses {
   static final String NONE = "None";
 
@@ -21,10 +21,10 @@ final class ClusterAddresses {
   }
 
   /**
-   * Settles the families of a service, and takes the addresses that it lacks.
+   * Determines a Service's IP families and allocates its missing cluster IPs.
    *
-   * @param before the specification of its earlier version; empty for a new service
-   * @param undo gets what gives the addresses back
+   * @param before the previous spec; empty for a new Service
+   * @param undo collects actions that release the allocated IPs
    */
   void claim(JsonObject service, JsonObject before, boolean dryRun, List<Runnable> undo) {
     JsonObject spec = service.ensureObject("spec");
@@ -93,7 +93,7 @@ final class ClusterAddresses {
         List.of(FieldError.invalid("spec.clusterIPs", asked, words)));
   }
 
-  /** Gives back what a service had and no longer has. */
+  /** Releases the cluster IPs that a Service no longer has. */
   void release(JsonObject spec, JsonObject before) {
     List<String> kept = spec.strings("clusterIPs");
     for (String address : before.strings("clusterIPs")) {

@@ -9,11 +9,11 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a chunked list goes on.
+ * The position at which a paginated list continues.
  *
- * @param revision at which the list is read, 0 for the newest
- * @param start key of the last object that was returned, without the resource's prefix
- * @param left how many objects come after it; null where they are not counted
+ * @param revision the revision of the list; 0 for the latest
+ * @param start the key of the last returned object, without the resource prefix
+ * @param left the number of remaining objects; null if they are not counted
  */
 record ContinueToken(long revision, String start, @Nullable Long left) {
   String encode() {
@@ -34,7 +34,7 @@ record ContinueToken(long revision, String start, @Nullable Long left) {
         return new ContinueToken(token.integer("rv", 0), start, left > 0 ? left : null);
       }
     } catch (IllegalArgumentException | TreeSyntaxException e) {
-      // Told below, like a token of the wrong form.
+      // Reported below, like any other malformed token.
     }
     throw Failures.badRequest("continue key is not valid");
   }

@@ -8,19 +8,24 @@ import kontiki.orchestrator.api.custom.CustomVersion;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Objects of one kind from one version to another. Of the built-in kinds only events and horizontal
- * pod autoscalers are served in two versions whose fields differ. What a definition leaves to a
- * webhook may take time and fail; all else is pure.
+ * Converts objects between versions of their kind. Among the built-in kinds, only Events and
+ * HorizontalPodAutoscalers have versions with different fields. Conversion by a CRD's webhook can
+ * block and fail; everything else is pure.
  */
 public final class Conversion {
   private Conversion() {}
 
-  /** The object in another version of its kind: the object itself where they are the same. */
+  /**
+   * Converts an object to another version. Returns the same instance if it is already in that
+   * version.
+   */
   public static JsonObject convert(JsonObject object, ResourceType to) {
     return isOf(object, to) ? object : convertAll(List.of(object), to).getFirst();
   }
 
-  /** The objects in one version of their kind, in their order: whoever converts is asked once. */
+  /**
+   * Converts objects to one version, preserving their order, with a single call to the converter.
+   */
   public static List<JsonObject> convertAll(List<JsonObject> objects, ResourceType to) {
     CustomVersion custom = to.custom();
     List<JsonObject> others = objects.stream().filter(each -> !isOf(each, to)).toList();

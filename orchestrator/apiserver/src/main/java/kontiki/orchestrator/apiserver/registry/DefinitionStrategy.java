@@ -11,8 +11,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 
 /**
- * CustomResourceDefinitions: a deleted one stays until its objects are gone, and remembers in which
- * versions objects were ever stored.
+ * The strategy for CRDs. A deleted CRD remains until its objects are gone, and its status records
+ * every version that was ever used for storage.
  */
 final class DefinitionStrategy implements Strategy {
   @Override
@@ -54,7 +54,7 @@ final class DefinitionStrategy implements Strategy {
     return Objects.equals(object.get("spec"), old.get("spec")) ? List.of() : validate(object);
   }
 
-  /** A deletion always begins with the mark: from then on the finalizer holds it. */
+  /** The first delete always just marks the CRD; after that the finalizer holds it. */
   @Override
   public boolean holdsDeletion(JsonObject object) {
     return !ObjectMeta.isBeingDeleted(object);

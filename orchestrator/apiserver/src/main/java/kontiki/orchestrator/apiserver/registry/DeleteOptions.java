@@ -9,11 +9,11 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an object is to be deleted.
+ * The options of a delete request.
  *
- * @param gracePeriodSeconds null where the object decides
- * @param uid only an object with this uid, null for any
- * @param resourceVersion only an object of this version, null for any
+ * @param gracePeriodSeconds null for the object's default
+ * @param uid a precondition on the UID; null for none
+ * @param resourceVersion a precondition on the resource version; null for none
  */
 public record DeleteOptions(
     @Nullable Long gracePeriodSeconds,
@@ -21,7 +21,7 @@ public record DeleteOptions(
     @Nullable String resourceVersion,
     Propagation propagation,
     boolean dryRun) {
-  /** What happens to objects that the deleted one owns. */
+  /** What happens to the dependents of the deleted object. */
   public enum Propagation {
     DEFAULT,
     BACKGROUND,
@@ -33,7 +33,7 @@ public record DeleteOptions(
       new DeleteOptions(null, null, null, Propagation.DEFAULT, false);
 
   /**
-   * @param given a DeleteOptions object, empty where the client sent none
+   * @param given a DeleteOptions object; empty if the client sent none
    */
   public static DeleteOptions of(JsonObject given) {
     DryRun.checkNames(given.keys());
@@ -41,7 +41,7 @@ public record DeleteOptions(
     try {
       body = TypedReader.read(BuiltinSchemas.struct("meta/v1", "DeleteOptions"), given);
     } catch (TypeMismatchException e) {
-      throw Failures.badRequest("the delete options cannot be read: " + e.getMessage());
+      throw Failures.badRequest("cannot parse the delete options: " + e.getMessage());
     }
     JsonObject preconditions = body.object("preconditions");
     Propagation propagation = propagation(body.string("propagationPolicy", ""));
@@ -83,7 +83,7 @@ public record DeleteOptions(
     return new DeleteOptions(gracePeriodSeconds, uid, resourceVersion, other, dryRun);
   }
 
-  /** With another precondition; null for none. */
+  /** Returns a copy with another resource version precondition; null for none. */
   public DeleteOptions withResourceVersion(@Nullable String version) {
     return new DeleteOptions(gracePeriodSeconds, uid, version, propagation, dryRun);
   }

@@ -6,16 +6,19 @@ import java.util.regex.Pattern;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.apiserver.status.Failures;
 
-/** Reads the option dryRun. A misspelt one is refused, since ignoring it would make the change. */
+/**
+ * Parses the dryRun option. A misspelled option is rejected, since ignoring it would apply the
+ * change.
+ */
 public final class DryRun {
   private static final Pattern SIMILAR_NAME = Pattern.compile("(?i)dry[-_]?run");
 
   private DryRun() {}
 
   /**
-   * Whether these values of the option ask for a dry run.
+   * Returns whether the option's values request a dry run.
    *
-   * @param optionsKind for the error, such as {@code DeleteOptions}
+   * @param optionsKind the kind to name in errors, such as {@code DeleteOptions}
    */
   public static boolean isRequested(String optionsKind, List<String> values) {
     if (!values.stream().allMatch("All"::equals)) {
@@ -27,12 +30,11 @@ public final class DryRun {
     return !values.isEmpty();
   }
 
-  /** Refuses an option whose name is a near miss of dryRun. */
+  /** Rejects an option whose name is a near miss of dryRun. */
   public static void checkNames(Collection<String> names) {
     for (String name : names) {
       if (!name.equals("dryRun") && SIMILAR_NAME.matcher(name).matches()) {
-        throw Failures.badRequest(
-            "unknown option \"" + name + "\": a dry run is written dryRun=All");
+        throw Failures.badRequest("unknown option \"" + name + "\": use dryRun=All for a dry run");
       }
     }
   }

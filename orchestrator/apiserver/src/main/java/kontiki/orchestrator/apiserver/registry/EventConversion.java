@@ -4,9 +4,12 @@ import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Events between core/v1 and events.k8s.io/v1, which name the same fields differently. Pure. */
+/**
+ * Converts Events between core/v1 and events.k8s.io/v1, which name the same fields differently.
+ * Pure.
+ */
 final class EventConversion {
-  /** Names in core/v1 and in events.k8s.io/v1; names that are alike in both are not listed. */
+  /** Maps core/v1 field names to events.k8s.io/v1 names. Identical names are omitted. */
   private static final Map<String, String> TO_NEW =
       Map.of(
           "involvedObject", "regarding",

@@ -16,7 +16,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.FieldIndex;
 import org.jspecify.annotations.Nullable;
 
-/** Which fields the field selectors of each built-in resource may name. */
+/** The fields that field selectors support for each resource. */
 final class FieldIndexes {
   private static final Map<String, List<String>> EXTRA =
       Map.ofEntries(
@@ -55,7 +55,7 @@ final class FieldIndexes {
           Map.entry("resourceslices.resource.k8s.io", List.of("spec.nodeName", "spec.driver")),
           Map.entry("certificatesigningrequests.certificates.k8s.io", List.of("spec.signerName")));
 
-  /** By what names the newer API of events knows the same fields. */
+  /** Maps events.k8s.io field names to their core/v1 names. */
   private static final Map<String, String> EVENT_FIELDS =
       Map.ofEntries(
           Map.entry("regarding.kind", "involvedObject.kind"),
@@ -69,12 +69,12 @@ final class FieldIndexes {
           Map.entry("reason", "reason"),
           Map.entry("type", "type"));
 
-  /** Where a field lies that has another name in selectors. */
+  /** The paths of fields that have a different name in selectors. */
   private static final Map<String, String> PATHS = Map.of("status.successful", "status.succeeded");
 
   private FieldIndexes() {}
 
-  /** The field by the name that the stored version has for it. */
+  /** Returns the name of a field in the storage version. */
   static String stored(ResourceType type, String field) {
     return type.groupResource().equals("events.events.k8s.io")
         ? EVENT_FIELDS.getOrDefault(field, field)
@@ -116,7 +116,7 @@ final class FieldIndexes {
     };
   }
 
-  /** The fields of a custom resource that selectors of any of its versions may name. */
+  /** Returns an index of the fields that are selectable in any version of a custom resource. */
   static FieldIndex of(Definition definition) {
     FieldIndex names = of(definition.stored());
     Map<String, JsonPath> selectable = new HashMap<>();
@@ -145,8 +145,8 @@ final class FieldIndexes {
   }
 
   /**
-   * An object as the version in which it was stored has it now: pruned, and with defaults. What
-   * does not fit a newer schema at all stays as it was stored.
+   * Prunes and defaults an object with the current schema of the version it was stored in. An
+   * object that no longer fits the schema is returned unchanged.
    */
   private static JsonObject completed(Definition definition, JsonObject stored) {
     String version = stored.string("apiVersion", "");

@@ -17,18 +17,18 @@ import kontiki.orchestrator.api.validation.Warnings;
 import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
-/** Where objects meet their schemas: unknown fields, types, defaults, canonical form. Pure. */
+/** Applies schemas to objects: unknown fields, types, defaults and canonical form. Pure. */
 public final class Forms {
-  /** Unknown and duplicate fields that are named to the client at most. */
+  /** The maximum number of unknown and duplicate fields reported to the client. */
   static final int NAMED_FIELDS_MAX = 64;
 
   Forms() {}
 
   /**
-   * An object from a client in canonical form, with its defaults. Unknown and duplicate fields are
-   * refused, told or left out, as the call asks for.
+   * Returns a client's object in canonical form, with defaults. Unknown and duplicate fields cause
+   * an error or a warning, or are dropped silently, depending on fieldValidation.
    *
-   * @param duplicates says of each field that the client's document had twice
+   * @param duplicates a message for each duplicate field in the client's document
    */
   public JsonObject accept(Call call, JsonObject object, List<String> duplicates) {
     try {
@@ -38,7 +38,7 @@ public final class Forms {
     }
   }
 
-  /** The same of an object that a patch has changed: then the patch is what is wrong. */
+  /** Like {@link #accept} for a patched object, but reports type errors against the patch. */
   JsonObject acceptPatched(Call call, JsonObject object, List<String> duplicates, byte[] patch) {
     try {
       return accepted(call, object, duplicates);
@@ -69,8 +69,8 @@ public final class Forms {
   }
 
   /**
-   * As Kubernetes tells them: of a custom object first what is there twice; of others that last,
-   * and not of fields that are unknown anyway.
+   * Orders the messages as Kubernetes does: duplicates first for custom resources; otherwise last,
+   * omitting fields that are also unknown.
    */
   private static List<String> problems(Call call, List<String> unknown, List<String> duplicates) {
     boolean custom = call.type().custom() != null;
@@ -83,11 +83,10 @@ public final class Forms {
   }
 
   /**
-   * Checks what a manager applies, which is only part of an object. A field that the kind does not
-   * have cannot be owned, nor an item that a list cannot tell from others: that is refused whatever
-   * the call asks for.
+   * Checks an apply configuration, which is a partial object. Unknown fields and list items without
+   * a unique key cannot be owned, so they are rejected regardless of fieldValidation.
    *
-   * @param duplicates says of each field that the client's document had twice
+   * @param duplicates a message for each duplicate field in the client's document
    */
   void checkApplied(Call call, JsonObject config, List<String> duplicates) {
     List<String> wrong = new ArrayList<>();
@@ -122,12 +121,11 @@ public final class Forms {
     report(call, duplicates);
   }
 
-  /** An object in canonical form, with its defaults. */
+  /** Returns the object in canonical form, with defaults. */
   JsonObject complete(ResourceType type, JsonObject object) {
     return ObjectSchema.of(type).complete(normalize(type, object));
   }
 
-  /** Says that a field is there twice. */
   public static String duplicate(String field) {
     return text("duplicate", field);
   }
@@ -143,7 +141,7 @@ public final class Forms {
     }
     switch (call.options().fieldValidation()) {
       case IGNORE -> {
-        // The client does not want to know.
+        // Nothing to report.
       }
       case WARN -> named.forEach(call::warn);
       case STRICT ->
@@ -161,7 +159,7 @@ public final class Forms {
         + ": ";
   }
 
-  /** Gives an object its type and its place. */
+  /** Sets the object's apiVersion, kind and namespace from the call. */
   static void prepare(Call call, JsonObject object) {
     object.put("apiVersion", call.type().apiVersion());
     object.put("kind", call.type().kind());
@@ -173,7 +171,7 @@ public final class Forms {
     }
   }
 
-  /** The object in the form in which it is stored. */
+  /** Returns the object in the canonical form used for storage. */
   static JsonObject normalize(ResourceType type, JsonObject object) {
     try {
       return ObjectSchema.of(type).read(object, field -> {});
@@ -183,12 +181,12 @@ public final class Forms {
   }
 
   /**
-   * What is wrong with an object besides its types: its metadata, then a custom one by the schema
-   * of the version that the client speaks, others by what Kubernetes says of their kind. What takes
-   * more than the object to know, their strategies say. Subresources of built-in kinds have rules
-   * of their own.
+   * Validates an object beyond its types: first its metadata, then a custom resource against the
+   * schema of the request's version, or a built-in kind against the Kubernetes rules. Checks that
+   * need more than the object belong to its strategy. Subresources of built-in kinds have their own
+   * rules.
    *
-   * @param old null where the object is new
+   * @param old null for a new object
    */
   static List<FieldError> violations(Call call, JsonObject stored, @Nullable JsonObject old) {
     ResourceType type = call.resource().type();
@@ -207,9 +205,9 @@ public final class Forms {
   }
 
   /**
-   * What to tell the client about an object that is written.
+   * Returns the warnings for an object that is being written.
    *
-   * @param old null where the object is new
+   * @param old null for a new object
    */
   static List<String> warnings(Call call, JsonObject stored, @Nullable JsonObject old) {
     ResourceType type = call.resource().type();

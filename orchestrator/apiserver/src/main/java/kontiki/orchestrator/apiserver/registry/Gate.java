@@ -14,8 +14,8 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows admission what a client sent: of a change of the scale the Scale, not the workload; of a
- * binding, an eviction, a request for a token or a review these themselves, though they are never
+ * Runs admission on the object that the client sent: the Scale rather than the workload for a scale
+ * update, and the Binding, Eviction, TokenRequest or review itself, although those are never
  * stored. Thread-safe.
  */
 public final class Gate {
@@ -27,7 +27,7 @@ public final class Gate {
     this.admission = admission;
   }
 
-  /** The changed object as admission leaves it. */
+  /** Runs mutating admission on an update and returns the result. */
   JsonObject admitChange(Call call, JsonObject next, JsonObject old) {
     if (!call.subresource().equals(SCALE)) {
       admission.admit(new AdmissionRequest(Operation.UPDATE, call, next, old));
@@ -59,9 +59,9 @@ public final class Gate {
   }
 
   /**
-   * What a client asks for, in canonical form, with its defaults and as admission leaves it.
+   * Normalizes and defaults a request object, then runs mutating admission on it.
    *
-   * @param call to create the subresource, or the resource, whose kind the object has
+   * @param call the create call for the resource or subresource of the object's kind
    */
   public JsonObject admit(Call call, JsonObject asked) {
     Subresource part = call.type().subresource(call.subresource());
@@ -75,13 +75,13 @@ public final class Gate {
       object = schema.complete(schema.read(asked, field -> {}));
     } catch (TypeMismatchException e) {
       throw Failures.badRequest(
-          asked.string("kind", "") + " cannot be read: " + String.valueOf(e.getMessage()));
+          "cannot parse " + asked.string("kind", "") + ": " + String.valueOf(e.getMessage()));
     }
     admission.admit(new AdmissionRequest(Operation.CREATE, call, object, null));
     return object;
   }
 
-  /** Lets what a client asks for be refused, as it is after all that is filled in. */
+  /** Runs validating admission on the final form of a request object. */
   public void validate(Call call, JsonObject asked) {
     admission.validate(new AdmissionRequest(Operation.CREATE, call, asked, null));
   }

@@ -14,26 +14,29 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
- * Keeps a part of the heap free, because every object is held in it: with a full one the server
- * would end, be started again, read the same objects, and end again. Thread-safe.
+ * Rejects new objects when the heap is nearly full. Every object is cached in memory, so a server
+ * with a full heap would crash, restart, load the same objects and crash again. Thread-safe.
  */
 public final class HeapRoom {
-  /** What may be filled; the rest is for work on what is there, above all for deleting it. */
+  /**
+   * The fraction of the heap that may be used. The rest is for handling existing objects,
+   * especially deleting them.
+   */
   private static final double MOST = 0.9;
 
-  /** So much that was not there at the last collection is worth another one. */
+  /** Growth by this fraction since the last GC justifies another one. */
   private static final double WORTH_IT = 0.05;
 
-  /** Somebody may have deleted objects since, which nobody sees before a collection. */
+  /** The interval for retrying a GC, since memory freed by deletions is not visible without one. */
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
 
   private static final int MB = 1 << 20;
 
   /**
-   * How full the part of the heap is where objects live long, in bytes.
+   * The usage of the old generation, in bytes.
    *
-   * @param used garbage included
-   * @param kept what was used after the last collection
+   * @param used includes garbage
+   * @param kept the usage after the last GC
    */
   record Filling(long used, long kept, long most) {
     private static Filling of(MemoryPoolMXBean pool) {
@@ -61,7 +64,7 @@ public final class HeapRoom {
     this.clock = clock;
   }
 
-  /** In the heap of this process. */
+  /** Returns a guard for the heap of this JVM. */
   public static HeapRoom ofThisProcess() {
     Supplier<Filling> filling =
         oldGeneration()
@@ -70,7 +73,7 @@ public final class HeapRoom {
     return new HeapRoom(filling, System::gc, InstantSource.system());
   }
 
-  /** Where objects are that live long; empty with a collector that has no such place. */
+  /** Returns the old generation's memory pool, or empty if the collector has none. */
   public static Optional<MemoryPoolMXBean> oldGeneration() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(
@@ -80,9 +83,9 @@ public final class HeapRoom {
   }
 
   /**
-   * Lets one more object in.
+   * Checks that there is memory for one more object.
    *
-   * @throws StatusException where there is no room for it
+   * @throws StatusException if the heap is full
    */
   void enter() {
     if (filling.get().isFull()) {

@@ -6,7 +6,7 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 
-/** Jobs: without a selector of their own they select their pods by their uid. */
+/** The strategy for Jobs. Unless manualSelector is set, a Job selects its pods by its UID. */
 final class JobStrategy implements Strategy {
   private static final List<String> UID_LABELS =
       List.of("controller-uid", "batch.kubernetes.io/controller-uid");
@@ -49,7 +49,7 @@ final class JobStrategy implements Strategy {
     return JsonObject.of("matchLabels", JsonObject.of("batch.kubernetes.io/controller-uid", uid));
   }
 
-  /** A job that was copied with the labels of another would take that one's pods. */
+  /** Rejects a Job copied with another Job's labels, since it would adopt that Job's pods. */
   @Override
   public List<FieldError> validate(JsonObject job) {
     JsonObject spec = job.ensureObject("spec");

@@ -8,20 +8,22 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The annotation in which {@code kubectl apply} notes what it has applied. With it people can
- * change between its two ways, with and without {@code --server-side}: the server takes it for
- * kubectl's own word, and keeps it up to date.
+ * The annotation in which client-side {@code kubectl apply} records the applied configuration. The
+ * server treats its fields as owned by kubectl and keeps it up to date, so that users can switch
+ * between client-side and server-side apply.
  */
 final class LastApplied {
   private static final String ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration";
   private static final String KUBECTL = "kubectl";
 
-  /** All annotations of an object have no more together. */
+  /** The limit on the total size of an object's annotations. */
   private static final int MOST_BYTES = 256 * 1024;
 
   private LastApplied() {}
 
-  /** What kubectl applied before, by the other way; null where it did not, or for others. */
+  /**
+   * Returns the last applied configuration, or null if there is none or the manager is not kubectl.
+   */
   static @Nullable JsonObject of(@Nullable JsonObject live, String manager) {
     String text =
         live == null || !manager.equals(KUBECTL)
@@ -37,7 +39,7 @@ final class LastApplied {
     }
   }
 
-  /** Notes what was applied, in place of what was noted before. */
+  /** Replaces the annotation with the given configuration. */
   static void note(JsonObject object, JsonObject config) {
     JsonObject annotations = ObjectMeta.of(object).ensureObject("annotations");
     JsonObject noted = config.deepCopy();

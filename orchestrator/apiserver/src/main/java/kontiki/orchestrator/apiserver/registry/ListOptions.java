@@ -4,11 +4,11 @@ import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.apiserver.status.Failures;
 
 /**
- * Which part of a collection is wanted, and how new.
+ * The pagination and resource version options of a list.
  *
- * @param hasSelector whether a selector leaves out objects
- * @param limit at most so many, 0 for all
- * @param match resourceVersionMatch as sent, empty where it was not
+ * @param hasSelector whether a selector filters the objects
+ * @param limit the maximum number of objects; 0 for no limit
+ * @param match the resourceVersionMatch parameter; empty if absent
  */
 public record ListOptions(
     boolean hasSelector, int limit, String continueToken, String resourceVersion, String match) {
@@ -18,7 +18,7 @@ public record ListOptions(
     return match.equals("Exact");
   }
 
-  /** Refuses combinations that contradict themselves. */
+  /** Rejects contradictory combinations. */
   void validate() {
     if (match.isEmpty()) {
       if (!continueToken.isEmpty() && !resourceVersion.isEmpty() && !resourceVersion.equals("0")) {

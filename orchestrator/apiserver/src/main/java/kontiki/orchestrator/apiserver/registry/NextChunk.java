@@ -12,13 +12,13 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a further chunk of a list from the store, at the revision at which the list began. The
- * store counts all keys of a range that it is asked for, so it is asked for short ones, which end
- * where the cache has as many objects as are wanted; how many are left travels in the token. One
- * instance reads one chunk.
+ * Reads a continuation page of a list from the datastore, at the list's original revision. The
+ * datastore counts every key in a requested range, so this class requests short ranges, using the
+ * cache to estimate where a page ends, and carries the remaining count in the token. One instance
+ * reads one page.
  */
 final class NextChunk {
-  /** So many objects are read at once, at least, where a selector may drop most of them. */
+  /** The minimum batch size when a selector may drop most objects. */
   static final int LOOKED_AT = 500;
 
   private final Storage storage;
@@ -31,7 +31,7 @@ final class NextChunk {
   private @Nullable Long left;
 
   /**
-   * @param prefix of all keys of the list
+   * @param prefix the common prefix of the list's keys
    */
   NextChunk(Storage storage, StoredResource resource, String prefix, ListOptions options) {
     ContinueToken token = ContinueToken.parse(options.continueToken());
@@ -70,7 +70,7 @@ final class NextChunk {
     return options.limit() > 0 && found.size() == options.limit();
   }
 
-  /** Reads one range; whether there may be objects behind the last that was looked at. */
+  /** Reads one range. Returns whether there may be more objects after the last one examined. */
   private boolean readSome(Predicate<CachedObject> filter) {
     int wanted = options.limit() == 0 ? 0 : options.limit() - found.size();
     int limit = wanted > 0 && options.hasSelector() ? Math.max(wanted, LOOKED_AT) : wanted;

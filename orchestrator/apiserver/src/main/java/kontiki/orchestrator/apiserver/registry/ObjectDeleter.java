@@ -17,9 +17,9 @@ import kontiki.orchestrator.apiserver.storage.Storage.WriteResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes objects of every kind in one way: an object that has a grace period, finalizers or
- * something else to wait for is marked, and goes when the last of them is done; any other goes at
- * once. Thread-safe: races are settled by the store.
+ * Deletes objects of any kind. An object with a grace period, finalizers or another reason to wait
+ * is marked for deletion and removed later; any other is removed immediately. Thread-safe: the
+ * datastore resolves races.
  */
 public final class ObjectDeleter {
   private final Storage storage;
@@ -33,10 +33,10 @@ public final class ObjectDeleter {
   }
 
   /**
-   * What a deletion came to.
+   * The result of a deletion.
    *
-   * @param object the object as it now is, or was last
-   * @param gone whether it is no longer stored
+   * @param object the object's current or last state
+   * @param gone whether it was removed from storage
    */
   public record Deletion(JsonObject object, boolean gone) {}
 
@@ -82,7 +82,7 @@ public final class ObjectDeleter {
     throw call.resource().modified(call.name());
   }
 
-  /** The object marked for deletion, or null when it can go at once. */
+  /** Returns the object marked for deletion, or null if it can be removed immediately. */
   private @Nullable JsonObject mark(Call call, DeleteOptions options, JsonObject old) {
     Strategy strategy = call.resource().strategy();
     Instant now = clock.instant();
@@ -95,7 +95,7 @@ public final class ObjectDeleter {
     boolean waits = !ObjectMeta.finalizers(next).isEmpty() || strategy.holdsDeletion(next);
     if (ObjectMeta.isBeingDeleted(old)) {
       long before = metadata.integer("deletionGracePeriodSeconds", 0);
-      // Only who asks for less time changes it, and it runs from the first deletion on.
+      // The grace period can only be shortened, and is measured from the first deletion.
       long left = options.gracePeriodSeconds() == null ? before : Math.min(grace, before);
       Instant end = Timestamps.parse(metadata.string("deletionTimestamp", ""));
       if (left < before && end != null) {

@@ -6,12 +6,12 @@ import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Reading and filling of {@code metadata}, alike for all kinds. Pure. */
+/** Reads and sets the {@code metadata} of objects of any kind. Pure. */
 public final class ObjectMeta {
-  /** Waits until all that the object owns and that blocks its owner is gone. */
+  /** Blocks deletion until all dependents with blockOwnerDeletion are gone. */
   public static final String FOREGROUND_FINALIZER = "foregroundDeletion";
 
-  /** Waits until all that the object owns has been let go. */
+  /** Blocks deletion until all dependents have been orphaned. */
   public static final String ORPHAN_FINALIZER = "orphan";
 
   private ObjectMeta() {}
@@ -44,13 +44,13 @@ public final class ObjectMeta {
     return of(object).strings("finalizers");
   }
 
-  /** A label's or annotation's value, empty where there is none. */
+  /** Returns an annotation's value, or an empty string if it is absent. */
   public static String annotation(JsonObject object, String key) {
     String value = object.stringAt("metadata", "annotations", key);
     return value == null ? "" : value;
   }
 
-  /** What the server decides about a new object. */
+  /** Sets the server-managed fields of a new object. */
   static void fillForCreate(JsonObject object, String uid, String now) {
     JsonObject metadata = of(object);
     metadata.remove("deletionTimestamp");
@@ -61,7 +61,7 @@ public final class ObjectMeta {
     metadata.put("creationTimestamp", now);
   }
 
-  /** What no update changes. */
+  /** Copies the fields that an update cannot change from the old object. */
   static void keepForUpdate(JsonObject object, JsonObject old) {
     JsonObject metadata = of(object);
     JsonObject before = of(old);
@@ -84,10 +84,10 @@ public final class ObjectMeta {
   }
 
   /**
-   * Counts a change of anything but metadata and status; of custom objects whose status is written
-   * with the rest, a change of that too.
+   * Increments the generation if anything but metadata and status has changed. For custom resources
+   * without a status subresource, a status change also increments it.
    *
-   * @param metadata the parts of the metadata that count as well
+   * @param metadata the metadata fields whose changes also increment it
    */
   static void countGeneration(
       ResourceType type, JsonObject object, JsonObject old, List<String> metadata) {

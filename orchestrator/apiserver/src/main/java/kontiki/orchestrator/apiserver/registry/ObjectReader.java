@@ -12,19 +12,26 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads objects with the guarantees that the resource version of a request asks for
- * (https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-versions): unset is the
- * newest state, 0 any, N one that is not older. The newest state comes from the caches too: the
- * store is only asked for its revision, and the caches are waited for. Thread-safe.
+ * Reads objects with the consistency that the request's resource version requires
+ * (https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-versions): unset means
+ * most recent, 0 means any, and N means not older than N. Most recent lists are also served from
+ * the caches, after fetching the datastore's revision and waiting for the caches to reach it.
+ * Thread-safe.
  */
 public final class ObjectReader {
   /** How long a request waits for the caches to reach a revision. */
   static final long FRESHNESS_TIMEOUT_MILLIS = 3_000;
 
-  /** How long the newest state is awaited from the caches before it is read from the store. */
+  /**
+   * The minimum time that a consistent read waits for the caches before falling back to the
+   * datastore.
+   */
   static final long CACHE_PATIENCE_MILLIS = 100;
 
-  /** With many objects it is awaited for as long as reading them would take, at this pace. */
+  /**
+   * The assumed read rate. For large resources the wait is extended to the time a direct read would
+   * take.
+   */
   private static final int READ_IN_A_MILLISECOND = 5;
 
   private final Storage storage;
@@ -36,15 +43,15 @@ public final class ObjectReader {
   }
 
   /**
-   * What a list returns.
+   * A page of a list.
    *
-   * @param continueToken empty at the end
-   * @param remaining how many more there are, null where that is not known
+   * @param continueToken empty on the last page
+   * @param remaining the number of remaining objects; null if unknown
    */
   public record ObjectList(
       List<CachedObject> items, long revision, String continueToken, @Nullable Long remaining) {}
 
-  /** The object, as new as the resource version asks for. */
+  /** Returns an object that is at least as recent as the resource version requires. */
   public CachedObject get(Call call, String resourceVersion) throws InterruptedException {
     String key = call.key();
     if (!resourceVersion.isEmpty()) {
@@ -63,7 +70,7 @@ public final class ObjectReader {
     return parse(call.resource(), entry);
   }
 
-  /** The newest state of a resource, or of one namespace of it. */
+  /** Returns the most recent state of a resource, optionally limited to one namespace. */
   public WatchCache.Snapshot newest(StoredResource resource, String namespace)
       throws InterruptedException {
     long revision = storage.currentRevision();
@@ -73,12 +80,12 @@ public final class ObjectReader {
         revision, Math.clamp(reading, CACHE_PATIENCE_MILLIS, FRESHNESS_TIMEOUT_MILLIS))) {
       return resource.cache().snapshot(below);
     }
-    // The store moved on with keys that are none of ours, or the feed is behind.
+    // The revision advanced because of keys that are not watched, or the feed is lagging.
     Storage.Page page = storage.list(resource.prefix() + below, "", 0, revision);
     return new WatchCache.Snapshot(parse(resource, page.entries()), page.revision());
   }
 
-  /** Waits until the caches are not older than a revision. */
+  /** Waits until the caches have reached a revision. */
   public void awaitRevision(long wanted) throws InterruptedException {
     if (!feed.await(wanted, FRESHNESS_TIMEOUT_MILLIS)) {
       if (!feed.isFilled()) {
@@ -154,7 +161,7 @@ public final class ObjectReader {
     return entries.stream().map(entry -> parse(resource, entry)).toList();
   }
 
-  /** The cache's own object, where that is of the same revision. */
+  /** Parses an entry, reusing the cached object if it has the same revision. */
   static CachedObject parse(StoredResource resource, Storage.Entry entry) {
     CachedObject cached = resource.cache().get(entry.key());
     return cached != null && cached.revision() == entry.revision()

@@ -24,17 +24,17 @@ import kontiki.orchestrator.apiserver.storage.Storage.WriteResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and changes objects of every kind in one way: prepare, default, admit, validate, claim,
- * compare-and-set. Thread-safe: races are settled by the store.
+ * Creates and updates objects of any kind with one pipeline: prepare, default, admit, validate,
+ * allocate, compare-and-set. Thread-safe: the datastore resolves races.
  */
 public final class ObjectWriter {
-  /** Names tried for an object that has generateName. */
+  /** The number of names tried for an object with generateName. */
   static final int NAME_ATTEMPTS = 8;
 
-  /** Lost races after which a change is given up with a conflict. */
+  /** The number of lost races after which an update fails with a conflict. */
   static final int CHANGE_ATTEMPTS = 32;
 
-  /** Subresources with rules of their own about what may change. */
+  /** Subresources with their own rules about which fields may change. */
   private static final Set<String> OWN_RULES =
       Set.of("binding", "finalize", "eviction", "ephemeralcontainers", "resize", "approval");
 
@@ -63,7 +63,6 @@ public final class ObjectWriter {
     this.random = random;
   }
 
-  /** The clock that writes go by. */
   InstantSource clock() {
     return clock;
   }
@@ -72,13 +71,13 @@ public final class ObjectWriter {
     return gate;
   }
 
-  /** What a write came to: the object as stored, and whether it was made anew. */
+  /** The result of a write: the stored object, and whether it was created. */
   public record Written(JsonObject object, boolean created) {}
 
   /**
    * Stores a new object.
    *
-   * @param object in the call's version, changed by this method
+   * @param object in the call's version; modified by this method
    */
   public JsonObject create(Call call, JsonObject object) {
     JsonObject metadata = ObjectMeta.of(object);
@@ -102,7 +101,7 @@ public final class ObjectWriter {
     }
   }
 
-  /** The object as stored, or null when its name is taken. */
+  /** Returns the stored object, or null if its name is taken. */
   private @Nullable JsonObject tryCreate(Call call, JsonObject object) {
     room.enter();
     StoredResource resource = call.resource();
@@ -153,7 +152,7 @@ public final class ObjectWriter {
     };
   }
 
-  /** Replaces an object, or creates it where its kind allows that. */
+  /** Replaces an object, or creates it if its kind allows create on update. */
   public Written update(Call call, JsonObject object) {
     String version = ObjectMeta.resourceVersion(object);
     boolean isBlind = version.isEmpty() || version.equals("0");
@@ -190,12 +189,13 @@ public final class ObjectWriter {
   }
 
   /**
-   * Replaces an object by what a function makes of it, as often as others come in between. When the
-   * result names a resource version, only an object of that version is replaced.
+   * Updates an object with a function, retrying on conflicts. If the function's result has a
+   * resource version, only an object with that version is replaced.
    *
-   * @param precondition must hold for the stored object, or throws; null for none
-   * @param change gets a tree of its own in the call's version, returns one in the same version
-   * @return the object as it now is, null when there is none
+   * @param precondition checks the stored object and throws if it fails; null for none
+   * @param change receives a private copy in the call's version and returns an object in the same
+   *     version
+   * @return the updated object, or null if it does not exist
    */
   public @Nullable JsonObject change(
       Call call, @Nullable Consumer<JsonObject> precondition, UnaryOperator<JsonObject> change) {
@@ -211,7 +211,7 @@ public final class ObjectWriter {
         }
         outcome = tryChange(call, entry, old, change);
       } catch (StatusException e) {
-        // What was read from the cache may be old news: only the store's word is final.
+        // The cached object may be stale, so fail only on data read from the datastore.
         if (fresh) {
           throw e;
         }
@@ -317,7 +317,7 @@ public final class ObjectWriter {
     }
   }
 
-  /** Whether an object that is being deleted has nothing left to wait for. */
+  /** Returns whether an object marked for deletion has nothing left to wait for. */
   private static boolean isGone(StoredResource resource, JsonObject object) {
     return ObjectMeta.isBeingDeleted(object)
         && ObjectMeta.finalizers(object).isEmpty()
@@ -377,7 +377,7 @@ public final class ObjectWriter {
     return name.toString();
   }
 
-  /** A random UUID, version 4. */
+  /** Generates a random version 4 UUID. */
   private String newUid() {
     byte[] bytes = new byte[16];
     random.nextBytes(bytes);

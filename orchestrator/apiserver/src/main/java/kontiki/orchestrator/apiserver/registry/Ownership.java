@@ -11,19 +11,18 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps metadata.managedFields: which manager set which field. Pure. */
+/** Maintains metadata.managedFields, which records the manager of each field. Pure. */
 final class Ownership {
   private static final String KEY = "managedFields";
 
   private Ownership() {}
 
   /**
-   * Records that the call's manager set what differs from the old object. An apply has recorded it
-   * already; a write that changes nothing records nothing. Fields are owned as the version has them
-   * in which the client spoke.
+   * Records the call's manager as the owner of the changed fields, in the request's API version.
+   * Does nothing for an apply, which has already recorded them, or for a no-op write.
    *
    * @param object in canonical form
-   * @param old null where the object is new
+   * @param old null for a new object
    */
   static void recordWrite(Call call, JsonObject object, @Nullable JsonObject old, Instant now) {
     if (call.options().apply() || (old != null && isSame(object, old))) {
@@ -39,8 +38,8 @@ final class Ownership {
   }
 
   /**
-   * The same, for writes that do not hang on who owns what in other versions: a webhook that does
-   * not convert holds up nobody who can do without it.
+   * Like {@link #versions}, for writes that do not depend on ownership in other versions, so that a
+   * failing conversion webhook does not block them.
    */
   private static Versions readable(Call call) {
     Versions all = versions(call);
@@ -60,7 +59,7 @@ final class Ownership {
                         }));
   }
 
-  /** The versions of the call's kind. */
+  /** Returns the versions of the call's kind. */
   static Versions versions(Call call) {
     return apiVersion -> {
       Optional<ResourceType> type =

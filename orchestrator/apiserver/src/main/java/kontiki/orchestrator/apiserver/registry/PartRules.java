@@ -8,13 +8,16 @@ import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.Validation;
 
 /**
- * What a write of a subresource may change of its object: who may write only that must not get the
- * rest with it. Pure.
+ * Restricts which fields a subresource write may change, so that permission for a subresource does
+ * not extend to the rest of the object. Pure.
  */
 final class PartRules {
   private PartRules() {}
 
-  /** The object as it is to be; where the subresource's route has seen to that, the new one. */
+  /**
+   * Returns the object with only the permitted changes, or {@code next} if the subresource's route
+   * has already restricted them.
+   */
   static JsonObject keepRest(String subresource, JsonObject next, JsonObject old) {
     return switch (subresource) {
       case "ephemeralcontainers" -> {
@@ -33,7 +36,7 @@ final class PartRules {
     };
   }
 
-  /** Whether the subresource is a way to change what metadata.generation counts. */
+  /** Returns whether writes to the subresource can increment metadata.generation. */
   static boolean changesSpec(String subresource) {
     return subresource.equals("ephemeralcontainers") || subresource.equals("resize");
   }
@@ -69,7 +72,7 @@ final class PartRules {
     }
   }
 
-  /** What is wrong with the part as it is to be. */
+  /** Validates an update of the subresource. */
   static List<FieldError> validate(String subresource, JsonObject next, JsonObject old) {
     return switch (subresource) {
       case "ephemeralcontainers" -> Validation.ephemeralContainers(next, old);

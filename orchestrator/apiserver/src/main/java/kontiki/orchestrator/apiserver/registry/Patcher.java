@@ -17,7 +17,7 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
-/** Changes objects by patches of all types. Thread-safe. */
+/** Applies patches of every type to objects. Thread-safe. */
 public final class Patcher {
   static final String JSON_PATCH = "application/json-patch+json";
   static final String MERGE_PATCH = "application/merge-patch+json";
@@ -35,7 +35,7 @@ public final class Patcher {
   }
 
   /**
-   * @param mediaType of the patch, without parameters
+   * @param mediaType the patch's media type, without parameters
    */
   public ObjectWriter.Written patch(Call call, String mediaType, byte[] body) {
     if (mediaType.equals(APPLY_PATCH)) {
@@ -60,7 +60,7 @@ public final class Patcher {
     return new ObjectWriter.Written(changed, false);
   }
 
-  /** Applies a patch of one of the plain types to an object that is not stored itself. */
+  /** Applies a JSON, merge or strategic merge patch to an object that is not itself stored. */
   public static JsonObject plain(
       Call call, String mediaType, byte[] body, JsonObject object, StructType struct) {
     return apply(call, operator(call, mediaType, body, struct, new ArrayList<>()), object);
@@ -120,7 +120,7 @@ public final class Patcher {
     if (patch instanceof JsonObject object) {
       return object;
     }
-    throw Failures.badRequest("the patch is not an object but " + Json.kindOf(patch));
+    throw Failures.badRequest("the patch must be an object, got " + Json.kindOf(patch));
   }
 
   private static StatusException unsupported(Call call) {

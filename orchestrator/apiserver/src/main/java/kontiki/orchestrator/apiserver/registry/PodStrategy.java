@@ -5,7 +5,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Pods: their end is the kubelet's, and little of them can be changed. */
+/** The strategy for Pods, which are deleted gracefully by the kubelet and are mostly immutable. */
 final class PodStrategy implements Strategy {
   @Override
   public void prepareForCreate(JsonObject pod, Instant now) {
@@ -41,7 +41,7 @@ final class PodStrategy implements Strategy {
     }
   }
 
-  /** A pod that nobody runs, or that has ended, needs no time to end. */
+  /** A pod that is unscheduled or has terminated needs no grace period. */
   @Override
   public long gracePeriodSeconds(JsonObject pod, @Nullable Long wanted) {
     JsonObject spec = pod.ensureObject("spec");

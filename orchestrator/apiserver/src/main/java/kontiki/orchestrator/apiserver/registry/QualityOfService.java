@@ -8,8 +8,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
 /**
- * The quality-of-service class of a pod
- * (https://kubernetes.io/docs/concepts/workloads/pods/pod-qos/). Pure.
+ * Computes the QoS class of a pod (https://kubernetes.io/docs/concepts/workloads/pods/pod-qos/).
+ * Pure.
  */
 final class QualityOfService {
   private static final List<String> COUNTED = List.of("cpu", "memory");
@@ -37,7 +37,7 @@ final class QualityOfService {
     return guaranteed ? "Guaranteed" : "Burstable";
   }
 
-  /** What the pod itself states counts instead of what its containers do (KEP-2837). */
+  /** Pod-level resources take precedence over those of the containers (KEP-2837). */
   private static List<JsonObject> counted(JsonObject podSpec) {
     boolean ofPod =
         Stream.of("requests", "limits")

@@ -12,8 +12,8 @@ import kontiki.orchestrator.apiserver.cache.WatchCache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All resources, and what reads and writes them. Thread-safe: custom resources come and go, all
- * else stays.
+ * The registry of all resources, with their reader, writer, deleter and patcher. Thread-safe: only
+ * the custom resources change at runtime.
  */
 public final class ResourceRegistry {
   private final ResourceCatalog builtin;
@@ -25,7 +25,7 @@ public final class ResourceRegistry {
   private final Patcher patcher;
   private final Forms forms = new Forms();
 
-  /** What is served at one time. */
+  /** A snapshot of the served resources. */
   private record Served(ResourceCatalog catalog, Map<String, StoredResource> custom) {}
 
   public ResourceRegistry(
@@ -46,7 +46,7 @@ public final class ResourceRegistry {
     this.patcher = new Patcher(writer, forms, writer.clock());
   }
 
-  /** The stored resources of a catalog, each once, in the version in which it is stored. */
+  /** Returns each stored resource of a catalog once, in its storage version. */
   public static List<StoredResource> stored(
       ResourceCatalog catalog, Map<String, Strategy> strategies) {
     Map<String, StoredResource> stored = new LinkedHashMap<>();
@@ -74,27 +74,27 @@ public final class ResourceRegistry {
         .toList();
   }
 
-  /** Events of both groups are the same objects, stored as those of core. */
+  /** Events of both groups are the same objects, stored under the core group. */
   private static boolean isEventAlias(ResourceType type) {
     return type.plural().equals("events") && !type.group().isEmpty();
   }
 
-  /** The resources that are served now. */
+  /** Returns the currently served resources. */
   public ResourceCatalog catalog() {
     return served.catalog();
   }
 
   /**
-   * Serves these custom resources, and no others besides the built-in ones.
+   * Replaces the set of served custom resources.
    *
    * @param types their versions
-   * @param stored where their objects lie, by group and resource
+   * @param stored their storage, by group and resource
    */
   public void serve(Collection<ResourceType> types, Map<String, StoredResource> stored) {
     served = new Served(builtin.with(types), Map.copyOf(stored));
   }
 
-  /** Whether a resource is one of Kubernetes' own, which no definition can replace. */
+  /** Returns whether a resource is built in, and so cannot be replaced by a CRD. */
   public boolean isBuiltin(ResourceType type) {
     return builtin.types().stream()
         .anyMatch(each -> each.groupResource().equals(type.groupResource()));
@@ -114,19 +114,19 @@ public final class ResourceRegistry {
     return isEventAlias(type) ? "events" : type.groupResource();
   }
 
-  /** Where a type's objects lie; for virtual resources something that is never read. */
+  /** Returns the storage of a type, or a placeholder that is never read for a virtual resource. */
   public StoredResource resource(ResourceType type) {
     StoredResource stored = stored(type);
     return stored != null ? stored : StoredResource.of(type, Strategy.PLAIN);
   }
 
   /**
-   * A resource that is always there, as {@code pods} or {@code roles.rbac.authorization.k8s.io}.
+   * Returns a built-in resource, such as {@code pods} or {@code roles.rbac.authorization.k8s.io}.
    */
   public StoredResource resource(String groupResource) {
     StoredResource stored = resources.get(groupResource);
     if (stored == null) {
-      throw new IllegalArgumentException("no resource " + groupResource);
+      throw new IllegalArgumentException("unknown resource " + groupResource);
     }
     return stored;
   }
@@ -143,7 +143,7 @@ public final class ResourceRegistry {
     return writer;
   }
 
-  /** For what is asked of the server and not stored. */
+  /** Returns the admission adapter for request objects that are not stored. */
   public Gate gate() {
     return writer.gate();
   }

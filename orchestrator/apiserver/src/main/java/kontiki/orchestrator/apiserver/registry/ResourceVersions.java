@@ -2,11 +2,11 @@ package kontiki.orchestrator.apiserver.registry;
 
 import kontiki.orchestrator.apiserver.status.Failures;
 
-/** Resource versions: revisions of the store as decimal text. Pure. */
+/** Parses resource versions, which are datastore revisions in decimal. Pure. */
 public final class ResourceVersions {
   private ResourceVersions() {}
 
-  /** The revision that a text stands for; empty is 0. */
+  /** Returns the revision of a resource version, or 0 if it is empty. */
   public static long parse(String text) {
     if (text.isEmpty()) {
       return 0;
@@ -17,9 +17,9 @@ public final class ResourceVersions {
         return revision;
       }
     } catch (NumberFormatException e) {
-      // Told below, like a negative number.
+      // Reported below, like a negative number.
     }
     throw Failures.badRequest(
-        "resourceVersion: Invalid value: \"" + text + "\": must be a non-negative whole number");
+        "resourceVersion: Invalid value: \"" + text + "\": must be a non-negative integer");
   }
 }

@@ -5,12 +5,12 @@ import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The scale of a workload as an {@code autoscaling/v1 Scale}, and back. Pure. */
+/** Converts between a workload and its {@code autoscaling/v1 Scale}. Pure. */
 public final class ScaleForm {
   private ScaleForm() {}
 
   /**
-   * @param paths where a custom object keeps its replicas; null for a workload of Kubernetes
+   * @param paths the scale paths of a custom resource; null for a built-in workload
    */
   public static JsonObject of(JsonObject workload, @Nullable ScalePaths paths) {
     JsonObject from = ObjectMeta.of(workload);
@@ -50,7 +50,7 @@ public final class ScaleForm {
         status);
   }
 
-  /** Gives a workload the replicas that a scale asks for, under the scale's preconditions. */
+  /** Sets a workload's replicas from a Scale, and copies the Scale's preconditions. */
   public static JsonObject apply(
       JsonObject workload, JsonObject scale, @Nullable ScalePaths paths) {
     Long given = scale.integerAt("spec", "replicas");

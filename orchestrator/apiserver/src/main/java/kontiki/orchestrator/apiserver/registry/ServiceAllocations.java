@@ -22,18 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cluster addresses and node ports of services. Each one in use is a key in the store, made by a
- * write that fails where the key exists: several API servers can never hand out the same one.
- * Addresses are IPAddress objects, as in Kubernetes since 1.33. What a crash leaves behind is
- * mended by {@link #repair}. Thread-safe.
+ * Allocates the cluster IPs and node ports of Services. Each allocation is a datastore key written
+ * with create-if-absent, so several API servers can never allocate the same one. IPs are stored as
+ * IPAddress objects, as in Kubernetes since 1.33. {@link #repair} fixes allocations left
+ * inconsistent by a crash. Thread-safe.
  */
 public final class ServiceAllocations {
-  /** Random candidates tried before the range is searched from its beginning. */
+  /** The number of random candidates tried before scanning the range from its start. */
   static final int RANDOM_ATTEMPTS = 64;
 
   static final String PORT_PREFIX = StoreFeed.ROOT + "ranges/servicenodeports/";
 
-  /** How long after an address is taken the service that has it is in the store at the latest. */
+  /** The maximum time between allocating an IP and storing its Service. */
   private static final Duration SERVICE_FOLLOWS = Duration.ofMinutes(1);
 
   private static final String MANAGED_BY = "ipaddress.kubernetes.io/managed-by";
@@ -47,12 +47,12 @@ public final class ServiceAllocations {
   private final InstantSource clock;
   private final RandomGenerator random;
 
-  /** Node ports, both ends included. */
+  /** An inclusive range of node ports. */
   public record PortRange(int first, int last) {
     public static final PortRange DEFAULT = new PortRange(30_000, 32_767);
 
     /**
-     * @throws IllegalArgumentException where the text is no range of ports, with the reason
+     * @throws IllegalArgumentException if the text is not a valid port range
      */
     public static PortRange parse(String text) {
       try {
@@ -63,7 +63,7 @@ public final class ServiceAllocations {
           return new PortRange(first, last);
         }
       } catch (NumberFormatException e) {
-        // Told below, like an empty range.
+        // Reported below, like an empty range.
       }
       throw new IllegalArgumentException(
           "\"" + text + "\" is not a range of ports such as 30000-32767");
@@ -88,12 +88,12 @@ public final class ServiceAllocations {
     this.random = random;
   }
 
-  /** The ranges that the server was started with, one of each family. */
+  /** Returns the service CIDRs from the flags, at most one per IP family. */
   public List<AddressRange> addresses() {
     return ranges.configured();
   }
 
-  /** The families that services have, the usual one first. */
+  /** Returns the cluster's service IP families, primary first. */
   List<IpFamily> families() {
     return ranges.configured().stream().map(AddressRange::family).toList();
   }
@@ -102,7 +102,7 @@ public final class ServiceAllocations {
     return ports;
   }
 
-  /** Whether the address now belongs to the service; false where another has it. */
+  /** Allocates an IP to a Service. Returns false if it is already allocated. */
   boolean takeAddress(String address, String namespace, String service) {
     String key = addressKey(address);
     byte[] value = StoredForm.encode(addressObject(address, namespace, service));
@@ -112,7 +112,7 @@ public final class ServiceAllocations {
     };
   }
 
-  /** Why no service can have an address, in Kubernetes' words; null where one can. */
+  /** Returns the Kubernetes error message if an IP is outside the usable CIDRs, or else null. */
   @Nullable String refusal(String address, boolean dryRun) {
     SequencedSet<AddressRange> open = ranges.open(IpFamily.of(address));
     if (open.stream().anyMatch(range -> range.offers(address))) {
@@ -124,7 +124,7 @@ public final class ServiceAllocations {
         : "the provided network does not match the current range";
   }
 
-  /** A free address, or null where there is none left in any range of the family. */
+  /** Allocates any free IP. Returns null if every CIDR of the family is full. */
   @Nullable String takeAnyAddress(
       IpFamily family, String namespace, String service, boolean dryRun) {
     for (AddressRange range : ranges.open(family)) {
@@ -155,7 +155,7 @@ public final class ServiceAllocations {
     return null;
   }
 
-  /** Asks the store only for addresses that are not known to be taken. */
+  /** Allocates an IP, skipping the datastore call if the cache shows it as allocated. */
   private boolean takeFree(String address, String namespace, String service) {
     return !ranges.isTaken(address) && takeAddress(address, namespace, service);
   }
@@ -172,7 +172,7 @@ public final class ServiceAllocations {
     };
   }
 
-  /** A free port, or -1 where there is none left. */
+  /** Allocates any free port. Returns -1 if the range is full. */
   int takeAnyPort(String protocol, String namespace, String service, boolean dryRun) {
     for (int i = 0; i < RANDOM_ATTEMPTS; i++) {
       int candidate = random.nextInt(ports.first(), ports.last() + 1);
@@ -193,10 +193,10 @@ public final class ServiceAllocations {
   }
 
   /**
-   * Makes addresses and ports fit the services: what a service has is reserved, what none has is
-   * free again.
+   * Reconciles IP and port allocations with the Services: restores missing ones and releases unused
+   * ones.
    *
-   * @param services all services
+   * @param services all Services
    */
   public void repair(List<CachedObject> services) {
     repairAddresses(services);
@@ -216,8 +216,8 @@ public final class ServiceAllocations {
   }
 
   /**
-   * The same for addresses alone, while services come and go. IPAddress objects that others than
-   * API servers have made are left alone.
+   * Repairs only the IP allocations, and is safe while Services are being created and deleted.
+   * IPAddress objects not created by an API server are ignored.
    */
   public void repairAddresses(List<CachedObject> services) {
     Set<String> used = new HashSet<>();
@@ -225,7 +225,7 @@ public final class ServiceAllocations {
       for (String address : each.tree().ensureObject("spec").strings("clusterIPs")) {
         boolean missing = IpAddresses.isAddress(address) && !ranges.isTaken(address);
         if (missing && takeAddress(address, each.namespace(), each.name())) {
-          LOG.info("reserved the address of a service again address={}", address);
+          LOG.info("restored missing cluster IP allocation address={}", address);
         }
         used.add(address);
       }
@@ -250,7 +250,7 @@ public final class ServiceAllocations {
   }
 
   private void free(String key, long revision) {
-    LOG.info("freed an allocation that no service has key={}", key);
+    LOG.info("released leaked allocation key={}", key);
     storage.delete(key, revision);
   }
 

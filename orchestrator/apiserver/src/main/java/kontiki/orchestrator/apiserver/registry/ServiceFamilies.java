@@ -8,9 +8,9 @@ import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * The families of addresses that a service has (kubernetes, pkg/registry/core/service/storage). A
- * headless service without selector has no address and no endpoints of the cluster, so it may have
- * families that the cluster has not. Pure.
+ * Determines the IP families of a Service (see kubernetes, pkg/registry/core/service/storage). A
+ * headless Service without a selector has no cluster IP and no managed endpoints, so it may use
+ * families that the cluster lacks. Pure.
  */
 final class ServiceFamilies {
   private static final String ADDRESSES = "clusterIPs";
@@ -28,11 +28,12 @@ final class ServiceFamilies {
   }
 
   /**
-   * Sets what a service does not say about its families, and takes away what it no longer wants.
+   * Defaults a Service's IP family fields, and drops the secondary family on a change to
+   * single-stack.
    *
-   * @param before the same of its earlier version; empty for a new service
-   * @param cluster the families that the cluster's services have, the usual one first
-   * @return what cannot be
+   * @param before the previous spec; empty for a new Service
+   * @param cluster the cluster's service IP families, primary first
+   * @return the validation errors
    */
   static List<FieldError> settle(JsonObject spec, JsonObject before, List<IpFamily> cluster) {
     if (isLeftAlone(spec, before)) {
@@ -64,8 +65,8 @@ final class ServiceFamilies {
   }
 
   /**
-   * Whether a service that prefers both families is written again as it was. It keeps what it has
-   * then, also where the cluster has got or lost a family since.
+   * Returns whether a PreferDualStack Service is being rewritten unchanged. It then keeps its
+   * families, even if the cluster has since gained or lost one.
    */
   private static boolean isLeftAlone(JsonObject spec, JsonObject before) {
     return spec.string(POLICY, "").equals(PREFERRED)
@@ -80,7 +81,7 @@ final class ServiceFamilies {
     return spec.strings(list).equals(before.strings(list));
   }
 
-  /** Who asks for one family, and repeats the two of before, means the first of them. */
+  /** A change to SingleStack that repeats both previous values keeps the first. */
   private static List<FieldError> reduce(JsonObject spec, JsonObject before) {
     List<FieldError> errors = new ArrayList<>();
     for (String list : List.of(ADDRESSES, FAMILIES)) {
@@ -101,7 +102,7 @@ final class ServiceFamilies {
     return errors;
   }
 
-  /** Without that word a service does not lose a family. */
+  /** A Service cannot drop a family unless its policy is SingleStack. */
   private static List<FieldError> reductions(JsonObject spec, JsonObject before) {
     List<FieldError> errors = new ArrayList<>();
     for (String list : List.of(ADDRESSES, FAMILIES)) {
@@ -118,7 +119,7 @@ final class ServiceFamilies {
     return errors;
   }
 
-  /** Adds the families of the addresses that the service asks for. */
+  /** Adds the families of the requested cluster IPs. */
   private static List<FieldError> inferred(
       JsonObject spec, List<IpFamily> families, List<IpFamily> cluster) {
     List<FieldError> errors = new ArrayList<>();

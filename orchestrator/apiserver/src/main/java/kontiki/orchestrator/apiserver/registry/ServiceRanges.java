@@ -11,14 +11,13 @@ import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 
 /**
- * Where the addresses of services come from: the ranges that the server was started with, and those
- * of the ServiceCIDR objects that are ready and not being deleted. What is read here may lag a
- * little behind the store. Thread-safe.
+ * Provides the CIDRs for cluster IPs: those from the flags, and those of ServiceCIDR objects that
+ * are ready and not being deleted. Reads from the caches, which may lag slightly. Thread-safe.
  */
 public final class ServiceRanges {
   public static final String RESOURCE = "servicecidrs.networking.k8s.io";
 
-  /** The object that stands for the range that servers are started with. */
+  /** The name of the default ServiceCIDR, which represents the CIDRs from the flags. */
   public static final String DEFAULT = "kubernetes";
 
   static final String ADDRESSES = "ipaddresses.networking.k8s.io";
@@ -27,8 +26,8 @@ public final class ServiceRanges {
   private final Function<String, WatchCache> caches;
 
   /**
-   * @param configured the ranges that the server was started with, one of each family
-   * @param caches of resources by their names, asked for when they are needed
+   * @param configured the CIDRs from the flags, at most one per IP family
+   * @param caches looks up a resource's cache by name; called lazily
    */
   public ServiceRanges(List<AddressRange> configured, Function<String, WatchCache> caches) {
     this.configured = List.copyOf(configured);
@@ -39,7 +38,7 @@ public final class ServiceRanges {
     return configured;
   }
 
-  /** Whether an object says that its ranges can be used; empty where it says nothing yet. */
+  /** Returns the Ready condition of a ServiceCIDR, or empty if it has none yet. */
   public static Optional<Boolean> readiness(JsonObject range) {
     return range.ensureObject("status").objects("conditions").stream()
         .filter(condition -> condition.string("type", "").equals("Ready"))
@@ -47,7 +46,7 @@ public final class ServiceRanges {
         .findFirst();
   }
 
-  /** The ranges of a family from which a service may have an address now, the default one first. */
+  /** Returns the CIDRs of a family that are currently usable for allocation, the default first. */
   SequencedSet<AddressRange> open(IpFamily family) {
     SequencedSet<AddressRange> open = new LinkedHashSet<>();
     boolean hasDefault = false;
@@ -64,18 +63,18 @@ public final class ServiceRanges {
       }
     }
     if (!hasDefault) {
-      // Nobody has made it yet, or somebody has deleted it: it comes again.
+      // The default ServiceCIDR has not been created yet, or was deleted and will be recreated.
       configured.stream().filter(one -> one.family() == family).forEach(open::addFirst);
     }
     return open;
   }
 
-  /** The IPAddress objects. */
+  /** Returns the IPAddress objects. */
   List<CachedObject> addresses() {
     return caches.apply(ADDRESSES).snapshot("").objects();
   }
 
-  /** Whether an IPAddress of this name is known. */
+  /** Returns whether the cache has an IPAddress with this name. */
   boolean isTaken(String address) {
     WatchCache cache = caches.apply(ADDRESSES);
     return cache.get(cache.prefix() + address) != null;

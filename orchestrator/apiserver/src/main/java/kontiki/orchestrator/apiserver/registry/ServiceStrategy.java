@@ -13,7 +13,7 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
-/** Services: they get a cluster address and node ports, keep them, and give them back. */
+/** The strategy for Services: allocates, preserves and releases cluster IPs and node ports. */
 public final class ServiceStrategy implements Strategy {
   private static final String HEALTH_PORT = "healthCheckNodePort";
   private static final List<String> ADDRESS_FIELDS =
@@ -38,7 +38,7 @@ public final class ServiceStrategy implements Strategy {
             && !Boolean.FALSE.equals(spec.get("allocateLoadBalancerNodePorts")));
   }
 
-  /** Whether a balancer has to ask each node if it has endpoints of its own. */
+  /** Returns whether the load balancer must probe each node for local endpoints. */
   private static boolean wantsHealthPort(JsonObject spec) {
     return spec.string("type", "").equals("LoadBalancer")
         && spec.string("externalTrafficPolicy", "").equals("Local");
@@ -49,7 +49,7 @@ public final class ServiceStrategy implements Strategy {
     return true;
   }
 
-  /** Who says only the one address means the list too. */
+  /** Resets the status, and defaults clusterIPs from clusterIP. */
   @Override
   public void prepareForCreate(JsonObject service, Instant now) {
     service.put("status", JsonObject.of("loadBalancer", new JsonObject()));
@@ -60,7 +60,7 @@ public final class ServiceStrategy implements Strategy {
     }
   }
 
-  /** What is not given again is kept, as long as the service's type has it. */
+  /** Preserves allocated values that the update omits, if the Service's type still uses them. */
   @Override
   public void prepareForUpdate(JsonObject service, JsonObject old) {
     JsonObject spec = service.ensureObject("spec");
@@ -97,7 +97,7 @@ public final class ServiceStrategy implements Strategy {
     }
   }
 
-  /** What an earlier type brought along and the new one cannot have goes with the type. */
+  /** Drops unchanged fields that belonged to the old type and are invalid for the new one. */
   private static void dropCarried(JsonObject spec, JsonObject before) {
     String type = spec.string("type", "");
     if (type.equals("ExternalName")) {
@@ -136,7 +136,7 @@ public final class ServiceStrategy implements Strategy {
     }
   }
 
-  /** A port that an earlier type brought along goes with the type. */
+  /** Drops an unchanged node port that belonged to the old type. */
   private static void dropCarriedPort(JsonObject port, JsonObject before) {
     JsonObject same = samePort(port, before);
     if (same != null && Objects.equals(same.get("nodePort"), port.get("nodePort"))) {
@@ -154,7 +154,7 @@ public final class ServiceStrategy implements Strategy {
     return null;
   }
 
-  /** Whether what the service asks for is among what this cluster gives. */
+  /** Checks that the requested node ports are in the cluster's range. */
   @Override
   public List<FieldError> validate(JsonObject service) {
     List<FieldError> errors = new ArrayList<>();
@@ -213,7 +213,8 @@ public final class ServiceStrategy implements Strategy {
       if (wanted == 0) {
         int given = allocations.takeAnyPort(protocol, namespace, name, dryRun);
         if (given < 0) {
-          throw Failures.internal("no port is left in the range " + allocations.ports());
+          throw Failures.internal(
+              "failed to allocate a nodePort: no free port in the range " + allocations.ports());
         }
         port.put("nodePort", (long) given);
         if (!dryRun) {

@@ -8,8 +8,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.User;
 
 /**
- * Requests for certificates: the server says who asks, for by that they are approved, and who signs
- * does not approve.
+ * The strategy for CertificateSigningRequests. The server records the requesting user, because
+ * approval depends on it, and a signer's status update cannot approve or deny a request.
  */
 final class SigningRequestStrategy implements Strategy {
   private static final List<String> DECISIONS = List.of("Approved", "Denied");

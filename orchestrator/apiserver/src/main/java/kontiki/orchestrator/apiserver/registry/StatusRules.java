@@ -6,17 +6,17 @@ import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Who may write the status: for kinds with a status subresource an ordinary write leaves the status
- * as it was, and a write of the status leaves the rest as it was but for some metadata. Pure.
+ * Separates status writes from other writes. For kinds with a status subresource, a normal write
+ * preserves the status, and a status write preserves everything else except some metadata. Pure.
  */
 final class StatusRules {
   private static final String STATUS = "status";
 
-  /** What clients can write of an object's metadata. */
+  /** The metadata fields that clients can write. */
   private static final List<String> METADATA =
       List.of("labels", "annotations", "finalizers", "ownerReferences");
 
-  /** Built-in kinds of which a write of the status changes nothing else. */
+  /** Built-in resources for which a status write changes nothing else. */
   private static final Set<String> STATUS_ALONE =
       Set.of(
           "apiservices.apiregistration.k8s.io",
@@ -30,7 +30,7 @@ final class StatusRules {
 
   private StatusRules() {}
 
-  /** A node alone says how it is when it registers. */
+  /** Clears the status of a new object. Only a Node may set its status when it registers. */
   static void clearForCreate(ResourceType type, JsonObject object) {
     if (type.hasSubresource(STATUS) && !isNode(type)) {
       object.remove(STATUS);
@@ -53,7 +53,7 @@ final class StatusRules {
     }
   }
 
-  /** The old object with the new status, and what of the metadata may come with it. */
+  /** Returns the old object with the new status and any metadata that a status write may change. */
   static JsonObject statusOnly(ResourceType type, JsonObject object, JsonObject old) {
     JsonObject merged = old.deepCopy();
     merged.put(STATUS, object.get(STATUS));
@@ -78,7 +78,10 @@ final class StatusRules {
     return merged;
   }
 
-  /** The metadata that a write of the status cannot change, as Kubernetes has it for each kind. */
+  /**
+   * Returns the metadata fields that a status write cannot change, matching Kubernetes for each
+   * kind.
+   */
   static List<String> keptMetadata(ResourceType type) {
     if (!type.builtin() || STATUS_ALONE.contains(type.groupResource())) {
       return METADATA;

@@ -6,10 +6,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.storage.Storage;
 
 /**
- * Objects as they lie in the store: compact JSON that begins with kind, apiVersion and metadata,
- * and without a resource version, which is the revision of the key. JSON and not protobuf, because
- * lists and watches of clients that read JSON are then copies of stored bytes (docs/decisions).
- * Pure.
+ * The storage encoding of objects: compact JSON that starts with kind, apiVersion and metadata, and
+ * omits the resource version, which is the key's revision. JSON is used instead of protobuf so that
+ * lists and watches for JSON clients can copy the stored bytes (docs/decisions). Pure.
  */
 public final class StoredForm {
   private StoredForm() {}
@@ -35,7 +34,7 @@ public final class StoredForm {
     return Json.write(ordered);
   }
 
-  /** The object with its resource version, a tree of the caller's own. */
+  /** Decodes an entry into a new tree that includes its resource version. */
   public static JsonObject decode(Storage.Entry entry) {
     return withRevision(Json.parseObject(entry.value(), JsonLimits.TRUSTED), entry.revision());
   }

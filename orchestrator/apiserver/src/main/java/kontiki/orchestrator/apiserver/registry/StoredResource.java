@@ -13,11 +13,11 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
- * One kind of objects in the store, whatever versions it is served in.
+ * A resource in the datastore, shared by all of its served versions.
  *
- * @param type the version in which it is stored
- * @param versions all in which clients may use it
- * @param prefix of its keys, ending in '/'
+ * @param type the storage version
+ * @param versions all served versions
+ * @param prefix the prefix of its keys, ending in '/'
  */
 public record StoredResource(
     ResourceType type,
@@ -26,7 +26,7 @@ public record StoredResource(
     WatchCache cache,
     Strategy strategy) {
 
-  /** Custom objects differ from each other by their schemas alone. */
+  /** The strategy shared by all custom resources, which differ only in their schemas. */
   private static final Strategy CUSTOM =
       new Strategy() {
         @Override
@@ -40,12 +40,12 @@ public record StoredResource(
         }
       };
 
-  /** A resource of one version with an empty cache. */
+  /** Creates a single-version resource with an empty cache. */
   public static StoredResource of(ResourceType type, Strategy strategy) {
     return of(type, List.of(type), strategy);
   }
 
-  /** A resource with an empty cache. */
+  /** Creates a resource with an empty cache. */
   public static StoredResource of(
       ResourceType type, List<ResourceType> versions, Strategy strategy) {
     String prefix = prefixOf(type.group(), type.plural());
@@ -53,7 +53,7 @@ public record StoredResource(
         type, versions, prefix, new WatchCache(prefix, FieldIndexes.of(type)), strategy);
   }
 
-  /** A custom resource with an empty cache. */
+  /** Creates a custom resource with an empty cache. */
   public static StoredResource of(Definition definition) {
     ResourceType type = definition.stored();
     String prefix = prefixOf(type.group(), type.plural());
@@ -69,24 +69,24 @@ public record StoredResource(
     return StoreFeed.ROOT + (group.isEmpty() ? "core" : group) + "/" + plural + "/";
   }
 
-  /** The version of that name, as {@code apps/v1}; empty where there is none. */
+  /** Returns the version with this apiVersion, such as {@code apps/v1}, if there is one. */
   Optional<ResourceType> version(String apiVersion) {
     return Stream.concat(Stream.of(type), versions.stream())
         .filter(version -> version.apiVersion().equals(apiVersion))
         .findFirst();
   }
 
-  /** The key of an object; the namespace is empty for cluster-wide resources. */
+  /** Returns an object's storage key. The namespace is empty for cluster-scoped resources. */
   public String key(String namespace, String name) {
     return namespace.isEmpty() ? prefix + name : prefix + namespace + "/" + name;
   }
 
-  /** Whether field selectors of a version may name a field. */
+  /** Returns whether a version supports a field in field selectors. */
   public static boolean allowsField(ResourceType version, String field) {
     return FieldIndexes.allows(version, field);
   }
 
-  /** The same choice, with the names that the stored version has for the fields. */
+  /** Translates a selector to the field names of the storage version. */
   public static FieldSelector storedFields(ResourceType version, FieldSelector selector) {
     return new FieldSelector(
         selector.terms().stream()

@@ -9,12 +9,12 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 
-/** The strategies of the built-in kinds that have something of their own, by resource. */
+/** The strategies of built-in kinds that need special handling, by resource. */
 public final class Strategies {
-  /** How long events are kept, as {@code --event-ttl} has it. */
+  /** How long events are kept: the default of {@code --event-ttl}. */
   static final int EVENT_TTL_SECONDS = 3_600;
 
-  /** Changes of their spec are counted. */
+  /** Resources whose spec changes increment metadata.generation. */
   private static final List<String> COUNTED =
       List.of(
           "podtemplates",
@@ -28,7 +28,7 @@ public final class Strategies {
           "deviceclasses.resource.k8s.io",
           "resourceslices.resource.k8s.io");
 
-  /** The same, and nobody overwrites one that he has not seen. */
+  /** Resources that have a generation and also require a resource version on update. */
   private static final List<String> POLICIES =
       List.of(
           "poddisruptionbudgets.policy",
@@ -59,7 +59,7 @@ public final class Strategies {
   private Strategies() {}
 
   /**
-   * @param services hands out addresses and ports of services
+   * @param services the strategy that allocates the IPs and ports of Services
    */
   public static Map<String, Strategy> all(Strategy services) {
     Map<String, Strategy> all = new HashMap<>();
@@ -87,7 +87,7 @@ public final class Strategies {
     return all;
   }
 
-  /** What a kind can differ in without doing anything of its own. */
+  /** A strategy defined only by flags, with no logic of its own. */
   private record Traits(
       boolean hasGeneration,
       boolean createsOnUpdate,
@@ -112,7 +112,7 @@ public final class Strategies {
     }
   }
 
-  /** Volumes tell since when they are in their phase. */
+  /** Records when a PV last changed phase. */
   private static final class VolumeStrategy implements Strategy {
     private static final String SINCE = "lastPhaseTransitionTime";
 
@@ -121,7 +121,7 @@ public final class Strategies {
       volume.put("status", JsonObject.of("phase", "Pending", SINCE, Timestamps.seconds(now)));
     }
 
-    /** A time that comes with the new phase is believed. */
+    /** Keeps a transition time that the client sends with the new phase. */
     @Override
     public void prepareForStatusUpdate(JsonObject volume, JsonObject old, Instant now) {
       JsonObject status = volume.ensureObject("status");
@@ -143,7 +143,7 @@ public final class Strategies {
     public void prepareForCreate(JsonObject claim, Instant now) {
       claim.put("status", JsonObject.of("phase", "Pending"));
       JsonObject spec = claim.ensureObject("spec");
-      // What a claim is filled from has an old and a new name.
+      // Keep dataSource and its newer form dataSourceRef in sync.
       copy(spec, "dataSource", "dataSourceRef");
       copy(spec, "dataSourceRef", "dataSource");
     }
@@ -161,9 +161,7 @@ public final class Strategies {
     }
   }
 
-  /**
-   * Namespaces wait for their finalizers in the spec, which the namespace controller takes away.
-   */
+  /** A namespace waits for its spec.finalizers, which the namespace controller removes. */
   private static final class NamespaceStrategy implements Strategy {
     @Override
     public void prepareForCreate(JsonObject object, Instant now) {

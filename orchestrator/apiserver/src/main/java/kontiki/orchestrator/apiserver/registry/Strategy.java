@@ -9,24 +9,24 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a kind differs from others. The methods change the object they are given and nothing else,
- * except for {@link #claim} and {@link #release}, which reserve what the object needs of the
- * cluster. Thread-safe.
+ * The kind-specific behavior of create, update and delete. Methods modify only the object they are
+ * given, except for {@link #claim} and {@link #release}, which manage cluster-wide allocations.
+ * Thread-safe.
  */
 public interface Strategy {
-  /** What the kinds without anything of their own do. */
+  /** The strategy for kinds that need no special handling. */
   Strategy PLAIN = new Strategy() {};
 
-  /** Sets what the server alone decides about a new object. */
+  /** Sets the server-managed fields of a new object. */
   default void prepareForCreate(JsonObject object, Instant now) {}
 
-  /** Writes into a new object who makes it, where its kind has a place for that. */
+  /** Records the creating user in a new object, if its kind has fields for that. */
   default void recordCreator(JsonObject object, User user) {}
 
-  /** Carries over what an update must not change, or must. */
+  /** Preserves or sets the fields that the server controls on update. */
   default void prepareForUpdate(JsonObject object, JsonObject old) {}
 
-  /** Carries over what an update of the status must not change. */
+  /** Preserves the fields that a status update must not change. */
   default void prepareForStatusUpdate(JsonObject object, JsonObject old, Instant now) {}
 
   default List<FieldError> validate(JsonObject object) {
@@ -37,78 +37,78 @@ public interface Strategy {
     return List.of();
   }
 
-  /** Whether metadata.generation counts changes of the spec. */
+  /** Returns whether spec changes increment metadata.generation. */
   default boolean hasGeneration() {
     return false;
   }
 
-  /** The parts of the metadata whose changes metadata.generation counts too. */
+  /** Returns the metadata fields whose changes also increment metadata.generation. */
   default List<String> countedMetadata() {
     return List.of();
   }
 
-  /** Whether a PUT has to say which version it replaces. */
+  /** Returns whether a PUT must specify a resource version. */
   default boolean needsVersion() {
     return false;
   }
 
-  /** Whether the garbage collector sees to what the objects own. */
+  /** Returns whether the garbage collector handles the dependents of these objects. */
   default boolean isCollected() {
     return true;
   }
 
-  /** Whether a PUT to a name that does not exist creates the object. */
+  /** Returns whether a PUT creates an object that does not exist. */
   default boolean createsOnUpdate() {
     return false;
   }
 
-  /** After how many seconds objects disappear. */
+  /** Returns the TTL of objects in seconds. */
   default int ttlSeconds() {
     return Storage.FOREVER;
   }
 
   /**
-   * How long a deletion waits for the object's own end, in seconds.
+   * Returns the grace period of a deletion in seconds.
    *
-   * @param wanted what the client asked for, null where it did not
+   * @param wanted the period that the client requested; null if unspecified
    */
   default long gracePeriodSeconds(JsonObject object, @Nullable Long wanted) {
     return 0;
   }
 
-  /** Whether the answer to a completed deletion is the object, not a Status. */
+  /** Returns whether a completed deletion responds with the object instead of a Status. */
   default boolean returnsDeletedObject() {
     return false;
   }
 
-  /** Whether dependents are left alone when the client does not say what to do with them. */
+  /** Returns whether dependents are orphaned when the client specifies no propagation policy. */
   default boolean orphansByDefault() {
     return false;
   }
 
-  /** Whether an object that is being deleted waits for something besides its finalizers. */
+  /** Returns whether something other than its finalizers blocks the removal of an object. */
   default boolean holdsDeletion(JsonObject object) {
     return false;
   }
 
-  /** Changes an object on its way to being deleted. */
+  /** Modifies an object when it is marked for deletion. */
   default void prepareForDelete(JsonObject object) {}
 
   /**
-   * Reserves what the object needs of the cluster and writes it into the object; called after
-   * validation, before it is stored. What the old object had is kept where it still fits.
+   * Allocates the cluster resources that an object needs and writes them into it. Called after
+   * validation and before storing. Allocations of the old object are kept if they still apply.
    *
-   * @param old null when the object is created
-   * @return what undoes the reservation if the object is not stored in the end
+   * @param old null for a new object
+   * @return an action that rolls back the allocation if the object is not stored
    */
   default Runnable claim(JsonObject object, @Nullable JsonObject old, boolean dryRun) {
     return () -> {};
   }
 
   /**
-   * Gives back what the old object had and the new one does not.
+   * Releases the allocations that the old object had and the new one does not.
    *
-   * @param object null when the object is deleted
+   * @param object null if the object was deleted
    */
   default void release(@Nullable JsonObject object, JsonObject old) {}
 }

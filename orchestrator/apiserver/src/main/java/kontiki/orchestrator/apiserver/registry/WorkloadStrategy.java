@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.util.List;
 
-/** Kinds that keep pods of a template running. */
+/** The strategy for workloads that run pods from a template. */
 record WorkloadStrategy(boolean orphansByDefault, List<String> countedMetadata)
     implements Strategy {
   @Override

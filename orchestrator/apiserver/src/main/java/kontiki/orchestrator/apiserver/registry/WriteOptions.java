@@ -1,16 +1,17 @@
 package kontiki.orchestrator.apiserver.registry;
 
 /**
- * How a write is to be done.
+ * The options of a write.
  *
- * @param dryRun everything but storing
- * @param fieldManager who is to own the fields, empty for a name made of the user agent
- * @param fieldValidation what happens to unknown and duplicate fields
- * @param apply whether it is a server-side apply
- * @param force whether an apply takes fields away from other managers
- * @param missing whether the client asked for a change of what is not there, and it is made instead
- * @param own whether the API server itself writes: webhooks and policies are not asked, since this
- *     has to work when they do not, or since they have been asked about what it follows from
+ * @param dryRun whether to do everything except store the object
+ * @param fieldManager the owner of the written fields; empty to derive it from the user agent
+ * @param fieldValidation how unknown and duplicate fields are handled
+ * @param apply whether this is a server-side apply
+ * @param force whether an apply takes over fields from other managers
+ * @param missing whether an update of a missing object is creating it
+ * @param own whether the API server itself is writing; admission webhooks and policies are skipped,
+ *     because the write must succeed when they are down or because they already admitted the
+ *     request that caused it
  */
 public record WriteOptions(
     boolean dryRun,
@@ -20,14 +21,14 @@ public record WriteOptions(
     boolean force,
     boolean missing,
     boolean own) {
-  /** What happens to unknown and duplicate fields. */
+  /** How unknown and duplicate fields are handled. */
   public enum FieldValidation {
     IGNORE,
     WARN,
     STRICT
   }
 
-  /** For writes of the API server itself. */
+  /** The options for the API server's own writes. */
   public static final WriteOptions INTERNAL =
       new WriteOptions(false, "kube-apiserver", FieldValidation.IGNORE, false, false, false, true);
 

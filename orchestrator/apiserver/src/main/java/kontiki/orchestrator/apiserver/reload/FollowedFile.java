@@ -11,14 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows a file with configuration: what it says counts soon after it has changed. Where it is
- * wrong, or cannot be used, what counted before goes on to count; the log says why, and the metrics
- * that it was so.
+ * Reloads a configuration file shortly after it changes. If the new content is invalid or cannot be
+ * applied, the previous configuration stays in effect, and the failure is logged and counted in the
+ * metrics.
  *
- * <p>A thread of its own reads the file, and uses what it says.
+ * <p>A dedicated thread reads the file and applies it.
  */
 public final class FollowedFile<T> implements AutoCloseable {
-  /** How stale a look at the file may be: the same as for certificates. */
+  /** How often the file is checked, the same as for certificates. */
   private static final Duration RECHECK = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(FollowedFile.class);
@@ -32,21 +32,21 @@ public final class FollowedFile<T> implements AutoCloseable {
   private String problem = "";
 
   /**
-   * Lets new settings count.
+   * Applies new settings.
    *
-   * @param <T> the settings
+   * @param <T> the settings type
    */
   public interface Use<T> {
     /**
-     * @throws IOException where that is not possible now, but may be later
-     * @throws IllegalArgumentException where it never will be
+     * @throws IOException if the settings cannot be applied now but a retry may succeed
+     * @throws IllegalArgumentException if they can never be applied
      */
     void accept(T settings) throws IOException, InterruptedException;
   }
 
   /**
-   * @param what is configured, as in {@code authentication}
-   * @param server by which its metrics are told from those of other servers
+   * @param what the name of the configuration, such as {@code authentication}
+   * @param server identifies this server in the metrics
    */
   public FollowedFile(
       String what, String server, Source<T> source, Use<T> use, InstantSource clock) {
@@ -81,7 +81,7 @@ public final class FollowedFile<T> implements AutoCloseable {
       }
       problem = "";
     } catch (IOException e) {
-      // Tried again at the next look; said and counted once as long as it is the same.
+      // Retried at the next poll. A repeated error is logged and counted only once.
       if (!e.toString().equals(problem)) {
         problem = e.toString();
         failed(problem);
@@ -103,13 +103,13 @@ public final class FollowedFile<T> implements AutoCloseable {
   private void failed(String reason) {
     counters.failed();
     LOG.warn(
-        "kept the {} in use, the new one is unusable file={} reason=\"{}\"",
+        "failed to reload {}, keeping the previous configuration file={} reason=\"{}\"",
         what,
         source.file(),
         reason);
   }
 
-  /** All series in Prometheus' text format. */
+  /** Returns the metrics in Prometheus text format. */
   public String metrics() {
     return counters.text();
   }

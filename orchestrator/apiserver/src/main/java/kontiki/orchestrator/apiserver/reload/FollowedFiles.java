@@ -7,14 +7,14 @@ import java.util.stream.Collectors;
 import kontiki.orchestrator.apiserver.reload.FollowedFile.Use;
 import kontiki.orchestrator.apiserver.reload.Reloadable.Source;
 
-/** The files that one server follows. */
+/** The configuration file reloaders of one API server. */
 public final class FollowedFiles implements AutoCloseable {
   private final String server;
   private final InstantSource clock;
   private final List<FollowedFile<?>> files = new ArrayList<>();
 
   /**
-   * @param server by which its metrics are told from those of other servers
+   * @param server identifies this server in the metrics
    */
   public FollowedFiles(String server, InstantSource clock) {
     this.server = server;
@@ -22,9 +22,9 @@ public final class FollowedFiles implements AutoCloseable {
   }
 
   /**
-   * Also follows the file of these settings, where they have one.
+   * Adds a reloader for these settings if they come from a file.
    *
-   * @param what they are about, as in {@code authentication}
+   * @param what the name of the configuration, such as {@code authentication}
    */
   public <T> FollowedFiles with(String what, Reloadable<T> settings, Use<T> use) {
     Source<T> source = settings.source();
@@ -38,7 +38,7 @@ public final class FollowedFiles implements AutoCloseable {
     files.forEach(FollowedFile::start);
   }
 
-  /** All series in Prometheus' text format. */
+  /** Returns the metrics in Prometheus text format. */
   public String metrics() {
     return files.stream().map(FollowedFile::metrics).collect(Collectors.joining());
   }

@@ -17,16 +17,19 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A pod on the node home acts as others, as far as its account's role says. */
+/**
+ * A pod on the node "home" impersonates other identities, as far as its service account's role
+ * allows.
+ */
 @ExtendWith(ConformanceServer.class)
 class ImpersonationTest {
   private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";
 
   /**
-   * It asks who it is, which is to create a review.
+   * The pod creates a SelfSubjectReview to see its identity.
    *
-   * @param whom the resource of the right to be another, and the name if it is for one
-   * @param group that the other is in then; null where it is refused
+   * @param whom the resource of the impersonation permission, and its name if it is limited to one
+   * @param group the expected group of the impersonated user; null if the request is denied
    */
   @ParameterizedTest
   @CsvSource(
@@ -90,7 +93,7 @@ class ImpersonationTest {
             .formatted(api.namespace()));
   }
 
-  /** Returns when the server's caches know the pod, and so all that was made before. */
+  /** Returns once the pod, and so everything created before it, is in the server's caches. */
   private static String token(Api api) throws Exception {
     api.create(Api.all("v1/nodes"), "'metadata':{'name':'home'}");
     api.create(

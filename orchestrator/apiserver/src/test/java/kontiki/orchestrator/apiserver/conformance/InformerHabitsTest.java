@@ -11,7 +11,7 @@ import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** How client-go's reflectors list and watch, request by request. */
+/** Replays the list and watch requests of client-go reflectors. */
 @ExtendWith(ConformanceServer.class)
 class InformerHabitsTest {
   private static final String WATCH = "&allowWatchBookmarks=true&watch=true&timeoutSeconds=1";
@@ -86,7 +86,7 @@ class InformerHabitsTest {
                 + " sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");
   }
 
-  /** As after a restart: the server knows nothing of what was before its time. */
+  /** As after a restart, when the server has no history from before it started. */
   @Test
   void whoComesTooLateListsAnew(Api api) throws Exception {
     MemoryStorage storage = new MemoryStorage();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the server does for single kinds: gates, runtimes, sizes, generations. */
+/** Kind-specific behavior: scheduling gates, runtime classes, PVC expansion and generations. */
 @ExtendWith(ConformanceServer.class)
 class KindRulesTest {
   private static final String POD =
@@ -23,7 +23,7 @@ class KindRulesTest {
         .contains("SchedulingGated");
   }
 
-  /** Kubernetes takes the name too, and has no value for it. */
+  /** Kubernetes also accepts the field name, but has no value for it. */
   @Test
   void podsAreChosenByTheirFirstAddressOnly(Api api) throws Exception {
     String pods = api.in("v1/pods");

@@ -9,7 +9,7 @@ import kontiki.orchestrator.apiserver.Kubectl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A real kubectl makes mistakes, and says of each what it says with Kubernetes. */
+/** Runs invalid commands with a real kubectl and expects the same errors as from Kubernetes. */
 @ExtendWith(ConformanceServer.class)
 class MistakesTest {
   @Test

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What can be done with a namespace itself. */
+/** Operations on Namespace objects. */
 @ExtendWith(ConformanceServer.class)
 class NamespacesTest {
   private static final String FINALIZER = "e2e.example.com/fakeFinalizer";

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the server itself decides about objects: versions, generations, times, names of fields. */
+/** Server-managed parts of objects: resource versions, generations, timestamps and field names. */
 @ExtendWith(ConformanceServer.class)
 class ObjectRulesTest {
   private static final String TEMPLATE =
@@ -47,7 +47,7 @@ class ObjectRulesTest {
     assertThat(generation(api.client().delete(pods + "/p").ok())).isEqualTo(4);
   }
 
-  /** Each kind lets other metadata through with its status. */
+  /** The metadata that a status update may change differs by kind. */
   @ParameterizedTest
   @CsvSource({"replicasets, x, x", "deployments, , x"})
   void metadataComeWithTheStatus(String plural, String label, String annotation, Api api)
@@ -158,7 +158,7 @@ class ObjectRulesTest {
     assertThat(api.client().put(api.in("v1/services") + "/s", service).code()).isEqualTo(201);
   }
 
-  /** The balancer asks there whether the node has endpoints. */
+  /** The load balancer probes this port to see whether the node has endpoints. */
   @Test
   void aBalancerHasAPortForItsQuestion(Api api) throws Exception {
     String services = api.in("v1/services");

@@ -8,15 +8,15 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.TestClient;
 
 /**
- * What "should support API operations" means, alike for every kind: it is discovered, created,
- * read, listed, patched, updated, deleted alone and together, and a watch tells of all that.
+ * The "should support API operations" check for any kind: discovery, create, get, list, patch,
+ * update, delete and deletecollection, with a watch that reports every change.
  *
- * @param resource as {@code batch/v1/cronjobs}
- * @param fields of an object besides its metadata, with ' for "
- * @param names of three objects
- * @param status a status to write, empty where the kind has none
- * @param alone whether nothing but the status can be written with it
- * @param observed whether the server writes into the status that it has seen an object
+ * @param resource for example {@code batch/v1/cronjobs}
+ * @param fields the object's fields other than metadata, with ' for "
+ * @param names the names of three objects
+ * @param status a status to write; empty if the kind has none
+ * @param alone whether a status write can change nothing but the status
+ * @param observed whether the server updates the status when it sees an object
  */
 record Operations(
     String resource,
@@ -47,7 +47,7 @@ record Operations(
     return new Operations(resource, fields, names, text, true, observed);
   }
 
-  /** The server writes into the status of each new object that it has seen it. */
+  /** Expects the server to update the status of each new object. */
   Operations thatAreObserved() {
     return new Operations(resource, fields, names, status, alone, true);
   }
@@ -56,7 +56,7 @@ record Operations(
     new Run(api, pathOf(api)).all();
   }
 
-  /** Where the objects are, by what the server says of the kind. */
+  /** Returns the collection path, according to discovery. */
   private String pathOf(Api api) throws Exception {
     int slash = resource.lastIndexOf('/');
     String plural = resource.substring(slash + 1);
@@ -119,7 +119,7 @@ record Operations(
       assertThat(seen).isEqualTo(events);
     }
 
-    /** Deleted objects with finalizers wait; here the test is the control loop that frees them. */
+    /** Removes the finalizers of deleted objects, standing in for their controller. */
     private void release(List<String> deleted) throws Exception {
       if (isHeld) {
         deleted.forEach(name -> events.add("MODIFIED " + name));

@@ -7,14 +7,14 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What admission does with pods that are there already, and with those that get a node. */
+/** Admission of updates to existing pods, and of pods being bound to a node. */
 @ExtendWith(ConformanceServer.class)
 class PodAdmissionTest {
   private static final String SPEC =
       "'serviceAccountName':'default','automountServiceAccountToken':false,'containers':[{'name':'c','image':'i'}]";
   private static final String POD = "{'metadata':{'name':'%s'},'spec':{%s" + SPEC + "}}";
 
-  /** A node of the test's name in a zone. */
+  /** Creates a node in a zone, named after the test. */
   private static String node(Api api) throws Exception {
     api.create(
         "/api/v1/nodes",

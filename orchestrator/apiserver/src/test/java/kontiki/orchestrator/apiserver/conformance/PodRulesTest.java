@@ -8,10 +8,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What the server refuses in a pod, and what it adds to one. */
+/** Validation and defaulting of pods. */
 @ExtendWith(ConformanceServer.class)
 class PodRulesTest {
-  /** A pod with further fields of its spec and of its container. */
+  /** Returns a pod with extra spec and container fields. */
   private static String pod(String name, String spec, String container) {
     return "{'metadata':{'name':'%s'},'spec':{%s'containers':[{'name':'c','image':'example.com/c:1'%s}]}}"
         .formatted(name, spec, container);
@@ -116,7 +116,8 @@ class PodRulesTest {
             "{\"limits\":{\"cpu\":\"300m\",\"memory\":\"500Mi\"},"
                 + "\"requests\":{\"cpu\":\"100m\",\"memory\":\"200Mi\"}}");
     String partly = ",'resources':{'requests':{'cpu':'200m'},'limits':{'memory':'300Mi'}}";
-    // A request that is not given is the limit where that is given, and the range's default else.
+    // An omitted request defaults to the limit if one is set, and otherwise to the LimitRange's
+    // default.
     assertThat(resources(api.client().post(pods, pod("partly", "", partly)).ok()))
         .hasToString(
             "{\"limits\":{\"cpu\":\"300m\",\"memory\":\"300Mi\"},"

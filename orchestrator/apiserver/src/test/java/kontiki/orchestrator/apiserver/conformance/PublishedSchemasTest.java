@@ -10,12 +10,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The schemas of custom kinds in both OpenAPI documents, and what kubectl makes of them. */
+/** CRD schemas in the OpenAPI v2 and v3 documents, and how kubectl uses them. */
 @ExtendWith(ConformanceServer.class)
 class PublishedSchemasTest {
   private static final String V1 = CustomKind.version("v1", true, CustomKind.CHECKED);
 
-  /** The schema of a kind in the OpenAPI 2 document, null where it is not published. */
+  /** Returns a kind's schema from the OpenAPI v2 document, or null if it is not published. */
   private static JsonObject published(CustomKind kind, String version) throws Exception {
     String name = reversed(kind.group()) + "." + version + "." + kind.name();
     JsonObject schema = kind.api().get("/openapi/v2").objectAt("definitions", name);
@@ -94,7 +94,7 @@ class PublishedSchemasTest {
     explains(api, schema, ",'spec':{'a':null,'b':[{'c':'d'}]}").says("KIND:", "Foo", "spec");
   }
 
-  /** Makes an object of a kind with kubectl, and says how kubectl explains the kind. */
+  /** Creates an object with kubectl and returns the output of kubectl explain for its kind. */
   private static Kubectl.Run explains(Api api, String schema, String fields) throws Exception {
     CustomKind kind = CustomKind.of(api, "Foo").define(CustomKind.version("v1", true, schema));
     assertThat(published(kind, "v1")).isNotNull();

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A part of a certificate's subject can hold several names, and each of them counts. */
+/** An RDN of a certificate subject can hold several values, and each must be checked. */
 @ExtendWith(ConformanceServer.class)
 class RequestedSubjectsTest {
   @ParameterizedTest

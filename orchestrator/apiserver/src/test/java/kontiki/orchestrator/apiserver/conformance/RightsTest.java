@@ -8,12 +8,12 @@ import kontiki.orchestrator.apiserver.TestClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Nobody gets further than his rights. */
+/** Users cannot exceed their RBAC permissions. */
 @ExtendWith(ConformanceServer.class)
 class RightsTest {
   private static final String GROUP = "rbac.authorization.k8s.io";
 
-  /** A user who may do only this in the test's namespace. */
+  /** Returns a client for a user with only these permissions in the test's namespace. */
   private static TestClient user(Api api, String name, String verbs, String group, String plural)
       throws Exception {
     api.create(
@@ -54,7 +54,7 @@ class RightsTest {
     binder.post(bindings, binding.formatted(role("binder"))).ok();
   }
 
-  /** Charts and manifests have a role and its binding one behind the other. */
+  /** Charts and manifests create a role and its binding back to back. */
   @Test
   void aRoleCanBeBoundAtOnce(Api api) throws Exception {
     TestClient binder = user(api, "binder", "'create','get'", GROUP, "rolebindings");
@@ -72,7 +72,7 @@ class RightsTest {
     }
   }
 
-  /** Else what is deleted in the foreground stays for ever. */
+  /** Otherwise a foreground deletion would never complete. */
   @Test
   void whoHasNoRightsMayStillLetABindingGo(Api api) throws Exception {
     String bindings = api.in(GROUP + "/v1/rolebindings");
@@ -101,7 +101,9 @@ class RightsTest {
         .isEqualTo("robot");
   }
 
-  /** What it gathers tomorrow nobody knows; and a label can give a strong role to everybody. */
+  /**
+   * An aggregated role may gain any rule later, and a label can grant a powerful role to everyone.
+   */
   @Test
   void whoMayNotEscalateGathersNoRoles(Api api) throws Exception {
     String roles = "/apis/" + GROUP + "/v1/clusterroles";

@@ -7,7 +7,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Where the addresses of services come from, as objects. */
+/** The ServiceCIDR and IPAddress APIs. */
 @ExtendWith(ConformanceServer.class)
 class ServiceRangesTest {
   private static final String RANGES = "/apis/networking.k8s.io/v1/servicecidrs";

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Services and where they lead, as objects. */
+/** The Service and Endpoints APIs. */
 @ExtendWith(ConformanceServer.class)
 class ServicesTest {
   private static final String PORTS =
@@ -39,7 +39,7 @@ class ServicesTest {
         .isEqualTo(subset.objects("ports").getFirst().integer("port"));
   }
 
-  /** Its endpoints come from elsewhere, and may be of both families. */
+  /** Its endpoints are managed externally and may be of either family. */
   @Test
   void aHeadlessServiceWithoutSelectorHasBothFamilies(Api api) throws Exception {
     String services = api.in("v1/services");

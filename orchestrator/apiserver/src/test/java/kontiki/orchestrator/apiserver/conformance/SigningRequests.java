@@ -15,7 +15,7 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
-/** Requests for certificates, made with keys of their own. */
+/** Builds CertificateSigningRequests, each with a new key. */
 public final class SigningRequests {
   private static final String RESOURCE = "certificates.k8s.io/v1/certificatesigningrequests";
 
@@ -26,12 +26,12 @@ public final class SigningRequests {
         + "'request':'%s'}".formatted(request());
   }
 
-  /** A new request as its object has it: PEM in base64. */
+  /** Returns a new CSR as base64-encoded PEM, the form used in {@code spec.request}. */
   public static String request() throws Exception {
     return request("CN=e2e-example,O=e2e");
   }
 
-  /** The same for a subject. */
+  /** Returns a new CSR for the given subject. */
   public static String request(String subject) throws Exception {
     KeyPairGenerator keys = KeyPairGenerator.getInstance("EC");
     keys.initialize(256);
@@ -49,7 +49,10 @@ public final class SigningRequests {
     return Base64.getEncoder().encodeToString(pem.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** All verbs on requests, and on their status, which gets some certificate. */
+  /**
+   * Returns the check of all verbs on CSRs and their status, which is given an arbitrary
+   * certificate.
+   */
   static Operations operations(Api api) throws Exception {
     String certificate =
         Files.readString(api.server().pki().certificate(CertificateSet.API_SERVER, "admin"));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The kinds of storage, as objects. */
+/** The storage APIs. */
 @ExtendWith(ConformanceServer.class)
 class StorageKindsTest {
   private static final String CONDITION = "{'type':'StatusUpdate','status':'True','reason':'E2E'}";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What watches of config maps tell. */
+/** Watches of ConfigMaps. */
 @ExtendWith(ConformanceServer.class)
 class WatchersTest {
   private static final String MERGE = "merge-patch";
@@ -23,7 +23,7 @@ class WatchersTest {
         .formatted(name, label);
   }
 
-  /** The first events of a watch, each as type, name and the value of n. */
+  /** Returns the first events of a watch, each as its type, name and value of n. */
   private static List<String> events(Api api, String query, int count) throws Exception {
     List<String> events = new ArrayList<>();
     api.client()

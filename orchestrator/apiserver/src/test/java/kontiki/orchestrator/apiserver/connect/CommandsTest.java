@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Commands in pods and their ports, as kubectl asks for them: the oldest over SPDY, the newest over
+ * Exec and port-forward with real kubectl binaries: the oldest over SPDY, the newest over
  * WebSockets.
  */
 class CommandsTest {

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The proxies of pods, services and nodes, in front of a web server that knows nothing of them. */
+/** The pod, service and node proxies, in front of an ordinary web server. */
 class ProxyTest {
   private static final String NAMESPACE = "/api/v1/namespaces/default";
   private static final String POD = NAMESPACE + "/pods/web/proxy";
@@ -97,7 +97,7 @@ class ProxyTest {
     web.stop(0);
   }
 
-  /** Says what it was asked for; some paths have answers of their own. */
+  /** Echoes the request, except on a few paths that have fixed responses. */
   private static void serve(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getRawPath();
     String text =

@@ -19,7 +19,7 @@ import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is left in the audit log and the metrics of a connection into the cluster. */
+/** The audit events and metrics of a streaming connection. */
 class RecordsTest {
   private static final String EXEC = "/api/v1/namespaces/default/pods/p/exec";
   private static final String CAT = EXEC + "?command=cat&stdin=true&stdout=true";

@@ -20,7 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import kontiki.pki.transport.Duplex;
 
-/** The far end of SPDY/3.1 as container engines speak it: clients open the streams. */
+/** The server side of SPDY/3.1 as container runtimes implement it: the client opens the streams. */
 final class SpdyPeer {
   private static final long WITHIN_SECONDS = 30;
 
@@ -37,7 +37,7 @@ final class SpdyPeer {
     Thread.startVirtualThread(this::read);
   }
 
-  /** One stream: what came on it, in its order, with nothing at its end. */
+  /** One stream and its received data in order, terminated by an empty element. */
   final class Stream {
     private final BlockingQueue<Optional<byte[]>> received = new LinkedBlockingQueue<>();
     private final int id;
@@ -52,7 +52,7 @@ final class SpdyPeer {
       return headers.getOrDefault(name, "");
     }
 
-    /** The next piece; nothing where the client has ended it. */
+    /** Returns the next chunk, or empty if the client has closed the stream. */
     Optional<byte[]> take() throws InterruptedException {
       Optional<byte[]> piece = received.poll(WITHIN_SECONDS, TimeUnit.SECONDS);
       return piece == null ? Optional.empty() : piece;
@@ -65,7 +65,7 @@ final class SpdyPeer {
     }
   }
 
-  /** The next stream that the client opens. */
+  /** Returns the next stream that the client opens. */
   Stream accept() throws InterruptedException, IOException {
     Stream stream = opened.poll(WITHIN_SECONDS, TimeUnit.SECONDS);
     if (stream == null) {
@@ -93,7 +93,7 @@ final class SpdyPeer {
         }
       }
     } catch (IOException e) {
-      // The client has gone.
+      // The client has disconnected.
       streams.values().forEach(stream -> stream.received.add(Optional.empty()));
       return;
     }
@@ -111,7 +111,7 @@ final class SpdyPeer {
         Stream stream = new Stream(opening.streamId(), headers);
         streams.put(opening.streamId(), stream);
         DefaultSpdySynReplyFrame reply = new DefaultSpdySynReplyFrame(opening.streamId());
-        // Without a header Netty leaves out their count, and Go's clients wait for it.
+        // Netty omits the header count if there are no headers, and Go clients wait for it.
         reply.headers().set("agreed", "yes");
         send(reply);
         opened.add(stream);
@@ -129,7 +129,7 @@ final class SpdyPeer {
       }
       case SpdyPingFrame ping -> send(ping);
       default -> {
-        // Windows and farewells mean nothing to such peers.
+        // These peers ignore window updates and GOAWAY frames.
       }
     }
   }

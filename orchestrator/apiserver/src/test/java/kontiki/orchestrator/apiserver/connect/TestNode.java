@@ -23,24 +23,24 @@ import kontiki.pki.transport.TlsServer;
 import kontiki.pki.transport.streams.WebSocketConnection;
 
 /**
- * The node kn1 as an API server sees it: a kubelet's paths over HTTPS on loopback, and behind them
- * an engine that knows a few commands.
+ * A fake of node kn1: serves the kubelet API over HTTPS on loopback, backed by a container runtime
+ * that supports a few commands.
  */
 final class TestNode implements AutoCloseable {
   static final int PIECE_BYTES = 32 * 1024;
 
   private final TlsServer server;
 
-  /** Method, path and query of each request. */
+  /** The method, path and query of each request. */
   final List<String> asked = new CopyOnWriteArrayList<>();
 
-  /** A permit for each piece that the command flood has written. */
+  /** One permit for each chunk that the flood command has written. */
   final Semaphore flooded = new Semaphore(0);
 
-  /** The header fields of the last request. */
+  /** The headers of the last request. */
   volatile Headers headers = Headers.empty();
 
-  /** Reached when a log that was followed has lost its reader. */
+  /** Signaled when the reader of a followed log disconnects. */
   final CountDownLatch followed = new CountDownLatch(1);
 
   TestNode(PkiDirectory pki) throws IOException {
@@ -61,7 +61,7 @@ final class TestNode implements AutoCloseable {
     return server.addresses().getFirst().getPort();
   }
 
-  /** Makes the node's object. */
+  /** Creates the Node object. */
   void register(TestClient client) throws Exception {
     client
         .post("/api/v1/nodes", "{'apiVersion':'v1','kind':'Node','metadata':{'name':'kn1'}}")
@@ -93,7 +93,7 @@ final class TestNode implements AutoCloseable {
     }
   }
 
-  /** A log that goes on until its reader has gone. */
+  /** Streams a log until its reader disconnects. */
   private void follow(HttpExchange exchange) throws Exception {
     CountDownLatch gone = new CountDownLatch(1);
     try (ResponseBody log = exchange.stream(200, Headers.empty())) {
@@ -128,7 +128,7 @@ final class TestNode implements AutoCloseable {
     }
     SpdyPeer peer = spdy(exchange, "v4.channel.k8s.io");
     int wanted = 1;
-    // A terminal shows both outputs as one, and has a stream for its size.
+    // A terminal merges stdout and stderr, and has a resize stream.
     String second = exchange.query("tty").isPresent() ? "tty" : "error";
     for (String stream : List.of("input", "output", second)) {
       wanted += exchange.query(stream).isPresent() ? 1 : 0;
@@ -180,7 +180,7 @@ final class TestNode implements AutoCloseable {
     return 0;
   }
 
-  /** Answers on the channel of stdout. */
+  /** Responds on the stdout channel. */
   private static void webSocket(HttpExchange exchange, String protocol, List<String> command)
       throws IOException {
     try (WebSocketConnection client =
@@ -190,7 +190,7 @@ final class TestNode implements AutoCloseable {
     }
   }
 
-  /** Each port answers with its number and what it was sent. */
+  /** Each port responds with its number and the data it received. */
   private static void ports(HttpExchange exchange) throws Exception {
     if (!WebSocketConnection.offered(exchange.headers()).isEmpty()) {
       webSocket(exchange, "v4.channel.k8s.io", List.of("port", exchange.rawQuery()));

@@ -7,9 +7,9 @@ import java.util.List;
 import kontiki.orchestrator.apiserver.TestClient;
 import org.junit.jupiter.api.Assumptions;
 
-/** Makes pods that are said to run on the node kn1. */
+/** Creates pods whose status shows them running on node kn1. */
 record TestPods(TestClient client, String namespace) {
-  /** In the namespace default, with the account that pods need. */
+  /** Uses the default namespace, with the service account that pods need. */
   static TestPods inDefault(TestClient client) throws Exception {
     client
         .post(
@@ -24,7 +24,7 @@ record TestPods(TestClient client, String namespace) {
   }
 
   /**
-   * @param more of the spec, with ' for "
+   * @param more extra spec fields, with ' for "
    */
   void make(String name, String address, int port, String more) throws Exception {
     client
@@ -43,7 +43,7 @@ record TestPods(TestClient client, String namespace) {
         .ok();
   }
 
-  /** An address of this machine that others could have: to loopback nothing is proxied. */
+  /** Returns a non-loopback address of this host, since the proxy rejects loopback. */
   static InetAddress ownAddress() throws Exception {
     List<InetAddress> addresses =
         NetworkInterface.networkInterfaces()

@@ -22,7 +22,7 @@ import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.UpgradedConnection;
 
-/** A client that speaks WebSocket as a browser does, frame by frame. */
+/** A frame-level WebSocket client that behaves like a browser. */
 final class WebSocketClient implements AutoCloseable {
   private static final int FRAME_MAX_BYTES = 1 << 20;
 
@@ -61,19 +61,19 @@ final class WebSocketClient implements AutoCloseable {
     return connection;
   }
 
-  /** Sends a message that begins with the number of a channel. */
+  /** Sends a message prefixed with a channel number. */
   void send(int channel, String text) throws IOException {
     ByteBuf message = Unpooled.buffer().writeByte(channel);
     message.writeBytes(text.getBytes(StandardCharsets.ISO_8859_1));
     send(new BinaryWebSocketFrame(message));
   }
 
-  /** Says that it wants no more; the connection stays open. */
+  /** Sends a close frame but leaves the connection open. */
   void leave() throws IOException {
     send(new CloseWebSocketFrame());
   }
 
-  /** The same in two frames. */
+  /** Sends a message in two frames. */
   void sendInParts(int channel, String first, String second) throws IOException {
     byte[] start = first.getBytes(StandardCharsets.ISO_8859_1);
     byte[] end = second.getBytes(StandardCharsets.ISO_8859_1);
@@ -91,7 +91,7 @@ final class WebSocketClient implements AutoCloseable {
     connection.out().flush();
   }
 
-  /** The next frame's content. */
+  /** Returns the payload of the next frame. */
   byte[] receive() throws IOException {
     WebSocketFrame frame = decoder.readInbound();
     byte[] piece = new byte[16 * 1024];

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients may do over a WebSocket that kubectl does only with a terminal, or not at all. */
+/** WebSocket features that kubectl uses only with a terminal, or not at all. */
 class WebSocketsTest {
   private static final String EXEC = "/api/v1/namespaces/default/pods/p/exec?command=";
   private static final String NEWEST = "v5.channel.k8s.io";
@@ -81,7 +81,7 @@ class WebSocketsTest {
     return new String(message, StandardCharsets.UTF_8);
   }
 
-  /** The client for JavaScript offers for ports what is for commands alone. */
+  /** The JavaScript client offers exec-only subprotocols for port forwarding. */
   @Test
   void portsAreTheEnginesBusiness() throws Exception {
     String path = "/api/v1/namespaces/default/pods/p/portforward?ports=80";
@@ -118,7 +118,7 @@ class WebSocketsTest {
     }
   }
 
-  /** A browser shows neither a certificate nor a header field. */
+  /** A browser can send neither a client certificate nor custom headers. */
   @Test
   void aTokenMayBeOneOfTheProtocols() throws Exception {
     client.post("/api/v1/namespaces/default/serviceaccounts", "{'metadata':{'name':'web'}}").ok();

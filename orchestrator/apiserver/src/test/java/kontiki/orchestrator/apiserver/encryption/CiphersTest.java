@@ -26,7 +26,7 @@ class CiphersTest {
     return all;
   }
 
-  /** Those that notice when a value was changed. */
+  /** Returns the authenticated ciphers, which detect a modified value. */
   static Stream<ValueCipher> sealing() throws GeneralSecurityException {
     return Stream.of(
         new AesCipher(AesCipher.Mode.GCM, filled(32, 7)),
@@ -73,7 +73,7 @@ class CiphersTest {
         .isInstanceOf(GeneralSecurityException.class);
   }
 
-  /** The example of golang.org/x/crypto/nacl/secretbox, which Kubernetes encrypts with. */
+  /** The test vector of golang.org/x/crypto/nacl/secretbox, which Kubernetes uses. */
   @Test
   void secretboxIsThatOfNaCl() {
     byte[] encrypted = new SecretboxCipher(filled(32, 1)).encryptWith(filled(24, 2), filled(64, 3));

@@ -19,7 +19,7 @@ import kontiki.orchestrator.apiserver.storage.StorageContract;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 import org.junit.jupiter.api.Test;
 
-/** What every storage does, by one that encrypts; and what lies behind it. */
+/** Runs the storage contract on the encrypting storage, and checks the underlying values. */
 class EncryptedStorageTest extends StorageContract {
   private static final String SECRET = "/registry/core/secrets/default/a";
 
@@ -93,7 +93,7 @@ class EncryptedStorageTest extends StorageContract {
   @Test
   void withAnotherFirstKeyValuesAreReadButNoLongerCurrent() {
     LocalKeys old = keys(Algorithm.AESCBC, "k", 1);
-    // The same name again, as happens.
+    // The new key reuses the name, as happens in practice.
     LocalKeys next = keys(Algorithm.AESCBC, "k", 2);
     storage.use(settings("secrets", old));
     create(SECRET, "{}");

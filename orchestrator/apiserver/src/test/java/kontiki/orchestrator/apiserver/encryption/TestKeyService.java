@@ -21,7 +21,7 @@ import kontiki.orchestrator.apiserver.encryption.pb.KeyManagementServiceGrpc;
 import kontiki.orchestrator.apiserver.encryption.pb.StatusRequest;
 import kontiki.orchestrator.apiserver.encryption.pb.StatusResponse;
 
-/** A plug-in of a key management service, which keeps its keys in memory. */
+/** A KMS plugin that keeps its keys in memory. */
 public final class TestKeyService extends KeyManagementServiceGrpc.KeyManagementServiceImplBase
     implements AutoCloseable {
   private static final byte[] NO_PLACE = {};
@@ -49,7 +49,7 @@ public final class TestKeyService extends KeyManagementServiceGrpc.KeyManagement
     return new TestKeyService(socket);
   }
 
-  /** Encrypts with another key from now on. */
+  /** Switches to a new encryption key. */
   public void rotate() {
     key.incrementAndGet();
   }

@@ -18,7 +18,10 @@ class FairQueuesTest {
   private static final Shape DEFAULT = new Shape(128, 6, 50);
   private static final long MILLI = 1_000_000;
 
-  /** A level with a few seats, a flood, and somebody who asks for one thing at a time. */
+  /**
+   * Simulates a level with a few seats, a flood, and a polite client that sends one request at a
+   * time.
+   */
   private static final class Simulation {
     static final int SEATS = 10;
     static final int FLOOD = 200;
@@ -61,11 +64,11 @@ class FairQueuesTest {
         }
         next = queues.poll(inUse, SEATS, now);
       }
-      // At most the two seats that a request of three cannot use stay free while somebody waits.
+      // While requests wait, at most two seats stay free: too few for a three-seat request.
       assertThat(queues.waiting() == 0 || inUse >= SEATS - 2).isTrue();
     }
 
-    /** Both go on for so many of the polite one's requests. */
+    /** Runs both flows for the given number of polite requests. */
     void run(int politeRequests) {
       IntStream.range(0, FLOOD).forEach(i -> arrive(false, 0));
       arrive(true, 0);
@@ -100,10 +103,10 @@ class FairQueuesTest {
         oneLine.politeWaitMillis(0.5),
         oneLine.politeWaitMillis(0.99),
         oneLine.politeWaitMillis(1));
-    // The next seat that comes free is the polite one's: less than the longest request.
+    // The polite client gets the next free seat, so it waits less than the longest request takes.
     assertThat(fair.politeWaitMillis(1)).isLessThanOrEqualTo(20);
     assertThat(oneLine.politeWaitMillis(0.5)).isGreaterThan(100);
-    // And nothing is wasted for it.
+    // No capacity is wasted to achieve that.
     assertThat(fair.floodServed).isGreaterThan(1_000);
   }
 

@@ -15,7 +15,8 @@ class SeatSharesTest {
   void theInitialLevelsShareTheSeatsAsInTheField() {
     List<LevelSettings> levels =
         FlowPolicy.read().levels().stream().map(each -> LevelSettings.of(each.object())).toList();
-    // As apiserver_flowcontrol_nominal_limit_seats of a kube-apiserver without flags.
+    // The values of apiserver_flowcontrol_nominal_limit_seats for a kube-apiserver with default
+    // flags.
     assertThat(levels).extracting(LevelSettings::name).startsWith("exempt", "catch-all", "system");
     assertThat(SeatShares.bounds(600, levels))
         .extracting(Bounds::nominal)

@@ -37,7 +37,7 @@ class ListWriterTest {
     return type;
   }
 
-  /** With lines, blank ones among them, and quotes: whatever indentation could break. */
+  /** Includes newlines, blank lines and quotes, which indentation could break. */
   private static CachedObject configMap(int number) {
     JsonObject metadata =
         JsonObject.of(
@@ -131,7 +131,7 @@ class ListWriterTest {
                 .toList());
   }
 
-  /** The bytes are in the cache already: a long list must not need them a second time. */
+  /** The bytes are already in the cache, so a long list must not copy them again. */
   @ParameterizedTest
   @EnumSource(
       value = Format.Media.class,

@@ -29,7 +29,7 @@ class SideBySideTest {
                 numbers(100),
                 number -> {
                   try {
-                    // Nobody passes here alone.
+                    // The barrier opens only if two tasks run concurrently.
                     two.await(30, TimeUnit.SECONDS);
                   } catch (Exception e) {
                     throw new IllegalStateException(e);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Addresses of services come from every range that is ready. */
+/** Cluster IPs are allocated from every ready ServiceCIDR. */
 class ServiceAllocationsTest {
   private static final String RANGES = "/registry/networking.k8s.io/servicecidrs/";
   private static final String ADDRESSES = "/registry/networking.k8s.io/ipaddresses/";

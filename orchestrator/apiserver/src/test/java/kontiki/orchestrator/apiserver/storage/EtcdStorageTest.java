@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract on a real etcd; skipped where none is installed. */
+/** Runs the storage contract on a real etcd. Skipped if none is installed. */
 class EtcdStorageTest extends StorageContract {
   @TempDir static Path folder;
 

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage in memory: keeps every version of every key, and tells watchers on the writer's
- * thread. What the other storages are measured by.
+ * An in-memory storage that keeps every version of every key and notifies watchers on the writer's
+ * thread. It is the reference for the other implementations.
  */
 public final class MemoryStorage implements Storage {
   private final TreeMap<Long, Event> log = new TreeMap<>();

@@ -17,14 +17,14 @@ import kontiki.orchestrator.apiserver.storage.Storage.WatchEnd;
 import kontiki.orchestrator.apiserver.storage.Storage.WriteResult;
 import org.junit.jupiter.api.Test;
 
-/** What every storage must do; run on the one in memory and on real stores. */
+/** The tests that every storage must pass, run on the in-memory storage and on real datastores. */
 public abstract class StorageContract {
   private static final long WAIT_SECONDS = 20;
 
-  /** A storage of which no key begins with the test's prefix. */
+  /** Returns a storage with no keys under the test's prefix. */
   protected abstract Storage storage();
 
-  /** A prefix for one test alone, ending in '/'. */
+  /** Returns a prefix unique to the test, ending in '/'. */
   protected abstract String prefix();
 
   private static byte[] bytes(String text) {
@@ -72,7 +72,7 @@ public abstract class StorageContract {
 
   @Test
   void aScanHandsOverEveryKeyInOrderAndAtOneRevision() {
-    int keys = Storage.SCAN_PAGE + 10; // more than fit into one page
+    int keys = Storage.SCAN_PAGE + 10; // More keys than fit in one page.
     for (int i = 0; i < keys; i++) {
       create("%05d".formatted(i), Integer.toString(i));
     }
@@ -165,7 +165,7 @@ public abstract class StorageContract {
     assertThat(attempts).hasSize(2);
   }
 
-  /** Collects what a watch reports. */
+  /** Collects the events of a watch. */
   private static final class Collector implements Storage.Listener {
     final BlockingQueue<Object> reports = new LinkedBlockingQueue<>();
 

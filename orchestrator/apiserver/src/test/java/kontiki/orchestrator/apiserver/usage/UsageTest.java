@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** From which samples usage is told, and over which time. */
+/** Which samples and time window the usage is computed from. */
 class UsageTest {
   private static final Instant START = Instant.parse("2026-01-02T03:00:00Z");
   private static final long SECOND = 1_000_000_000;
