@@ -9,7 +9,7 @@ import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.UnreadableObject;
 
-/** Hands the API server's pods to the workers. */
+/** Forwards pod events from the API server to the pod workers. */
 record ApiPodSource(PodWorkers pods, MirrorPods mirrors, Told told, EventRecorder events)
     implements ResourceHandler<Pod> {
   @Override
@@ -48,7 +48,7 @@ record ApiPodSource(PodWorkers pods, MirrorPods mirrors, Told told, EventRecorde
     forget(pod.getMetadata().getUid());
   }
 
-  /** The API server no longer has this pod. */
+  /** Handles a pod that no longer exists in the API server. */
   void forget(String uid) {
     told.gone(uid);
     pods.remove(uid);

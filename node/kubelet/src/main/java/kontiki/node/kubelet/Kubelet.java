@@ -63,17 +63,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One kubelet: follows the pods bound to its node and makes the engine run them. Closing it leaves
- * the containers running; the next kubelet on the same directories takes them over.
+ * The kubelet: watches the pods bound to its node and runs them through the container runtime.
+ * Closing it leaves the containers running; the next kubelet that uses the same directories adopts
+ * them.
  */
 public final class Kubelet implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Kubelet.class);
 
-  /** How long the engine may take to answer for the first time. */
+  /** How long to wait for the first response from the container runtime. */
   private static final Duration ENGINE_PATIENCE = Duration.ofMinutes(2);
 
   /**
-   * How long a kubelet that starts waits for the API server before it goes on with what it knows.
+   * How long a starting kubelet waits for the API server before it falls back to its checkpoints.
    */
   private static final Duration SERVER_PATIENCE = Duration.ofSeconds(5);
 
@@ -101,9 +102,9 @@ public final class Kubelet implements AutoCloseable {
   private final Thread sources = Thread.ofVirtual().name("sources").unstarted(this::followPods);
 
   /**
-   * What a kubelet works with; the caller keeps and closes them.
+   * The kubelet's dependencies. The caller owns and closes them.
    *
-   * @param streams trusts the streaming server of the engine
+   * @param streams the TLS identity that trusts the container runtime's streaming server
    */
   public record Surroundings(
       CriRuntime runtime,
@@ -201,14 +202,16 @@ public final class Kubelet implements AutoCloseable {
   /**
    * Starts a kubelet.
    *
-   * @throws IOException when the engine does not answer, a directory is unusable or the port is
-   *     taken
+   * @throws IOException if the container runtime does not respond, a directory is unusable or the
+   *     port is in use
    */
   public static Kubelet start(KubeletConfig config, Surroundings around) throws IOException {
     return new Kubelet(config, around).start(config);
   }
 
-  /** The same, but it first waits briefly for the API server while it already serves /healthz. */
+  /**
+   * Like {@link #start}, but first waits briefly for the API server while already serving /healthz.
+   */
   static Kubelet startAfterServer(KubeletConfig config, Surroundings around)
       throws IOException, InterruptedException {
     Kubelet kubelet = new Kubelet(config, around);
@@ -249,15 +252,18 @@ public final class Kubelet implements AutoCloseable {
     return node.node();
   }
 
-  /** Follows the server's pods; while it is away, those that the node had before. */
+  /**
+   * Watches the node's pods. Runs the checkpointed pods if the API server is unreachable at
+   * startup.
+   */
   private void followPods() {
     try {
-      // Containers are told of services.
+      // Sync Services first: containers get environment variables for them.
       boolean there = serviceInformer.awaitSync(SERVER_PATIENCE);
       podInformer.start();
       if (!there || !podInformer.awaitSync(SERVER_PATIENCE)) {
         List<Pod> before = told.pods();
-        LOG.warn("event=server-away knownPods={}", before.size());
+        LOG.warn("event=apiserver-unreachable knownPods={}", before.size());
         before.forEach(pods::put);
       }
       while (!podInformer.awaitSync(Duration.ofMinutes(1))) {
@@ -279,14 +285,14 @@ public final class Kubelet implements AutoCloseable {
     }
   }
 
-  /** Where the kubelet's server listens. */
+  /** Returns the addresses that the kubelet server listens on. */
   public List<InetSocketAddress> addresses() {
     return server.addresses();
   }
 
   /**
-   * This kubelet is told to end. Where the machine does too, and the settings give pods time for
-   * it, ends them and waits for them; else they run on.
+   * Handles a termination signal. If the host is shutting down and graceful node shutdown is
+   * configured, stops the pods and waits for them. Otherwise the pods keep running.
    */
   public void shutDown(MachineEnd machine) {
     shutdown.run(machine);
@@ -325,7 +331,7 @@ public final class Kubelet implements AutoCloseable {
     try {
       cgroups.make(cgroup, facts.pods());
     } catch (IOException busy) {
-      // Pods that run already may use more.
+      // Pods that are already running may exceed the limit.
       LOG.warn("cgroup={} event=pods-not-limited error={}", cgroup, busy.toString());
     }
   }
@@ -339,9 +345,10 @@ public final class Kubelet implements AutoCloseable {
       } catch (CriException notYet) {
         if (clock.instant().isAfter(deadline)) {
           throw new IOException(
-              "the container engine does not answer ("
+              "the container runtime is not responding ("
                   + notYet.getMessage()
-                  + "): is it running, and is --container-runtime-endpoint its socket?",
+                  + "): check that it is running and that --container-runtime-endpoint is its"
+                  + " socket",
               notYet);
         }
       }
@@ -349,12 +356,12 @@ public final class Kubelet implements AutoCloseable {
         Thread.sleep(ENGINE_POLL);
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
-        throw new IOException("interrupted while waiting for the container engine", interrupted);
+        throw new IOException("interrupted while waiting for the container runtime", interrupted);
       }
     }
   }
 
-  /** What the node can do when it runs short of something. */
+  /** Reclaims node resources for the eviction manager. */
   private final class Relief implements Evictor.Relief {
     @Override
     public void removeUnused() {

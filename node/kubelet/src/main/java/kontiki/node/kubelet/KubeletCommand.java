@@ -26,12 +26,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs the agent of a node. */
+/** The {@code kubelet} command, which runs the node agent. */
 @Command(
     name = "kubelet",
     mixinStandardHelpOptions = true,
     description = {
-      "Run the agent of a node: it makes a container engine run the pods bound to the node.",
+      "Run the node agent, which runs the node's pods through a container runtime.",
       "",
       "Example:",
       "  kontiki kubelet --kubeconfig kubelet.kubeconfig --node-name kn1 --node-ip 10.200.0.11 \\",
@@ -43,14 +43,14 @@ public final class KubeletCommand implements Callable<Integer> {
       names = "--kubeconfig",
       required = true,
       paramLabel = "FILE",
-      description = "How to reach the API server, as system:node:NAME.")
+      description = "Kubeconfig for connecting to the API server as system:node:NAME.")
   private Path kubeconfig = Path.of("");
 
   @Option(
       names = {"--node-name", "--hostname-override"},
       required = true,
       paramLabel = "NAME",
-      description = "The node's name.")
+      description = "Name of the node.")
   private String nodeName = "";
 
   @Option(
@@ -59,7 +59,7 @@ public final class KubeletCommand implements Callable<Integer> {
       paramLabel = "ADDRESS",
       split = ",",
       description = {
-        "The node's address; the kubelet's server listens on it. With a comma, one of the other",
+        "Node IP that the kubelet listens on. For dual-stack, a comma-separated pair, one per IP",
         "family."
       })
   private List<String> nodeIps = List.of();
@@ -68,52 +68,55 @@ public final class KubeletCommand implements Callable<Integer> {
       names = "--container-runtime-endpoint",
       defaultValue = "unix:///run/containerd/containerd.sock",
       paramLabel = "ENDPOINT",
-      description = "The container engine's socket (default: ${DEFAULT-VALUE}).")
+      description = "Socket of the container runtime (default: ${DEFAULT-VALUE}).")
   private String endpoint = "";
 
   @Option(
       names = "--root-dir",
       defaultValue = "/var/lib/kubelet",
       paramLabel = "DIR",
-      description = "Where volumes and pod files are kept (default: ${DEFAULT-VALUE}).")
+      description = "Directory for volumes and pod files (default: ${DEFAULT-VALUE}).")
   private Path rootDir = Path.of("");
 
   @Option(
       names = "--pod-logs-dir",
       paramLabel = "DIR",
-      description = "Where the logs of pods are kept (default: ROOT-DIR/log/pods).")
+      description = "Directory for pod logs (default: ROOT-DIR/log/pods).")
   private @Nullable Path logDir;
 
   @Option(
       names = "--port",
       defaultValue = "10250",
       paramLabel = "PORT",
-      description = "The port of the kubelet's server (default: ${DEFAULT-VALUE}).")
+      description = "Port that the kubelet serves on (default: ${DEFAULT-VALUE}).")
   private int port;
 
-  @Option(names = "--tls-cert-file", paramLabel = "FILE", description = "The server's certificate.")
+  @Option(names = "--tls-cert-file", paramLabel = "FILE", description = "Serving certificate.")
   private String certificate = "";
 
-  @Option(names = "--tls-private-key-file", paramLabel = "FILE", description = "The server's key.")
+  @Option(
+      names = "--tls-private-key-file",
+      paramLabel = "FILE",
+      description = "Private key of the serving certificate.")
   private String key = "";
 
   @Option(
       names = "--client-ca-file",
       paramLabel = "FILE",
-      description = "The authority of those who may ask the server: the API servers.")
+      description = "CA that verifies client certificates, such as the API server's.")
   private String clientCa = "";
 
   @Option(
       names = "--container-runtime-ca-file",
       paramLabel = "FILE",
-      description = "Who signs for the engine's streams (default: also --client-ca-file).")
+      description = "CA of the runtime's streaming server; --client-ca-file is trusted too.")
   private @Nullable Path engineCa;
 
   @Option(
       names = "--cluster-dns",
       split = ",",
       paramLabel = "ADDRESS",
-      description = "Name servers of pods.")
+      description = "DNS server addresses for pods.")
   private List<String> clusterDns = List.of();
 
   @Option(
@@ -127,14 +130,14 @@ public final class KubeletCommand implements Callable<Integer> {
       names = "--pod-infra-container-image",
       defaultValue = ImageArchive.PAUSE,
       paramLabel = "IMAGE",
-      description = "The engine's pause image, which is never removed (default: ${DEFAULT-VALUE}).")
+      description = "Pause image, which is never garbage collected (default: ${DEFAULT-VALUE}).")
   private String pauseImage = "";
 
   @Option(
       names = "--cgroup-root",
       defaultValue = "/",
       paramLabel = "PATH",
-      description = "The cgroup that holds the pods' cgroups (default: ${DEFAULT-VALUE}).")
+      description = "Root cgroup for pods (default: ${DEFAULT-VALUE}).")
   private String cgroupRoot = "";
 
   @Option(
@@ -163,7 +166,7 @@ public final class KubeletCommand implements Callable<Integer> {
             needed(choice, "--tls-cert-file", certificate, "tlsCertFile"),
             needed(choice, "--tls-private-key-file", key, "tlsPrivateKeyFile"),
             clients);
-    // An engine that an earlier version has started shows a certificate of the node.
+    // A container runtime started by an earlier version presents a node certificate.
     TlsIdentity streams =
         engineCa == null ? TlsIdentity.trusting(clients) : TlsIdentity.trusting(engineCa, clients);
     String engine =

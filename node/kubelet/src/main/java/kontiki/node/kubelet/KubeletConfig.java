@@ -6,18 +6,18 @@ import java.util.List;
 import kontiki.node.kubelet.settings.NodeSettings;
 
 /**
- * What one kubelet is told, checked once.
+ * The validated configuration of a kubelet.
  *
  * @param nodeName the name under which the node is registered
- * @param nodeIps the node's addresses, one of each family; pods in the node's network have them
- * @param rootDir holds the pods' volumes and files
- * @param logDir holds the pods' logs, {@code NAMESPACE_NAME_UID/CONTAINER/N.log}
- * @param port of the kubelet's own server
- * @param clusterDns name servers of pods with the policy ClusterFirst
- * @param clusterDomain such as {@code cluster.local}
- * @param pauseImage is never collected
- * @param cgroupRoot the cgroup under which {@code kubepods} is made; starts with a slash
- * @param settings what may also stand in a configuration file
+ * @param nodeIps the node's addresses, one per IP family; also used by host-network pods
+ * @param rootDir the directory for pod volumes and files
+ * @param logDir the directory for pod logs, laid out as {@code NAMESPACE_NAME_UID/CONTAINER/N.log}
+ * @param port the port of the kubelet server
+ * @param clusterDns the DNS servers for pods with the ClusterFirst policy
+ * @param clusterDomain the cluster's DNS domain, such as {@code cluster.local}
+ * @param pauseImage the sandbox image, which is never garbage collected
+ * @param cgroupRoot the parent cgroup of {@code kubepods}; starts with a slash
+ * @param settings the settings that a configuration file can also set
  */
 public record KubeletConfig(
     String nodeName,
@@ -30,25 +30,25 @@ public record KubeletConfig(
     String pauseImage,
     String cgroupRoot,
     NodeSettings settings) {
-  /** How many pods the node takes. */
+  /** The maximum number of pods on the node. */
   public static final int MAX_PODS = 110;
 
-  /** How often the engine's containers are listed to notice changes. */
+  /** How often containers are listed from the runtime to detect changes. */
   public static final Duration RELIST = Duration.ofSeconds(1);
 
-  /** How often each pod is looked at even if nothing happened. */
+  /** How often each pod is synced even if nothing changed. */
   public static final Duration RESYNC = Duration.ofSeconds(30);
 
-  /** The version of Kubernetes that this kubelet behaves as. */
+  /** The Kubernetes version that this kubelet implements. */
   public static final String VERSION = "v1.33.0";
 
-  /** How often the node's lease is renewed; it lasts four times as long. */
+  /** How often the node lease is renewed. The lease duration is four times this. */
   public static final Duration LEASE_RENEWAL = Duration.ofSeconds(10);
 
-  /** How often an unchanged node status is sent. */
+  /** How often an unchanged node status is reported. */
   public static final Duration STATUS_HEARTBEAT = Duration.ofMinutes(5);
 
-  /** With the settings of a kubelet that has no configuration file. */
+  /** Creates a configuration with the default settings. */
   public KubeletConfig(
       String nodeName,
       String nodeIp,
@@ -72,12 +72,12 @@ public record KubeletConfig(
         NodeSettings.DEFAULT);
   }
 
-  /** The first address, by which others reach the node. */
+  /** Returns the node's primary IP address. */
   public String nodeIp() {
     return nodeIps.getFirst();
   }
 
-  /** The same kubelet with other settings. */
+  /** Returns a copy with different settings. */
   public KubeletConfig with(NodeSettings other) {
     return new KubeletConfig(
         nodeName,

@@ -4,11 +4,11 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does something again and again, on a virtual thread of its own, until it is closed. */
+/** Runs a task repeatedly on its own virtual thread until closed. */
 public final class Rounds implements AutoCloseable {
-  /** Does it once. */
+  /** One iteration of the task. */
   public interface Round {
-    /** How long to wait for the next one. */
+    /** Runs the task once and returns the delay before the next iteration. */
     Duration run() throws InterruptedException;
   }
 
@@ -18,7 +18,7 @@ public final class Rounds implements AutoCloseable {
   private final Round round;
   private final Thread thread;
 
-  /** Nothing is done before {@link #start}. */
+  /** Creates the task, which does not run until {@link #start} is called. */
   public Rounds(String name, Round round) {
     this.round = round;
     this.thread = Thread.ofVirtual().name(name).unstarted(this::run);
@@ -33,12 +33,12 @@ public final class Rounds implements AutoCloseable {
     thread.interrupt();
   }
 
-  /** A defect in one round must not end those to come: nobody else would do their work. */
+  /** Logs unexpected exceptions, so that one failed iteration does not stop the task for good. */
   private Duration next() throws InterruptedException {
     try {
       return round.run();
     } catch (RuntimeException defect) {
-      LOG.error("thread={} event=round-failed", thread.getName(), defect);
+      LOG.error("thread={} event=iteration-failed", thread.getName(), defect);
       return AFTER_DEFECT;
     }
   }

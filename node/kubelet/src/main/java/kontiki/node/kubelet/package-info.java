@@ -1,4 +1,4 @@
-/** The node agent: runs the pods that are bound to its node, and says how they are. */
+/** The node agent, which runs the pods bound to its node and reports their status. */
 @NullMarked
 package kontiki.node.kubelet;
 

@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks programs for the credentials of images. A program runs once at a time, and an answer is kept
- * for as long as it says. Thread-safe; blocks while a program runs, at most {@link #PATIENCE}.
+ * Gets registry credentials from credential provider plugins. Calls to a plugin are serialized, and
+ * each response is cached for the duration that it specifies. Thread-safe; blocks for up to {@link
+ * #PATIENCE} while a plugin runs.
  */
 public final class CredentialPrograms implements ImagePulls.Credentials {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -46,7 +47,7 @@ public final class CredentialPrograms implements ImagePulls.Credentials {
   private final InstantSource clock;
 
   /**
-   * Where it is written which programs there are, and where they are.
+   * The locations of the plugin configuration and the plugin binaries.
    *
    * @param file a CredentialProviderConfig
    */
@@ -56,7 +57,7 @@ public final class CredentialPrograms implements ImagePulls.Credentials {
 
   private record Answer(List<Entry> entries, Instant until) {}
 
-  /** A provider with its answers by what they are for; guarded by itself. */
+  /** A provider and its cached responses, by cache key. Guarded by itself. */
   private record Program(Provider provider, Map<String, Answer> answers) {}
 
   private CredentialPrograms(List<Provider> providers, Path directory, InstantSource clock) {
@@ -67,9 +68,9 @@ public final class CredentialPrograms implements ImagePulls.Credentials {
   }
 
   /**
-   * Reads which programs there are.
+   * Loads the plugin configuration.
    *
-   * @throws IOException saying what is wrong, or that a program is not there
+   * @throws IOException if the configuration is invalid or a plugin binary is missing
    */
   public static CredentialPrograms open(Place place, InstantSource clock) throws IOException {
     List<Provider> providers;
@@ -84,7 +85,12 @@ public final class CredentialPrograms implements ImagePulls.Credentials {
     for (Provider provider : providers) {
       Path program = place.directory().resolve(provider.name());
       if (!Files.isExecutable(program)) {
-        throw new IOException(program + ", which " + place.file() + " names, cannot be run");
+        throw new IOException(
+            "plugin binary "
+                + program
+                + " listed in "
+                + place.file()
+                + " is missing or not executable");
       }
     }
     return new CredentialPrograms(providers, place.directory(), clock);
@@ -101,7 +107,7 @@ public final class CredentialPrograms implements ImagePulls.Credentials {
           entries.addAll(entries(program, image, repository));
         } catch (IOException | IllegalArgumentException failure) {
           LOG.warn(
-              "program={} image={} event=no-credentials error={}",
+              "plugin={} image={} event=no-credentials error={}",
               program.provider.name(),
               image,
               failure.toString());
@@ -136,7 +142,7 @@ public final class CredentialPrograms implements ImagePulls.Credentials {
             case "Global" -> GLOBAL;
             default ->
                 throw new IllegalArgumentException(
-                    "cacheKeyType \"" + answer.string("cacheKeyType", "") + "\" is unknown");
+                    "unknown cacheKeyType \"" + answer.string("cacheKeyType", "") + "\"");
           };
       if (kept.isPositive()) {
         program.answers.put(key, new Answer(entries, now.plus(kept)));
@@ -167,7 +173,7 @@ public final class CredentialPrograms implements ImagePulls.Credentials {
     return entries;
   }
 
-  /** Runs the program: the question goes in, the answer comes out. */
+  /** Runs the plugin, writing the request to its stdin and reading the response from its stdout. */
   private JsonObject ask(Provider provider, String image) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(directory.resolve(provider.name()).toString());
@@ -190,19 +196,19 @@ public final class CredentialPrograms implements ImagePulls.Credentials {
                     "image",
                     image)));
       } catch (IOException unread) {
-        // It may answer without a look at the question.
-        LOG.debug("program={} event=question-unread", provider.name(), unread);
+        // A plugin may respond without reading the request.
+        LOG.debug("plugin={} event=request-not-read", provider.name(), unread);
       }
       byte[] text = out.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
       int code = process.waitFor(PATIENCE) ? process.exitValue() : -1;
       if (code != 0) {
-        throw new IOException("it ended with code " + code);
+        throw new IOException("plugin exited with code " + code);
       }
       return checked(text, provider);
     } catch (TimeoutException slow) {
-      throw new IOException("it did not answer within " + PATIENCE.toSeconds() + " s", slow);
+      throw new IOException("plugin did not respond within " + PATIENCE.toSeconds() + " s", slow);
     } catch (ExecutionException broken) {
-      throw new IOException("its answer cannot be read: " + broken.getCause(), broken);
+      throw new IOException("cannot read the plugin response: " + broken.getCause(), broken);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", interrupted);
@@ -214,7 +220,7 @@ public final class CredentialPrograms implements ImagePulls.Credentials {
   private static byte[] answer(InputStream from) throws IOException {
     byte[] text = from.readNBytes(MAX_ANSWER_BYTES + 1);
     if (text.length > MAX_ANSWER_BYTES) {
-      throw new IOException("it has more than " + MAX_ANSWER_BYTES + " bytes");
+      throw new IOException("response is larger than " + MAX_ANSWER_BYTES + " bytes");
     }
     return text;
   }
@@ -224,12 +230,13 @@ public final class CredentialPrograms implements ImagePulls.Credentials {
     try {
       answer = Json.parseObject(new String(text, StandardCharsets.UTF_8));
     } catch (TreeSyntaxException broken) {
-      throw new IllegalArgumentException("its answer is no JSON: " + broken.getMessage(), broken);
+      throw new IllegalArgumentException(
+          "plugin response is not valid JSON: " + broken.getMessage(), broken);
     }
     if (!answer.string("kind", "").equals("CredentialProviderResponse")
         || !answer.string("apiVersion", "").equals(provider.apiVersion())) {
       throw new IllegalArgumentException(
-          "its answer is no CredentialProviderResponse of " + provider.apiVersion());
+          "plugin response is not a CredentialProviderResponse of " + provider.apiVersion());
     }
     return answer;
   }

@@ -10,11 +10,11 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.GoDuration;
 
 /**
- * A program, and which images it is asked for.
+ * The configuration of one credential provider plugin, including the images that it handles.
  *
- * @param name of the program's file
- * @param kept how long an answer is good that does not say it
- * @param apiVersion of questions and answers
+ * @param name the file name of the plugin binary
+ * @param kept how long to cache a response that specifies no duration
+ * @param apiVersion the API version of requests and responses
  */
 record Provider(
     String name,
@@ -38,15 +38,15 @@ record Provider(
   }
 
   /**
-   * Reads a CredentialProviderConfig.
+   * Parses a CredentialProviderConfig.
    *
-   * @throws IllegalArgumentException naming the field that is wrong
+   * @throws IllegalArgumentException if a field is invalid; the message names it
    */
   static List<Provider> all(JsonObject file) {
     if (!file.string("apiVersion", "").startsWith(FILE_GROUP)
         || !file.string("kind", "").equals(FILE_KIND)) {
       throw new IllegalArgumentException(
-          "it must have apiVersion: " + FILE_GROUP + "v1 and kind: " + FILE_KIND);
+          "the file must have apiVersion: " + FILE_GROUP + "v1 and kind: " + FILE_KIND);
     }
     List<Provider> providers = file.objects("providers").stream().map(Provider::of).toList();
     if (providers.isEmpty()) {
@@ -58,7 +58,8 @@ record Provider(
   private static Provider of(JsonObject fields) {
     String name = fields.string("name", "");
     if (name.isEmpty() || name.equals(".") || name.equals("..") || name.matches(".*[/\\s].*")) {
-      throw new IllegalArgumentException("providers.name: \"" + name + "\" is no name of a file");
+      throw new IllegalArgumentException(
+          "providers.name: \"" + name + "\" is not a valid file name");
     }
     String where = "providers[" + name + "].";
     String version = fields.string("apiVersion", "");
@@ -67,7 +68,7 @@ record Provider(
     }
     if (fields.has("tokenAttributes")) {
       throw new IllegalArgumentException(
-          where + "tokenAttributes: this node gives no tokens of service accounts to programs");
+          where + "tokenAttributes: service account tokens for plugins are not supported");
     }
     List<String> images = fields.strings("matchImages");
     if (images.isEmpty()) {

@@ -1,4 +1,4 @@
-/** Programs that get credentials of registries (docs: "Kubelet credential provider"). */
+/** Plugins that provide registry credentials (docs: "Kubelet credential provider"). */
 @NullMarked
 package kontiki.node.kubelet.credential;
 

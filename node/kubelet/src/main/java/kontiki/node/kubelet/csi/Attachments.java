@@ -13,10 +13,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Agrees with the attach/detach controller on which volumes are here. The node's status says which
- * ones it uses, before it uses them, and which ones are attached. The controller takes a volume out
- * of the second list only where the first lacks it in the same version of the node: so one that is
- * in both stays until this node has given it up. Thread-safe.
+ * Coordinates volume attachments with the attach/detach controller. The node status lists the
+ * volumes in use, which the kubelet adds before it uses them, and the volumes attached. The
+ * controller removes a volume from the attached list only if the same version of the Node does not
+ * list it as in use. A volume in both lists therefore stays attached until this node releases it.
+ * Thread-safe.
  */
 final class Attachments {
   private final String node;
@@ -33,12 +34,12 @@ final class Attachments {
     this.patience = patience;
   }
 
-  /** Another volume is used, or one no more: its {@link VolumeData} says so. */
+  /** Records that the set of volumes in use, as stored in {@link VolumeData}, has changed. */
   void changed() {
     changed = true;
   }
 
-  /** Tells which volumes are used, where that has changed. */
+  /** Updates {@code volumesInUse} in the node status if it has changed. */
   synchronized void tell() throws IOException {
     if (!changed) {
       return;
@@ -72,7 +73,7 @@ final class Attachments {
   /**
    * Waits until a volume is attached to this node.
    *
-   * @return what the driver is to be told of that
+   * @return the publish context to pass to the driver
    */
   Map<String, String> await(Source volume, String name) throws IOException {
     changed();
@@ -99,7 +100,7 @@ final class Attachments {
             .map(status -> Objects.requireNonNullElse(status.getAttachmentMetadata(), Map.of()));
   }
 
-  /** What the driver was told when the volume was attached; nothing of one that never is. */
+  /** Returns the publish context of an attachment, or an empty map if the volume needs none. */
   Map<String, String> metadata(String name) throws IOException {
     return name.isEmpty()
         ? Map.of()

@@ -6,12 +6,12 @@ import java.util.function.UnaryOperator;
 import kontiki.node.csi.NodeService;
 
 /**
- * A driver that this node has.
+ * A CSI driver that is available on this node.
  *
- * @param seen what it calls a file of the kubelet's
+ * @param seen maps a kubelet path to the path that the driver sees
  */
 record Driver(String name, NodeService service, UnaryOperator<Path> seen, RuleBook rules) {
-  /** Where its rules stand, which may change. */
+  /** Supplies the driver's current policy, which may change. */
   interface RuleBook {
     Rules read() throws IOException;
   }

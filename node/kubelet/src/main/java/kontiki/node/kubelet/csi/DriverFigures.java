@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What drivers say of the room in their volumes. An answer is good for a minute, as in Kubernetes.
- * Thread-safe; blocks while a driver answers.
+ * Gets volume usage stats from CSI drivers. Responses are cached for a minute, as in Kubernetes.
+ * Thread-safe; blocks during a driver call.
  */
 public final class DriverFigures {
   private static final Duration KEPT = Duration.ofMinutes(1);
@@ -39,7 +39,7 @@ public final class DriverFigures {
     this.clock = clock;
   }
 
-  /** The volumes of a pod, in the form of Kubernetes' summary API v1alpha1. */
+  /** Returns the stats of a pod's volumes in the format of the Summary API v1alpha1. */
   public List<Map<String, Object>> of(Pod pod) {
     Instant now = clock.instant();
     answers.values().removeIf(each -> !now.isBefore(each.until()));
@@ -54,18 +54,21 @@ public final class DriverFigures {
         known.figures().ifPresent(all::add);
       }
     } catch (IOException unreadable) {
-      LOG.warn("pod={} event=no-figures error={}", pod.getMetadata().getName(), unreadable);
+      LOG.warn("pod={} event=stats-unavailable error={}", pod.getMetadata().getName(), unreadable);
     }
     return all;
   }
 
-  /** A driver that does not tell keeps others from telling only once in a while. */
+  /**
+   * Returns empty on failure. That is cached too, so an unresponsive driver rarely delays the
+   * others.
+   */
   private Optional<Map<String, Object>> askOnce(Layout.Taken taken, Pod pod, Instant now) {
     try {
       return ask(taken, pod.getMetadata().getNamespace(), now);
     } catch (IOException silent) {
       LOG.warn(
-          "pod={} volume={} event=no-figures error={}",
+          "pod={} volume={} event=stats-unavailable error={}",
           pod.getMetadata().getName(),
           taken.name(),
           silent.getMessage());
@@ -119,7 +122,7 @@ public final class DriverFigures {
         figures.put("inodesUsed", usage.getUsed());
       }
       case UNKNOWN, UNRECOGNIZED -> {
-        // Of no use to those who ask.
+        // The Summary API has no field for these.
       }
     }
   }

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has drivers mount volumes for pods, and takes them back. All that is known of a volume lies
- * beside it on the disk before a driver is asked for anything, and goes last: a kubelet that starts
- * goes on where the one before was killed. Called by pods' threads; thread-safe.
+ * Mounts and unmounts pod volumes through CSI drivers. A volume's metadata is written to disk
+ * before any driver call and deleted last, so a restarted kubelet can resume an interrupted
+ * operation. Called by pod workers; thread-safe.
  */
 public final class DriverVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(DriverVolumes.class);
@@ -35,13 +35,16 @@ public final class DriverVolumes {
   private final Parts parts;
   private final Turns turns = new Turns();
 
-  /** Not among {@link #turns}, nor held with one: a pod that is waited for needs one to leave. */
+  /**
+   * Separate from {@link #turns} and never held with it: the pod being waited for needs that lock
+   * to unmount.
+   */
   private final Turns arrivals = new Turns();
 
   /**
-   * What it works with.
+   * The dependencies.
    *
-   * @param boot tells this start of the machine from others: with it go all mounts
+   * @param boot the host's boot ID; mounts do not survive a reboot
    */
   record Parts(
       String node,
@@ -57,15 +60,15 @@ public final class DriverVolumes {
     this.parts = parts;
   }
 
-  /** Gives what is in a volume to the pod's group. */
+  /** Applies the pod's fsGroup to the contents of a volume. */
   public interface Grouping {
     void give(Path volume) throws IOException;
   }
 
   /**
-   * Has a volume mounted for a pod, where it is not.
+   * Mounts a volume for a pod unless it is already mounted.
    *
-   * @param group the pod's; null for none
+   * @param group the pod's fsGroup, or null
    * @return the directory or device for the pod's containers
    */
   public Path mount(Pod pod, Source volume, @Nullable Long group, Grouping grouping)
@@ -83,7 +86,7 @@ public final class DriverVolumes {
       try {
         refresh(new Task(pod, volume, group), place, before.get());
       } catch (IOException | ApiException later) {
-        // The pod has its volume as it was; the next look tries again.
+        // The pod keeps its volume unchanged; the next sync retries.
         LOG.warn(
             "pod={}/{} volume={} event=not-refreshed error={}",
             pod.getMetadata().getNamespace(),
@@ -95,7 +98,7 @@ public final class DriverVolumes {
     return place.target();
   }
 
-  /** A volume for a pod. */
+  /** A request to mount a volume for a pod. */
   private record Task(Pod pod, Source volume, @Nullable Long group) {}
 
   private boolean isDone(VolumeData data, Place place) throws IOException {
@@ -197,7 +200,10 @@ public final class DriverVolumes {
                 .build());
   }
 
-  /** Whether all pods of the node share a mount: one pod's own volume begins with the pod's. */
+  /**
+   * Returns whether the volume has a staging mount shared by the node's pods. Ephemeral volumes
+   * have none.
+   */
   private static boolean isStaged(Source volume, Set<Type> can) {
     return !volume.isEphemeral() && can.contains(Type.STAGE_UNSTAGE_VOLUME);
   }
@@ -208,7 +214,7 @@ public final class DriverVolumes {
         : "";
   }
 
-  /** Lets a driver that wants it change what is in a volume, and lets a file system grow. */
+  /** Republishes the volume if the driver requires it, and expands the file system if needed. */
   private void refresh(Task task, Place place, VolumeData data) throws IOException {
     Driver driver = parts.drivers.await(task.volume.driver());
     if (data.get(VolumeData.REPUBLISH).equals("true")) {
@@ -232,11 +238,12 @@ public final class DriverVolumes {
     }
   }
 
-  /** Lets the file system have all of a volume that has become larger. */
+  /** Expands the file system to fill a volume that has been resized. */
   private void grow(Driver driver, Task task, Place place) throws IOException {
     Source volume = task.volume;
     String namespace = task.pod.getMetadata().getNamespace();
-    // The node's own disk learns each size so, also the first; a controller tells its claims.
+    // The node disk driver gets every size this way, including the first; a controller updates its
+    // PVCs.
     boolean own = volume.driver().equals(NodeDisk.DRIVER);
     if (!volume.isEphemeral()
         && driver.service().capabilities().contains(Type.EXPAND_VOLUME)
@@ -259,21 +266,20 @@ public final class DriverVolumes {
                           .build()));
       if (!own) {
         parts.objects.grown(namespace, volume.claim(), volume.capacity());
-        LOG.info("volume={} event=grown capacity={}", volume.name(), volume.capacity());
+        LOG.info("volume={} event=expanded capacity={}", volume.name(), volume.capacity());
       }
     }
     VolumeData now = VolumeData.read(place.data()).orElseThrow();
     now.with(VolumeData.CAPACITY, volume.capacity()).write(place.data());
   }
 
-  /** Whether a driver has given something to a pod, or has begun to. */
+  /** Returns whether a pod has CSI volumes, including partly mounted ones. */
   public boolean has(String uid) throws IOException {
     return !parts.layout.taken(uid).isEmpty();
   }
 
   /**
-   * Takes back all that drivers gave to a pod, whose containers have ended. What was begun is ended
-   * too.
+   * Unmounts all CSI volumes of a pod whose containers have stopped, including partly mounted ones.
    */
   public void release(String uid) throws IOException {
     for (Layout.Taken taken : parts.layout.taken(uid)) {
@@ -319,12 +325,12 @@ public final class DriverVolumes {
   }
 
   /**
-   * Removes a place that a driver has given up. One whose pod was made anew may have forgotten the
-   * volume, and then leaves it mounted for ever.
+   * Removes a target path after the driver has released it. A driver whose pod was recreated may
+   * have lost track of the volume and would leave it mounted forever.
    */
   private void remove(Path target) throws IOException {
     if (parts.mounts.isMounted(target)) {
-      LOG.warn("path={} event=unmounted reason=\"its driver has left it mounted\"", target);
+      LOG.warn("path={} event=unmounted reason=\"the driver left it mounted\"", target);
       parts.mounts.unmountBelow(target);
     }
     Files.deleteIfExists(target);
@@ -346,7 +352,7 @@ public final class DriverVolumes {
     void make() throws IOException;
   }
 
-  /** A driver that does not have a volume has nothing to take back. */
+  /** Ignores NOT_FOUND: a driver that does not know the volume has nothing to unmount. */
   private static void unlessUnknown(Call call) throws IOException {
     try {
       call.make();

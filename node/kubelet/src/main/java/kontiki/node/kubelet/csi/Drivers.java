@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The drivers that this node has now. Thread-safe. */
+/** The CSI drivers currently registered on this node. Thread-safe. */
 final class Drivers {
   private final Map<String, Driver> all = new ConcurrentHashMap<>();
   private final Patience patience;
@@ -26,7 +26,7 @@ final class Drivers {
     return Optional.ofNullable(all.get(name));
   }
 
-  /** A driver, for which is waited a while: its own pod may be about to start. */
+  /** Returns a driver, waiting briefly for it to register because its pod may be starting. */
   Driver await(String name) throws IOException {
     return patience
         .await(() -> find(name))

@@ -4,31 +4,33 @@ import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
 /**
- * The kubelet's directory. Manifests of storage drivers call it {@code /var/lib/kubelet}, wherever
- * it is: pods that mount something below that path get what is here. Such a driver sees the node's
- * files under that name, so it is told of them under that name.
+ * The kubelet's root directory. CSI driver manifests hard-code {@code /var/lib/kubelet}, so host
+ * paths below it are redirected to the actual directory. Such a driver sees the kubelet's files
+ * under the default path, so the paths sent to it are mapped back.
  */
 public record Home(Path directory) {
   private static final Path USUAL = Path.of("/var/lib/kubelet");
 
-  /** Where a path is that a manifest or a driver names. */
+  /** Maps a path from a manifest or a driver to the actual path on the host. */
   public Path here(Path named) {
     return named.startsWith(USUAL) ? directory.resolve(USUAL.relativize(named)) : named;
   }
 
-  /** What a driver calls the files below this directory, by how it calls its own socket. */
+  /**
+   * Returns the mapping from kubelet paths to the driver's paths, inferred from its socket path.
+   */
   UnaryOperator<Path> seenBy(Path endpoint) {
     return endpoint.startsWith(USUAL)
         ? path -> USUAL.resolve(directory.relativize(path))
         : UnaryOperator.identity();
   }
 
-  /** Where drivers present themselves. */
+  /** Returns the directory of plugin registration sockets. */
   Path registrations() {
     return directory.resolve("plugins_registry");
   }
 
-  /** Where drivers have their sockets. */
+  /** Returns the directory of driver sockets. */
   Path plugins() {
     return directory.resolve("plugins");
   }

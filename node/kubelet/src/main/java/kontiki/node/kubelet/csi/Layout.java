@@ -10,14 +10,14 @@ import java.util.List;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.orchestrator.client.volume.Attaching;
 
-/** The places of drivers' volumes on a node, where Kubernetes has them. */
+/** The directory layout of CSI volumes on a node, which matches that of Kubernetes. */
 record Layout(Path directory) {
-  /** Below a pod's volumes: a directory for each that a driver gives. */
+  /** Relative to the pod directory; has one subdirectory per CSI volume. */
   private static final Path MOUNTED = Path.of("volumes", "kubernetes.io~csi");
 
   private static final Path DEVICES = Path.of("volumeDevices", "kubernetes.io~csi");
 
-  /** The place of a volume for one pod. */
+  /** Returns the paths at which a volume is published for one pod. */
   Place of(String uid, String name, boolean block) {
     Path pod = directory.resolve("pods").resolve(uid);
     Path data = pod.resolve(block ? DEVICES : MOUNTED).resolve(PodPaths.element(name));
@@ -26,7 +26,7 @@ record Layout(Path directory) {
         block ? devices().resolve("publish").resolve(name).resolve(uid) : data.resolve("mount"));
   }
 
-  /** The place of a volume for all pods of the node. */
+  /** Returns the paths at which a volume is staged for all pods on the node. */
   Place shared(String driver, String handle, String name, boolean block) {
     if (block) {
       return new Place(
@@ -44,10 +44,10 @@ record Layout(Path directory) {
     return plugin().resolve("volumeDevices");
   }
 
-  /** A volume that a pod has, or had, or was about to get. */
+  /** A pod volume that has a directory on disk. It may be only partly set up or torn down. */
   record Taken(String uid, String name, boolean block) {}
 
-  /** Those of one pod. */
+  /** Lists the CSI volumes of one pod. */
   List<Taken> taken(String uid) throws IOException {
     Path pod = directory.resolve("pods").resolve(uid);
     List<Taken> all = new ArrayList<>();
@@ -60,7 +60,7 @@ record Layout(Path directory) {
     return all;
   }
 
-  /** Those of all pods. */
+  /** Lists the CSI volumes of all pods. */
   List<Taken> taken() throws IOException {
     List<Taken> all = new ArrayList<>();
     for (Path pod : children(directory.resolve("pods"))) {
@@ -69,7 +69,7 @@ record Layout(Path directory) {
     return all;
   }
 
-  /** Removes what is left of a device that no pod has any more. */
+  /** Removes the empty directories of a block volume that no pod uses any more. */
   void tidy(Taken taken) throws IOException {
     if (taken.block()) {
       for (Path each :
@@ -93,7 +93,7 @@ record Layout(Path directory) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
         entries.forEach(children::add);
       } catch (NoSuchFileException gone) {
-        // Its pod has ended just now.
+        // The pod was removed concurrently.
         return List.of();
       }
     }

@@ -17,8 +17,8 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Resource;
 
 /**
- * Tells the cluster which drivers this node has and how these know the node: in its CSINode, in an
- * annotation, and where it is, in its labels. One thread.
+ * Publishes the node's CSI drivers: their node IDs in the CSINode and an annotation, and their
+ * topology in node labels. Not thread-safe.
  */
 final class NodeDrivers {
   private static final String IDS = "csi.volume.kubernetes.io/nodeid";
@@ -32,7 +32,7 @@ final class NodeDrivers {
     this.csiNodes = client.resource(CSINode.class);
   }
 
-  /** Makes the object of a node that has none; it goes with the node. */
+  /** Returns the node's CSINode, creating it with the Node as its owner if it is missing. */
   CSINode begin(Node node) {
     String name = node.getMetadata().getName();
     return csiNodes
@@ -76,7 +76,7 @@ final class NodeDrivers {
       return;
     }
     if (known.isPresent()) {
-      // An entry cannot be changed, only made anew.
+      // Entries are immutable, so remove the old one first.
       now = write(now, driver, List.of());
     }
     var _ = write(now, driver, List.of(wanted));

@@ -7,16 +7,19 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** Waits a while for what others are about to do, before a pod's thread goes on to wait longer. */
+/**
+ * Polls briefly for a condition that is expected soon, before the pod worker fails the sync and
+ * backs off.
+ */
 record Patience(InstantSource clock, Duration longest) {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
-  /** Looks whether it is there. */
+  /** A condition that yields a value once it is met. */
   interface Look<T> {
     Optional<T> look() throws IOException;
   }
 
-  /** What is there at last; empty where that takes too long. */
+  /** Returns the condition's value, or empty on timeout. */
   <T> Optional<T> await(Look<T> look) throws IOException {
     Instant deadline = clock.instant().plus(longest);
     Optional<T> found = look.look();

@@ -3,9 +3,9 @@ package kontiki.node.kubelet.csi;
 import java.nio.file.Path;
 
 /**
- * Where a driver is to put a volume.
+ * The paths of a staged or published CSI volume.
  *
- * @param data the directory with the {@link VolumeData}
- * @param target what the driver is told
+ * @param data the directory that holds the {@link VolumeData}
+ * @param target the target path passed to the driver
  */
 record Place(Path data, Path target) {}

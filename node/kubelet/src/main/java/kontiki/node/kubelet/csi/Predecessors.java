@@ -7,17 +7,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Pods that were deleted by force: the cluster has them no more and has made others in their place,
- * while their processes still have their grace period. A volume that one node alone may write to is
- * given to nobody else before these have ended: two databases would write into the same files. One
- * that is for a single pod is given to no second one at all. Thread-safe.
+ * Keeps a replacement pod off a volume that a force-deleted pod still uses. Such a pod is gone from
+ * the API server while its processes are still in their grace period. A single-node volume is not
+ * mounted for another pod until they exit; otherwise two databases could write to the same files. A
+ * ReadWriteOncePod volume is never mounted for a second pod. Thread-safe.
  */
 record Predecessors(String node, Layout layout, StorageObjects objects, Patience patience) {
   /**
-   * Waits until nobody has the volume whom the cluster does not know.
+   * Waits until no conflicting pod uses the volume.
    *
-   * @param uid of the pod that is to get it
-   * @throws IOException naming the pod that still has it, when that takes long
+   * @param uid the UID of the pod that needs the volume
+   * @throws IOException on timeout; the message names the pod that still uses the volume
    */
   void await(Source volume, String uid) throws IOException {
     if (!volume.isForOneNode()) {
@@ -51,8 +51,8 @@ record Predecessors(String node, Layout layout, StorageObjects objects, Patience
                     (known.contains(left.getFirst().uid())
                             ? "volume uses the ReadWriteOncePod access mode and is already in use"
                                 + " by another pod: uid "
-                            : "volume is still used by a pod that was deleted by force and has not"
-                                + " ended yet: uid ")
+                            : "volume is still in use by a force-deleted pod that has not"
+                                  + " terminated yet: uid ")
                         + left.getFirst().uid()));
   }
 

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets to know the drivers that present themselves at sockets in a directory, and forgets them when
- * their sockets go. A socket that was made anew is a new driver. One thread.
+ * Registers CSI drivers whose sockets appear in the registration directory, and unregisters them
+ * when the sockets disappear. A recreated socket counts as a new driver. Not thread-safe.
  */
 final class Registrations implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Registrations.class);
@@ -35,10 +35,11 @@ final class Registrations implements AutoCloseable {
   private @Nullable UnixSockets sockets;
 
   /**
-   * A socket that was looked at.
+   * A socket that has been processed.
    *
-   * @param file tells it from a later one of its name
-   * @param driver where it was taken; its connection is closed with it
+   * @param file distinguishes it from a later socket with the same name
+   * @param driver the driver, if registration was accepted; its connection is closed when the
+   *     socket goes
    */
   private record Known(String file, List<Registered> driver) {}
 
@@ -51,7 +52,7 @@ final class Registrations implements AutoCloseable {
     this.objects = objects;
   }
 
-  /** Compares what is there with what is known. */
+  /** Reconciles the registered drivers with the sockets in the directory. */
   void look(Node self) throws IOException {
     Map<Path, String> now = new HashMap<>();
     for (Path each : Layout.children(home.registrations())) {
@@ -72,7 +73,10 @@ final class Registrations implements AutoCloseable {
     }
   }
 
-  /** A driver that does not answer, as one that was killed, hinders no other and is asked again. */
+  /**
+   * Logs failures, so that an unresponsive or killed driver does not block others and is retried
+   * later.
+   */
   private void meet(Node self, Path socket, String file) {
     try {
       known.put(socket, new Known(file, register(self, socket)));
@@ -85,7 +89,10 @@ final class Registrations implements AutoCloseable {
     }
   }
 
-  /** Tells a socket from a later one of the same name; empty for what is no socket. */
+  /**
+   * Returns an ID that changes when the socket is recreated, or an empty string if the path is not
+   * a socket.
+   */
   private static String identity(Path path) throws IOException {
     try {
       return ((int) Files.getAttribute(path, "unix:mode") & 0170000) == 0140000

@@ -16,7 +16,7 @@ import kontiki.node.kubelet.runtime.ClusterObjects;
 import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
-/** What drivers are told of a volume and of the pod that gets it. */
+/** Builds the fields of CSI requests that describe a volume and its pod. */
 final class Requests {
   private static final String PREFIX = "csi.storage.k8s.io/";
   private static final String TOKENS = PREFIX + "serviceAccount.tokens";
@@ -25,9 +25,9 @@ final class Requests {
   private Requests() {}
 
   /**
-   * How a volume is to be used.
+   * Returns the volume capability.
    *
-   * @param group the pod's, for a driver that gives the volume to it; null for none
+   * @param group the pod's fsGroup if the driver applies it, otherwise null
    */
   static VolumeCapability capability(Source volume, Set<Type> can, @Nullable Long group) {
     VolumeCapability.Builder capability =
@@ -61,7 +61,7 @@ final class Requests {
     };
   }
 
-  /** What describes the volume, and the pod where the driver wants to know it. */
+  /** Returns the volume context, with pod information if the driver requests it. */
   static Map<String, String> context(Source volume, Rules rules, Pod pod) {
     Map<String, String> context = new HashMap<>(volume.attributes());
     if (rules.podInfo()) {
@@ -78,7 +78,7 @@ final class Requests {
     return Objects.requireNonNullElse(pod.getSpec().getServiceAccountName(), "default");
   }
 
-  /** The tokens of the pod's account that the driver wants, by audience; none for none. */
+  /** Returns the service account tokens that the driver requests, by audience, or an empty map. */
   static Map<String, String> tokens(Rules rules, Pod pod, ClusterObjects objects) {
     if (rules.tokens().isEmpty()) {
       return Map.of();
@@ -100,7 +100,7 @@ final class Requests {
     return Map.of(TOKENS, Json.text(all));
   }
 
-  /** When a token ends, which stands in its middle part (RFC 7519). */
+  /** Reads the expiration time from the token's payload (RFC 7519). */
   private static Instant end(String token) {
     byte[] claims = Base64.getUrlDecoder().decode(token.split("\\.", -1)[1]);
     return Instant.ofEpochSecond(Json.tree(claims).get("exp").asLong());

@@ -8,14 +8,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * How volumes of a driver are to be treated, as its CSIDriver object says.
+ * How to handle a driver's volumes, according to its CSIDriver object.
  *
- * @param attach somebody else makes a volume reachable from the node first
- * @param podInfo the driver is told for which pod a volume is
- * @param groups whether the node gives what is in a volume to the pod's group
- * @param republish the driver is asked again and again, and may change what is in the volume
- * @param tokens of the pod's account that the driver is given
- * @param tokensAreSecret they go with the secrets, not with what describes the volume
+ * @param attach whether a volume must be attached to the node before it is mounted
+ * @param podInfo whether pod information is passed to the driver
+ * @param groups the fsGroupPolicy, which decides whether the kubelet changes volume ownership
+ * @param republish whether NodePublishVolume is called periodically so the driver can update the
+ *     contents
+ * @param tokens the service account tokens to pass to the driver
+ * @param tokensAreSecret whether tokens are passed in the secrets instead of the volume context
  */
 record Rules(
     boolean attach,
@@ -27,10 +28,10 @@ record Rules(
     boolean tokensAreSecret) {
   static final String EPHEMERAL = "Ephemeral";
 
-  /** Of the node's own disk. */
+  /** The policy of the built-in node disk driver. */
   static final Rules DISK = new Rules(false, false, "File", false, false, List.of(), false);
 
-  /** What holds for a driver that has no such object. */
+  /** The policy of a driver without a CSIDriver object. */
   private static final Rules UNKNOWN =
       new Rules(true, false, "ReadWriteOnceWithFSType", false, false, List.of(), false);
 
@@ -50,7 +51,7 @@ record Rules(
         Boolean.TRUE.equals(spec.getServiceAccountTokenInSecrets()));
   }
 
-  /** Whether the node changes who owns what is in a volume. */
+  /** Returns whether the kubelet applies the pod's fsGroup to the volume. */
   boolean givesToGroup(Source volume) {
     return !volume.readOnly()
         && !volume.block()

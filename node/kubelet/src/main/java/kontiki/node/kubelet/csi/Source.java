@@ -14,13 +14,13 @@ import kontiki.orchestrator.client.volume.Attaching;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A volume that a driver is to give to a pod.
+ * A CSI volume to mount for a pod.
  *
- * @param handle the driver's name for it
- * @param name of its directory
- * @param volume what the pod calls it
- * @param claim of a persistent volume; empty for one that lives as long as its pod
- * @param capacity as the persistent volume has it; empty for none
+ * @param handle the driver's volume ID
+ * @param name the name of the volume's directory
+ * @param volume the volume's name in the pod spec
+ * @param claim the PVC name; empty for an inline ephemeral volume
+ * @param capacity the capacity of the PV; empty if there is none
  */
 public record Source(
     String driver,
@@ -35,16 +35,16 @@ public record Source(
     Secrets secrets,
     String capacity) {
 
-  /** How it is to be mounted. */
+  /** How the volume is mounted. */
   record Form(String fsType, List<String> options, List<String> accessModes) {}
 
-  /** What the driver needs to know for its calls. */
+  /** The secrets to pass in each driver call. */
   record Secrets(
       Optional<SecretReference> stage,
       Optional<SecretReference> publish,
       Optional<SecretReference> expand) {}
 
-  /** The volume of a claim; it has a source of the kind csi. */
+  /** Creates the spec for a PV that has a CSI source. */
   public static Source of(PersistentVolume volume, Volume inPod, String claim) {
     var spec = volume.getSpec();
     var csi = spec.getCsi();
@@ -71,7 +71,7 @@ public record Source(
         capacity == null ? "" : capacity.toString());
   }
 
-  /** One that is described in the pod itself, and lives as long. */
+  /** Creates the spec for an inline ephemeral volume. */
   public static Source inline(Pod pod, Volume inPod, CSIVolumeSource csi) {
     var secret = csi.getNodePublishSecretRef();
     return new Source(
@@ -96,19 +96,19 @@ public record Source(
     return claim.isEmpty();
   }
 
-  /** What the status of a node calls it. */
+  /** Returns the name that identifies the volume in the node status. */
   String unique() {
     return Attaching.volume(driver, handle);
   }
 
-  /** Whether one node at a time writes to it. */
+  /** Returns whether only one node at a time may write to the volume. */
   boolean isForOneNode() {
     return isEphemeral()
         || form.accessModes().contains("ReadWriteOnce")
         || form.accessModes().contains("ReadWriteOncePod");
   }
 
-  /** Whether one pod alone may have it. */
+  /** Returns whether only one pod may use the volume. */
   boolean isForOnePod() {
     return form.accessModes().contains("ReadWriteOncePod");
   }
@@ -117,7 +117,7 @@ public record Source(
     return capacity.isEmpty() ? 0 : Quantity.getAmountInBytes(Quantity.parse(capacity)).longValue();
   }
 
-  /** What is kept of it on the node. */
+  /** Returns the metadata to store on the node. */
   VolumeData data(String node, String attachment) {
     return new VolumeData(
         Map.of(

@@ -21,13 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The storage drivers of this node: those that present themselves, and the node's own disk. One
- * virtual thread looks for drivers that come and go, every {@link #LOOK}.
+ * Sets up CSI support on this node, for registered drivers and the built-in node disk driver. One
+ * virtual thread checks for added and removed drivers every {@link #LOOK}.
  */
 public final class StorageDrivers implements AutoCloseable {
   private static final Duration LOOK = Duration.ofSeconds(1);
 
-  /** How long a pod waits for a driver or an attachment before its thread waits for longer. */
+  /** How long a pod worker waits for a driver or an attachment before it backs off. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
@@ -44,10 +44,10 @@ public final class StorageDrivers implements AutoCloseable {
   private String problem = "";
 
   /**
-   * What it works with.
+   * The dependencies.
    *
-   * @param disk the driver of the node's own disk
-   * @param node as it is registered; empty before
+   * @param disk the built-in node disk driver
+   * @param node supplies the Node, or empty until it is registered
    */
   public record Surroundings(
       ApiClient client,
@@ -86,12 +86,16 @@ public final class StorageDrivers implements AutoCloseable {
     this.figures = new DriverFigures(layout, drivers, around.clock());
   }
 
-  /** Drivers mount into the kubelet's directory, from the containers that they run in. */
+  /**
+   * Makes the kubelet directory a shared mount, because drivers mount into it from their
+   * containers.
+   */
   private static void share(Mounts mounts, Path directory) {
     try {
       mounts.share(directory);
     } catch (IOException refused) {
-      // All pods run but those that mount for others: their engine refuses them by name.
+      // Only pods that need mount propagation are affected, and the runtime rejects those with a
+      // clear error.
       LOG.warn("directory={} event=mounts-not-shared error={}", directory, refused.getMessage());
     }
   }
@@ -130,7 +134,7 @@ public final class StorageDrivers implements AutoCloseable {
     } catch (IOException | ApiException later) {
       String why = String.valueOf(later.getMessage());
       if (!why.equals(problem)) {
-        LOG.warn("event=drivers-not-told error={}", why);
+        LOG.warn("event=csi-sync-failed error={}", why);
       }
       problem = why;
     }

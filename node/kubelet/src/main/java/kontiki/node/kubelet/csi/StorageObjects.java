@@ -25,10 +25,10 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ListOptions;
 
 /**
- * What the API server knows of drivers and their volumes. It is asked each time, because it is
- * asked only when a volume comes or changes. Thread-safe.
+ * Reads and updates the API objects for CSI drivers and volumes. Nothing is cached, because calls
+ * happen only when a volume is added or changed. Thread-safe.
  *
- * @param objects what pods refer to
+ * @param objects the source of objects that pods reference
  */
 record StorageObjects(ApiClient client, ClusterObjects objects) {
   private static final Set<String> RESIZING = Set.of("Resizing", "FileSystemResizePending");
@@ -57,7 +57,7 @@ record StorageObjects(ApiClient client, ClusterObjects objects) {
     return ask(() -> client.resource(Node.class).get(name));
   }
 
-  /** The uids of the pods that the cluster has on a node. */
+  /** Returns the UIDs of the pods that the API server has bound to a node. */
   Set<String> pods(String node) throws IOException {
     return ask(
             () -> client.resource(Pod.class).listAll(ListOptions.fields("spec.nodeName=" + node)))
@@ -75,7 +75,7 @@ record StorageObjects(ApiClient client, ClusterObjects objects) {
                 .mergePatchStatus(node, Map.of("status", Map.of("volumesInUse", volumes))));
   }
 
-  /** What is in a secret; empty for none. */
+  /** Returns the decoded data of a Secret, or an empty map if there is no reference. */
   Map<String, String> secret(Optional<SecretReference> reference) throws IOException {
     if (reference.isEmpty()) {
       return Map.of();
@@ -93,7 +93,7 @@ record StorageObjects(ApiClient client, ClusterObjects objects) {
     return texts;
   }
 
-  /** The size that a claim is said to have; empty where its file system has that of the volume. */
+  /** Returns whether the capacity in the PVC's status is less than the given size. */
   boolean isToGrow(String namespace, String claim, long bytes) throws IOException {
     var status = claim(namespace, claim).getStatus();
     Quantity told =
@@ -105,7 +105,7 @@ record StorageObjects(ApiClient client, ClusterObjects objects) {
     return ask(() -> client.resource(PersistentVolumeClaim.class).inNamespace(namespace).get(name));
   }
 
-  /** Says that the file system on a claim's volume is as large as the volume now. */
+  /** Records in the PVC's status that the file system has been expanded. */
   void grown(String namespace, String name, String capacity) throws IOException {
     var status = claim(namespace, name).getStatus();
     List<PersistentVolumeClaimCondition> others =

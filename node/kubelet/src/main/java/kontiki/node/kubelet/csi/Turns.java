@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets one thread at a time ask something of a driver about one volume, as the interface of drivers
- * demands. Those who wait can be interrupted. Thread-safe.
+ * Serializes driver calls per volume, as the CSI specification requires. Waiting threads can be
+ * interrupted. Thread-safe.
  */
 final class Turns {
   private final Map<String, Turn> all = new HashMap<>();
@@ -18,7 +18,7 @@ final class Turns {
     private int users;
   }
 
-  /** What is done in one turn. */
+  /** An operation that runs while the lock is held. */
   interface Action {
     void run() throws IOException;
   }
@@ -38,7 +38,8 @@ final class Turns {
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while others used " + volume);
+      throw new InterruptedIOException(
+          "interrupted while waiting for another operation on " + volume);
     } finally {
       synchronized (all) {
         turn.users--;

@@ -19,30 +19,30 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.volume.Attaching;
 
 /**
- * What is kept of a volume beside the place where it is mounted, so that the next kubelet can take
- * it back. The first names are Kubernetes'. Written before anything is done to the volume.
+ * The metadata stored next to a volume's mount point, so that a restarted kubelet can unmount it.
+ * The first keys match those of Kubernetes. Written before any operation on the volume.
  */
 record VolumeData(Map<String, String> entries) {
   static final String DRIVER = "driverName";
   static final String HANDLE = "volumeHandle";
   static final String ATTACHMENT = "attachmentID";
 
-  /** The claim of a persistent volume; of an ephemeral one there is none. */
+  /** The PVC name; empty for an ephemeral volume. */
   static final String CLAIM = "claimName";
 
-  /** What the pod calls it. */
+  /** The volume's name in the pod spec. */
   static final String VOLUME = "volumeName";
 
-  /** The start of the machine in which the driver said that it was done. */
+  /** The boot ID at the time that the driver call succeeded. */
   private static final String DONE = "doneInBoot";
 
-  /** Whether the driver has mounted something there: some do not. */
+  /** Whether the driver created a mount at the target path; some drivers do not. */
   private static final String MOUNTED = "mounted";
 
-  /** The driver wants to be asked again and again. */
+  /** Whether the driver requires periodic republishing. */
   static final String REPUBLISH = "republish";
 
-  /** How large the volume was when its file system was last fitted to it. */
+  /** The volume's capacity when its file system was last expanded. */
   static final String CAPACITY = "capacity";
 
   private static final String FILE = "vol_data.json";
@@ -51,13 +51,13 @@ record VolumeData(Map<String, String> entries) {
     entries = Map.copyOf(entries);
   }
 
-  /** What is kept in a directory; empty where nothing was begun. */
+  /** Reads the metadata in a directory, or returns empty if there is none. */
   static Optional<VolumeData> read(Path directory) throws IOException {
     Map<?, ?> all;
     try {
       all = Json.read(Files.readAllBytes(directory.resolve(FILE)), Map.class);
     } catch (NoSuchFileException none) {
-      // Not asked before: another pod's may go at any moment.
+      // No prior existence check: another pod's file can be deleted at any time.
       return Optional.empty();
     }
     return Optional.of(
@@ -77,20 +77,20 @@ record VolumeData(Map<String, String> entries) {
       while (text.hasRemaining()) {
         file.write(text);
       }
-      // Else a machine without power may keep the name alone.
+      // Otherwise a power failure could leave an empty file after the rename.
       file.force(true);
     }
     Files.move(fresh, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Forgets the volume, and removes the directory, in which nothing else may be. */
+  /** Deletes the metadata and its directory, which must contain nothing else. */
   static void delete(Path directory) throws IOException {
     Files.deleteIfExists(directory.resolve(FILE + ".new"));
     Files.deleteIfExists(directory.resolve(FILE));
     Files.deleteIfExists(directory);
   }
 
-  /** An entry; empty where it is absent. */
+  /** Returns the value of an entry, or an empty string if it is absent. */
   String get(String name) {
     return entries.getOrDefault(name, "");
   }
@@ -106,20 +106,19 @@ record VolumeData(Map<String, String> entries) {
   }
 
   /**
-   * Whether the driver has done its part, and it still holds.
+   * Returns whether the driver call succeeded and its result is still in place.
    *
-   * @param mounted whether something is mounted there now
+   * @param mounted whether the target path is currently a mount point
    */
   boolean isDone(String boot, boolean mounted) {
     return get(DONE).equals(boot) && (mounted || get(MOUNTED).equals("false"));
   }
 
-  /** Whether both are about the same volume. */
   boolean isSameVolume(VolumeData other) {
     return volume().equals(other.volume());
   }
 
-  /** The name of the volume in the status of nodes. */
+  /** Returns the name that identifies the volume in the node status. */
   String volume() {
     return Attaching.volume(get(DRIVER), get(HANDLE));
   }

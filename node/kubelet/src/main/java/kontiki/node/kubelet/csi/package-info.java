@@ -1,4 +1,4 @@
-/** Volumes that drivers give: CSI drivers that register on the node, and the node's own disk. */
+/** CSI volumes, from drivers that register on the node and from the built-in node disk driver. */
 @NullMarked
 package kontiki.node.kubelet.csi;
 

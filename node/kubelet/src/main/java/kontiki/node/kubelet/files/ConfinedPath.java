@@ -9,18 +9,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a path inside a volume, one element at a time. It interprets symbolic links itself, so
- * those that stay inside the volume work and no other does, whatever a container changes meanwhile.
+ * Opens a path inside a volume, one element at a time. Symbolic links are resolved here instead of
+ * by the kernel, so only links that stay inside the volume work, even if a container changes them
+ * concurrently.
  */
 public final class ConfinedPath {
-  /** Bounds the work for one path, including its links; it also ends link cycles. */
+  /** Bounds the work for one path, including its links, and breaks link cycles. */
   private static final int MAX_STEPS = 4096;
 
   /** What to do if the path does not exist. New directories get the volume's mode and group. */
   public enum IfMissing {
     RETURN_NULL,
     CREATE_DIRECTORY,
-    /** An empty file without any permission, to mount another file on. */
+    /** Creates an empty file with no permissions, to use as a mount point. */
     CREATE_FILE
   }
 
@@ -110,7 +111,10 @@ public final class ConfinedPath {
     }
   }
 
-  /** Going up through the kernel's {@code ..} would be wrong after a directory was moved. */
+  /**
+   * Resolves again from the root, because the kernel's {@code ..} is wrong after a directory is
+   * moved.
+   */
   private void restartAt(List<FileName> path) throws IOException {
     moveTo(root.duplicate());
     resolved.clear();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists a directory in constant memory. Unlike the JDK's streams, a listing can be closed and
- * resumed later at the same position. For one thread.
+ * resumed later at the same position. Not thread-safe.
  */
 public final class DirectoryReader implements AutoCloseable {
   private static final int BUFFER_BYTES = 4096;
@@ -44,7 +44,7 @@ public final class DirectoryReader implements AutoCloseable {
     this.position = position;
   }
 
-  /** The next entry, in no particular order; null after the last one. */
+  /** Returns the next entry, in no particular order, or null after the last one. */
   public @Nullable FileName next() throws IOException {
     CarrierSharing.pauseSometimes();
     while (offset < filled || fill()) {

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A file name or path as the kernel has it: bytes, which need not be valid in any encoding.
+ * A file name or path as the kernel stores it: bytes that need not be valid in any encoding.
  *
  * @param bytes one character for each byte
  */
@@ -22,13 +22,14 @@ public record FileName(String bytes) {
         new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
   }
 
-  /** The bytes of a path. Only its URI preserves all of them. */
+  /** Returns the raw bytes of a path, which only its URI preserves. */
   public static FileName of(Path path) {
     String text = path.toString();
     if (isAscii(text)) {
       return new FileName(text);
     }
-    // Creating a URI looks the file up. Below a device that fails without following anything.
+    // Creating a URI looks the file up. Under a device path, the lookup fails without following any
+    // link.
     Path device = Path.of("/dev/null");
     Path relative = path.isAbsolute() ? path.subpath(0, path.getNameCount()) : path;
     String encoded = device.resolve(relative).toUri().getRawPath().replace("+", "%2B");
@@ -40,7 +41,7 @@ public record FileName(String bytes) {
     return text.chars().allMatch(each -> each < 128 && each != '?');
   }
 
-  /** The elements of a path, without empty ones and {@code .}. */
+  /** Returns the elements of the path, omitting empty ones and {@code .}. */
   public List<FileName> elements() {
     return Arrays.stream(bytes.split("/", -1))
         .filter(element -> !element.isEmpty() && !element.equals("."))
@@ -52,13 +53,13 @@ public record FileName(String bytes) {
     return bytes.startsWith("/");
   }
 
-  /** Whether this path is the given directory or is below it. */
+  /** Returns whether this path is the given directory or is below it. */
   public boolean isIn(FileName directory) {
     return (bytes + "/")
         .startsWith(directory.bytes.endsWith("/") ? directory.bytes : directory.bytes + "/");
   }
 
-  /** Whether this names one entry of a directory, and so cannot lead anywhere else. */
+  /** Returns whether this is a single directory entry name, which cannot escape the directory. */
   public boolean isEntry() {
     return !bytes.isEmpty()
         && !bytes.equals(".")
@@ -67,7 +68,7 @@ public record FileName(String bytes) {
         && bytes.indexOf(0) < 0;
   }
 
-  /** A relative path with exactly the bytes of this entry's name. */
+  /** Returns a relative path with exactly the bytes of this entry's name. */
   Path toPath() {
     if (isAscii(bytes)) {
       return Path.of(bytes);
@@ -82,7 +83,7 @@ public record FileName(String bytes) {
     return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }
 
-  /** For messages: control characters and invalid bytes are replaced. */
+  /** Returns the name for use in messages, with control characters and invalid bytes replaced. */
   @Override
   public String toString() {
     return text().replaceAll("\\p{Cc}", "?");

@@ -6,11 +6,11 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * What statx(2) reports about a file.
+ * The result of statx(2) for a file.
  *
  * @param mode the file type and the permission bits
- * @param allocatedBytes the disk space that it takes, which differs from its size
- * @param mount identifies its mount; before Linux 5.8, only its file system
+ * @param allocatedBytes the disk space used, which can differ from the size
+ * @param mount the mount ID; before Linux 5.8, the device ID of the file system
  */
 public record FileStatus(
     int mode, int uid, int gid, int links, long inode, long size, long allocatedBytes, long mount) {
@@ -21,7 +21,10 @@ public record FileStatus(
   private static final int STRUCT_BYTES = 256;
   private static final int BLOCK_BYTES = 512;
 
-  /** The offsets are those of {@code struct statx}, which is the same on all processors. */
+  /**
+   * Calls statx(2). The offsets are those of {@code struct statx}, which is the same on all
+   * architectures.
+   */
   static FileStatus of(int descriptor) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment struct = arena.allocate(STRUCT_BYTES, Long.BYTES);

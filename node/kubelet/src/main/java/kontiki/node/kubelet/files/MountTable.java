@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public final class MountTable {
   public static final Path OWN = Path.of("/proc/self/mountinfo");
 
-  /** Enough for PATH_MAX bytes that are all escaped; the rest of a field is dropped. */
+  /** Enough for PATH_MAX bytes that are all escaped. Longer fields are truncated. */
   private static final int MAX_FIELD_BYTES = 4 * 4096;
 
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-3][0-7]{2})");
@@ -32,7 +32,9 @@ public final class MountTable {
    */
   public record Entry(FileName point, boolean readOnly, boolean shared, boolean seLinuxLabels) {}
 
-  /** The mounts in the kernel's order: of two on the same point, the later one is visible. */
+  /**
+   * Returns the mounts in kernel order. Of two on the same mount point, the later one is visible.
+   */
   public static List<Entry> read(Path table) throws IOException {
     List<Entry> entries = new ArrayList<>();
     List<String> fields = new ArrayList<>();
@@ -75,7 +77,7 @@ public final class MountTable {
     return ("," + options + ",").contains("," + option + ",");
   }
 
-  /** The mount that contains a path without symbolic links. */
+  /** Returns the mount that contains a path, which must have no symbolic links. */
   public static Optional<Entry> containing(List<Entry> entries, FileName path) {
     return entries.stream()
         .filter(entry -> path.isIn(entry.point))

@@ -13,9 +13,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A handle (O_PATH) for a file of any type. It refers to the same file whatever happens to the
- * file's name. Opening one never follows a symbolic link and never opens a FIFO or device. For one
- * thread.
+ * An O_PATH handle for a file of any type. It refers to the same file even if the file is renamed
+ * or replaced. Opening a handle never follows a symbolic link and never opens a FIFO or device. Not
+ * thread-safe.
  */
 public final class OpenPath implements AutoCloseable {
   private static final int AT_FDCWD = -100;
@@ -26,7 +26,7 @@ public final class OpenPath implements AutoCloseable {
   private static final int O_CREAT_EXCL = 0100 | 0200;
   private static final int O_WRONLY_TRUNC = 01 | 01000;
 
-  /** Without it, a container that holds a lease on a file could stall the kubelet. */
+  /** Without this flag, a container that holds a lease on a file could block the kubelet. */
   private static final int O_NONBLOCK = 04000;
 
   private static final int PATH_MAX = 4096;
@@ -54,7 +54,7 @@ public final class OpenPath implements AutoCloseable {
     return opened;
   }
 
-  /** Opens a directory of the kubelet's own for reading, which ioctl(2) requires. */
+  /** Opens a kubelet-owned directory for reading, as ioctl(2) requires. */
   public static OpenPath toRead(Path directory) throws IOException {
     return open(AT_FDCWD, FileName.of(directory), 0);
   }
@@ -69,7 +69,10 @@ public final class OpenPath implements AutoCloseable {
     }
   }
 
-  /** Opens an entry of this directory, which may be a link itself; null if there is none. */
+  /**
+   * Opens an entry of this directory, which may itself be a link. Returns null if it does not
+   * exist.
+   */
   public @Nullable OpenPath child(FileName name) throws IOException {
     try {
       return open(descriptor, checked(name), O_PATH | O_NOFOLLOW);
@@ -98,7 +101,7 @@ public final class OpenPath implements AutoCloseable {
     }
   }
 
-  /** Creates an empty file without any permissions in this directory; the name must be free. */
+  /** Creates an empty file with no permissions in this directory. The name must not exist yet. */
   public OpenPath createFile(FileName name) throws IOException {
     return open(descriptor, checked(name), O_CREAT_EXCL);
   }
@@ -108,12 +111,12 @@ public final class OpenPath implements AutoCloseable {
     return open(descriptor, new FileName("."), O_PATH);
   }
 
-  /** Opens the directory that contains this one now. The caller must verify which one that is. */
+  /** Opens the current parent directory. The caller must verify that it is the expected one. */
   public OpenPath parent() throws IOException {
     return open(descriptor, FileName.PARENT, O_PATH);
   }
 
-  /** The status when the handle was opened. */
+  /** Returns the file's status at the time the handle was opened. */
   public FileStatus status() {
     return status;
   }
@@ -122,14 +125,14 @@ public final class OpenPath implements AutoCloseable {
     return descriptor;
   }
 
-  /** A short path for the open file, valid in this process until the handle is closed. */
+  /** Returns a short path for the open file, valid in this process until the handle is closed. */
   public Path path() {
     return Path.of("/proc/self/fd", Integer.toString(descriptor));
   }
 
   /**
-   * A short path for an entry of this directory. Use it only to create, rename or delete the entry:
-   * other operations would follow a link.
+   * Returns a short path for an entry of this directory. Use it only to create, rename or delete
+   * the entry: other operations would follow a link.
    */
   public Path entry(FileName name) throws IOException {
     return path().resolve(checked(name).toPath());
@@ -146,7 +149,10 @@ public final class OpenPath implements AutoCloseable {
     Files.setAttribute(path(), "unix:uid", uid);
   }
 
-  /** Call it before {@link #setPermissions}: it can clear the setuid and setgid bits. */
+  /**
+   * Sets the group. Call this before {@link #setPermissions}, because it can clear the setuid and
+   * setgid bits.
+   */
   public void setGroup(int gid) throws IOException {
     Files.setAttribute(path(), "unix:gid", gid);
   }
@@ -155,7 +161,7 @@ public final class OpenPath implements AutoCloseable {
     Files.setAttribute(path(), "unix:mode", permissions);
   }
 
-  /** The target of this symbolic link. */
+  /** Returns the target of this symbolic link. */
   public FileName linkTarget() throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment buffer = arena.allocate(PATH_MAX + 1);
@@ -174,7 +180,7 @@ public final class OpenPath implements AutoCloseable {
     SystemCall.MKNODAT.call(descriptor, checked(name), mode, device);
   }
 
-  /** Reads this regular file, or only its end if it is longer than {@code maxBytes}. */
+  /** Reads this regular file, or only its last {@code maxBytes} bytes if it is longer. */
   public byte[] readLast(int maxBytes) throws IOException {
     long length = Math.min(maxBytes, status.size());
     try (OpenPath file = reopen(0);
@@ -185,7 +191,10 @@ public final class OpenPath implements AutoCloseable {
     }
   }
 
-  /** Whether this is a regular file with exactly this content. Reads no more than that. */
+  /**
+   * Returns whether this is a regular file with exactly this content. Reads at most that many
+   * bytes.
+   */
   public boolean hasContent(byte[] content) throws IOException {
     return status.isRegularFile()
         && status.size() == content.length
@@ -205,7 +214,7 @@ public final class OpenPath implements AutoCloseable {
 
   private OpenPath reopen(int flags) throws IOException {
     if (!status.isRegularFile()) {
-      throw new IOException("it is not a regular file");
+      throw new IOException("not a regular file");
     }
     return open(AT_FDCWD, FileName.of(path()), flags | O_NONBLOCK);
   }

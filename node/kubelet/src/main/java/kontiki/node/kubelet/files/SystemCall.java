@@ -67,7 +67,7 @@ enum SystemCall {
   }
 
   /**
-   * Makes the call.
+   * Invokes the system call.
    *
    * @param arguments numbers, {@link FileName}s and native memory segments
    * @return the lower 32 bits of the result

@@ -9,12 +9,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.UUID;
 
 /**
- * Deletes directory trees of any depth in constant memory. It follows no symbolic link and enters
- * no mount. A directory below {@link TreeWalk#OPEN_LEVELS} is moved to the top of the tree and
- * deleted from there.
+ * Deletes directory trees of any depth in constant memory, without following symbolic links or
+ * entering mounts. A directory deeper than {@link TreeWalk#OPEN_LEVELS} is moved to the top of the
+ * tree and deleted from there.
  */
 public final class TreeDeletion {
-  /** How often to start over when something else keeps creating files in the tree. */
+  /** How many times to start over if another process keeps creating files in the tree. */
   private static final int MAX_ATTEMPTS = 10;
 
   private final OpenPath top;

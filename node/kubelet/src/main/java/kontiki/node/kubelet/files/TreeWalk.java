@@ -6,11 +6,11 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits a directory tree that containers may be changing. It follows no symbolic link, skips mount
- * points, and uses no path longer than one name.
+ * Walks a directory tree that containers may be changing. It never follows symbolic links, skips
+ * mount points, and uses no path longer than one name.
  *
- * <p>Only the top {@link #OPEN_LEVELS} directories and the current one are open. The walk returns
- * to the others through {@code ..}, and verifies that it has arrived where it came from.
+ * <p>Only the top {@link #OPEN_LEVELS} directories and the current one are kept open. The walk
+ * returns to the others through {@code ..} and verifies that it reached the expected directory.
  */
 public final class TreeWalk {
   /** Bounds the memory of a walk, which is about 40 bytes for each level. */
@@ -30,7 +30,7 @@ public final class TreeWalk {
     default void moved() throws IOException {}
   }
 
-  /** The tree has more than {@link #MAX_DEPTH} levels. */
+  /** Thrown if the tree has more than {@link #MAX_DEPTH} levels. */
   public static final class TooDeepException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -63,10 +63,10 @@ public final class TreeWalk {
   private final Visitor visitor;
   private final long mount;
 
-  /** The top levels and, last, the current directory. */
+  /** The top levels, followed by the current directory. */
   private final Deque<Open> open = new ArrayDeque<>();
 
-  /** The levels between those. */
+  /** The levels between the top levels and the current directory. */
   private final Deque<Closed> closed = new ArrayDeque<>();
 
   private TreeWalk(Visitor visitor, long mount) {

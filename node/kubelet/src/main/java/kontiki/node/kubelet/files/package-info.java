@@ -1,4 +1,7 @@
-/** Access to files that containers can change, through handles that follow no symbolic link. */
+/**
+ * Safe access to files that containers can change, through handles that never follow symbolic
+ * links.
+ */
 @NullMarked
 package kontiki.node.kubelet.files;
 

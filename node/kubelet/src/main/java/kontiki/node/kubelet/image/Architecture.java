@@ -1,6 +1,8 @@
 package kontiki.node.kubelet.image;
 
-/** A processor that images can be made for; {@link #oci()} is its name in image manifests. */
+/**
+ * A CPU architecture that images can be built for. {@link #oci()} is its name in image manifests.
+ */
 public enum Architecture {
   AMD64("amd64"),
   ARM64("arm64");
@@ -15,18 +17,18 @@ public enum Architecture {
     return oci;
   }
 
-  /** The architecture that a JVM reports in its {@code os.arch} property. */
+  /** Returns the architecture for a value of the JVM's {@code os.arch} property. */
   public static Architecture of(String osArch) {
     return switch (osArch) {
       case "amd64", "x86_64" -> AMD64;
       case "aarch64", "arm64" -> ARM64;
       default ->
           throw new IllegalArgumentException(
-              "no images can be made for a processor of type " + osArch + ": use amd64 or arm64");
+              "cannot build images for architecture " + osArch + ": use amd64 or arm64");
     };
   }
 
-  /** The architecture of this machine. */
+  /** Returns the architecture of this host. */
   public static Architecture host() {
     return of(System.getProperty("os.arch", ""));
   }

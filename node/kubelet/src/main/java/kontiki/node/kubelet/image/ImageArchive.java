@@ -16,9 +16,8 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
- * An image as one tar file that both {@code ctr -n k8s.io images import} and {@code docker load}
- * take: an OCI image layout that also carries Docker's manifest. The same input gives the same
- * bytes.
+ * A container image as a tar file that both {@code ctr -n k8s.io images import} and {@code docker
+ * load} accept: an OCI image layout that also has a Docker manifest. The output is reproducible.
  *
  * @param name the full name, for example {@code docker.io/kontiki/pause:1}
  * @param tar the archive
@@ -27,10 +26,13 @@ public record ImageArchive(String name, byte[] tar) {
   public static final String PAUSE = "docker.io/kontiki/pause:1";
   public static final String KUBIA = "docker.io/kontiki/kubia:latest";
 
-  /** The name of the pause image for sandboxes. No registry can have a host in .invalid. */
+  /**
+   * The name of the pause image for sandboxes. The .invalid domain ensures that no registry can
+   * serve it.
+   */
   public static final String SANDBOX = "kontiki.invalid/pause:1";
 
-  /** What a shell session in the sample image finds; the binary may know more. */
+  /** The busybox applets linked in the sample image. The binary may support more. */
   private static final List<String> COMMANDS =
       List.of(
           "awk",
@@ -109,19 +111,23 @@ public record ImageArchive(String name, byte[] tar) {
           "xargs",
           "yes");
 
-  /** Whether a full name is that of an image that Kontiki provides, and that is never pulled. */
+  /** Returns whether a full image name refers to a built-in image, which is never pulled. */
   public static boolean isBuiltIn(String name) {
     return List.of(PAUSE, SANDBOX, KUBIA).contains(name);
   }
 
   /**
-   * Whether a full name without a tag is that of such an image; anyone may own it on Docker Hub.
+   * Returns whether a full repository name is that of a built-in image. Anyone could own it on
+   * Docker Hub.
    */
   public static boolean isBuiltInRepository(String repository) {
     return Stream.of(PAUSE, SANDBOX, KUBIA).anyMatch(name -> name.startsWith(repository + ":"));
   }
 
-  /** The process that holds a pod's namespaces, named {@link #PAUSE} and {@link #SANDBOX}. */
+  /**
+   * Builds the pause image, which holds a pod's namespaces, tagged {@link #PAUSE} and {@link
+   * #SANDBOX}.
+   */
   public static ImageArchive pause(Architecture architecture) {
     Tar layer = new Tar().file("pause", 0755, PauseProgram.elf(architecture));
     return archive(
@@ -132,10 +138,11 @@ public record ImageArchive(String name, byte[] tar) {
   }
 
   /**
-   * The sample: an HTTP server on port 8080 that answers every request with {@code You've hit
-   * NAME}, NAME being the pod's host name.
+   * Builds the sample image: an HTTP server on port 8080 that responds to every request with {@code
+   * You've hit NAME}, where NAME is the pod's hostname.
    *
-   * @param busybox of this machine; if it is dynamically linked, its libraries are included
+   * @param busybox the host's busybox binary; if it is dynamically linked, its libraries are
+   *     included
    */
   public static ImageArchive kubia(Path busybox) throws IOException {
     byte[] binary;
@@ -143,7 +150,7 @@ public record ImageArchive(String name, byte[] tar) {
       binary = Files.readAllBytes(busybox);
     } catch (NoSuchFileException absent) {
       throw new IOException(
-          "no " + busybox + ": install the package busybox-static to make the sample image",
+          busybox + " not found: install the package busybox-static to build the sample image",
           absent);
     }
     Tar layer =
@@ -175,16 +182,16 @@ public record ImageArchive(String name, byte[] tar) {
   }
 
   /**
-   * An image of one layer for this machine's architecture.
+   * Builds a single-layer image for the host's architecture.
    *
    * @param layer a tar archive
-   * @param runtimeConfig the inside of what the OCI image configuration calls {@code config}
+   * @param runtimeConfig the JSON members of {@code config} in the OCI image configuration
    */
   public static ImageArchive of(String name, byte[] layer, String runtimeConfig) {
     return archive(List.of(name), Architecture.host(), layer, runtimeConfig);
   }
 
-  /** Writes the archive; a reader sees the whole file or none. */
+  /** Writes the archive atomically. */
   public void writeTo(Path file) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID());
     try {

@@ -4,18 +4,18 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * The program that holds a pod's namespaces open: a static executable without a C library, written
- * here instruction by instruction.
+ * Generates the pause binary, which holds a pod's namespaces open: a static executable without a C
+ * library, assembled here instruction by instruction.
  *
- * <p>It ignores SIGCHLD, so that the kernel reaps the orphans of a shared process namespace; it
- * handles SIGTERM and SIGINT by ending (the first process of a namespace gets no default action);
- * it then waits for signals for ever.
+ * <p>It ignores SIGCHLD, so that the kernel reaps orphans in a shared PID namespace. It exits on
+ * SIGTERM and SIGINT, which needs a handler because PID 1 gets no default action. It then waits for
+ * signals forever.
  *
- * <p>The file is one loadable segment: headers, two {@code struct sigaction}, the handler, the
- * entry.
+ * <p>The file is one loadable segment: headers, two {@code struct sigaction}, the handler and the
+ * entry point.
  */
 final class PauseProgram {
-  /** Where the file is mapped, headers included. */
+  /** The address at which the file is mapped, including its headers. */
   private static final long BASE = 0x400000;
 
   private static final int ELF_HEADER = 64;
@@ -32,12 +32,14 @@ final class PauseProgram {
   private static final int SIGCHLD = 17;
   private static final long SIG_IGN = 1;
 
-  /** The kernel's x86-64 code refuses handlers without it; the handler never returns through it. */
+  /**
+   * The x86-64 kernel requires this flag, although the handler never returns through the restorer.
+   */
   private static final long SA_RESTORER = 0x04000000;
 
   private PauseProgram() {}
 
-  /** The executable file. */
+  /** Returns the ELF executable. */
   static byte[] elf(Architecture architecture) {
     Code handler = new Code(16);
     Code entry = new Code(256);
@@ -97,7 +99,7 @@ final class PauseProgram {
           .word(signal) // mov edi, signal
           .bytes(0xbe)
           .word(address(signal)) // mov esi, action
-          .bytes(0x31, 0xd2) // xor edx, edx: the old action is not asked for
+          .bytes(0x31, 0xd2) // xor edx, edx: oldact = NULL
           .bytes(0x41, 0xba)
           .word(8) // mov r10d, size of the signal mask
           .bytes(0xb8)
@@ -121,12 +123,12 @@ final class PauseProgram {
           .word(movz(0, signal))
           .word(movz(1, address(signal) & 0xffff))
           .word(movk16(1, address(signal) >>> 16)) // x1 = action
-          .word(movz(2, 0)) // the old action is not asked for
+          .word(movz(2, 0)) // oldact = NULL
           .word(movz(3, 8)) // size of the signal mask
           .word(movz(8, 134)) // rt_sigaction
           .word(0xd4000001); // svc 0
     }
-    // This architecture has no pause: again: ppoll(0, 0, 0, 0).
+    // arm64 has no pause(2), so loop on ppoll(0, 0, 0, 0).
     entry
         .word(movz(0, 0))
         .word(movz(1, 0))
@@ -149,7 +151,7 @@ final class PauseProgram {
     return 0xf2a00000 | value << 5 | register;
   }
 
-  /** Machine code being written; words are four bytes, little endian. */
+  /** A buffer of machine code. Words are four bytes, little endian. */
   private static final class Code {
     private final ByteBuffer buffer;
 

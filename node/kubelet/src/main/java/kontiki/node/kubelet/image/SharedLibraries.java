@@ -6,13 +6,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The files of the host that a dynamically linked program needs in order to run. */
+/** Finds the host libraries that a dynamically linked program needs. */
 final class SharedLibraries {
   private static final Pattern LIBRARY = Pattern.compile("(?m)(?:^\\s*|=> )(/\\S+) \\(0x");
 
   private SharedLibraries() {}
 
-  /** Its loader and libraries, sorted; none if it is statically linked. */
+  /**
+   * Returns the program's loader and libraries, sorted, or an empty list if it is statically
+   * linked.
+   */
   static List<Path> of(Path program) throws IOException {
     ProcessBuilder builder = new ProcessBuilder("ldd", program.toString());
     builder.environment().keySet().removeIf(name -> name.startsWith("LD_"));

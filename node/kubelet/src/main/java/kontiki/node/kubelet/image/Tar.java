@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A tar archive in memory, in the ustar format. Owners are root and times are the epoch, so that
- * the same entries give the same bytes. Not for entries above 8 GiB or names above 100 bytes.
+ * Builds a ustar archive in memory. Owners are root and timestamps are the epoch, so the output is
+ * reproducible. Entries are limited to 8 GiB and names to 100 bytes.
  */
 final class Tar {
   private static final int BLOCK = 512;
@@ -31,7 +31,7 @@ final class Tar {
     return this;
   }
 
-  /** The whole archive with its end mark; nothing may be added afterwards. */
+  /** Returns the archive with its end marker. No entries may be added afterwards. */
   byte[] bytes() {
     out.writeBytes(new byte[2 * BLOCK]);
     return out.toByteArray();

@@ -1,4 +1,4 @@
-/** Container images made without a registry: the same input gives the same bytes. */
+/** Reproducible container images that are built without a registry. */
 @NullMarked
 package kontiki.node.kubelet.image;
 

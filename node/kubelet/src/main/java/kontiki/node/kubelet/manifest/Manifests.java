@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The manifests of static pods: the files of a directory, but for hidden ones, or one file. A file
- * that is no valid pod is named in the log once for each of its versions, and what it was before
- * stays, so that nobody who is still writing it ends a pod. Used by one thread.
+ * Reads static pod manifests from one file, or from the non-hidden files of a directory. An invalid
+ * file is logged once per version and its last valid pod is kept, so a partly written file does not
+ * stop a pod. Not thread-safe.
  */
 final class Manifests {
   private static final Logger LOG = LoggerFactory.getLogger(Manifests.class);
@@ -31,10 +31,10 @@ final class Manifests {
   private String toldProblem = "";
 
   /**
-   * A file as it was read.
+   * The result of reading a file.
    *
-   * @param version changes with the file
-   * @param pod the newest valid one
+   * @param version changes whenever the file does
+   * @param pod the latest valid pod
    */
   private record Known(String version, Optional<Pod> pod) {}
 
@@ -43,7 +43,7 @@ final class Manifests {
     this.node = node;
   }
 
-  /** The pods that the files describe now, in the order of the files' names. */
+  /** Returns the pods that the files currently define, ordered by file name. */
   List<Pod> read() {
     Map<Path, Known> now = new LinkedHashMap<>();
     try {
@@ -85,7 +85,7 @@ final class Manifests {
     return files.stream().filter(Files::isRegularFile).sorted().toList();
   }
 
-  /** Empty where the file has gone meanwhile. */
+  /** Returns the file's version, or empty if it was deleted in the meantime. */
   private static Optional<String> version(Path file) throws IOException {
     try {
       BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
@@ -103,7 +103,7 @@ final class Manifests {
       return new Known(version, Optional.of(pod));
     } catch (IOException | IllegalArgumentException invalid) {
       LOG.warn(
-          "file={} event=manifest-invalid keptBefore={} error={}",
+          "file={} event=manifest-invalid keptPrevious={} error={}",
           file,
           older.isPresent(),
           Objects.toString(invalid.getMessage(), invalid.toString()));

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows static pods to the cluster: keeps one mirror of each at the API server, with its status. A
- * mirror that somebody deletes, or that is one of an older manifest, is made anew; one without its
- * pod is deleted. Looks every {@link #PERIOD}, on one virtual thread; the rest is thread-safe.
+ * Maintains a mirror pod in the API server for each static pod, and reports the static pod's status
+ * on it. A mirror pod that is deleted or outdated is recreated, and an orphaned one is deleted.
+ * Reconciles every {@link #PERIOD} on one virtual thread; all other methods are thread-safe.
  */
 public final class MirrorPods implements PodStatusSink, AutoCloseable {
   static final Duration PERIOD = Duration.ofSeconds(1);
@@ -38,22 +38,24 @@ public final class MirrorPods implements PodStatusSink, AutoCloseable {
   private final Supplier<Optional<Node>> node;
   private final Rounds rounds = new Rounds("mirror-pods", this::round);
 
-  /** What was logged last of each; by the pods' full names. */
+  /** The last logged error, by pod full name. */
   private final Map<String, String> toldProblems = new LinkedHashMap<>();
 
-  /** Guarded by this, by their full names. */
+  /** Mirror pods by full name. Guarded by this. */
   private final Map<String, Pod> mirrors = new LinkedHashMap<>();
 
-  /** Of static pods; guarded by this, by their uids. */
+  /** The latest status of each static pod, by UID. Guarded by this. */
   private final Map<String, PodStatus> newest = new LinkedHashMap<>();
 
-  /** What to do next. */
+  /** The mirror pods to delete, and the static pods that need one. */
   record Changes(List<Pod> deletions, List<Pod> creations) {}
 
   /**
-   * @param statuses takes those of all other pods, and of mirrors
-   * @param working all pods of the node that have not ended
-   * @param node is empty until it is registered
+   * Creates the manager.
+   *
+   * @param statuses receives the statuses of mirror pods and all non-static pods
+   * @param working supplies the node's active pods
+   * @param node supplies the Node, or empty until it is registered
    */
   public MirrorPods(
       ApiClient client,
@@ -75,7 +77,7 @@ public final class MirrorPods implements PodStatusSink, AutoCloseable {
     rounds.close();
   }
 
-  /** The API server has this mirror. */
+  /** Records a mirror pod that was added or updated in the API server. */
   public synchronized void known(Pod mirror) {
     mirrors.put(StaticPod.fullName(mirror), mirror);
     PodStatus status = newest.get(StaticPod.hash(mirror));
@@ -84,7 +86,7 @@ public final class MirrorPods implements PodStatusSink, AutoCloseable {
     }
   }
 
-  /** The API server has this mirror no more. */
+  /** Records that a mirror pod was deleted from the API server. */
   public synchronized void gone(Pod mirror) {
     mirrors.remove(StaticPod.fullName(mirror));
     statuses.forget(mirror.getMetadata().getUid());
@@ -108,7 +110,9 @@ public final class MirrorPods implements PodStatusSink, AutoCloseable {
     statuses.finished(pod);
   }
 
-  /** A static pod waits for nobody: the API server may be one. */
+  /**
+   * A static pod never waits for its status to be stored, because it may be the API server itself.
+   */
   @Override
   public synchronized boolean settled(String uid) {
     return newest.containsKey(uid) || statuses.settled(uid);
@@ -156,7 +160,7 @@ public final class MirrorPods implements PodStatusSink, AutoCloseable {
       toldProblems.remove(name);
     } catch (ApiException refused) {
       String problem = String.valueOf(refused.getMessage());
-      // Of a conflict the informer will tell.
+      // After a conflict, the informer delivers the current object.
       if (refused.code() != CONFLICT && !problem.equals(toldProblems.put(name, problem))) {
         LOG.warn("pod={} event=mirror-not-written error={}", name, problem);
       }
@@ -184,7 +188,7 @@ public final class MirrorPods implements PodStatusSink, AutoCloseable {
     return new Changes(deletions, List.copyOf(pods.values()));
   }
 
-  /** As the API server takes it from a node (admission plug-in NodeRestriction). */
+  /** Builds the mirror pod in the form that the NodeRestriction admission plugin accepts. */
   static Pod mirror(Pod pod, Node self) {
     return new PodBuilder(pod)
         .editMetadata()

@@ -29,12 +29,12 @@ import kontiki.orchestrator.api.validation.Validation;
 import kontiki.orchestrator.api.yaml.Yaml;
 import org.jspecify.annotations.Nullable;
 
-/** Reads static pods (docs: "Create static Pods"). Pure. */
+/** Parses static pod manifests (docs: "Create static Pods"). Has no side effects. */
 final class StaticPod {
   private static final String HASH = "kubernetes.io/config.hash";
   private static final int UID_BYTES = 16;
 
-  /** Fields of containers and volumes that name something that only the cluster has. */
+  /** Container and volume fields that reference API objects. */
   private static final Map<String, String> REFERENCES =
       new TreeMap<>(
           Map.of(
@@ -49,12 +49,12 @@ final class StaticPod {
               "serviceAccountToken", "service account tokens",
               "clusterTrustBundle", "clustertrustbundles"));
 
-  /** Fields with keys that people choose. */
+  /** Fields whose keys are chosen by the user. */
   private static final Set<String> FREE = Set.of("limits", "requests", "labels", "annotations");
 
   private StaticPod() {}
 
-  /** What tells two versions of a manifest apart; the mirror has it too. */
+  /** Returns the hash that identifies the manifest version. The mirror pod has the same hash. */
   static String hash(Pod pod) {
     Map<String, String> annotations = pod.getMetadata().getAnnotations();
     return annotations == null ? "" : annotations.getOrDefault(HASH, "");
@@ -65,11 +65,11 @@ final class StaticPod {
   }
 
   /**
-   * The pod that a manifest describes, in YAML or JSON, with its defaults. Its name ends in the
-   * node's, and its uid follows from all that it says.
+   * Parses a YAML or JSON manifest and applies defaults. The node name is appended to the pod name,
+   * and the UID is a hash of the content.
    *
-   * @param file tells it from others of the same text
-   * @throws IllegalArgumentException when it describes no pod that can run; the message says why
+   * @param file the file name, which distinguishes manifests with identical content
+   * @throws IllegalArgumentException if the manifest is not a valid static pod
    */
   static Pod read(byte[] text, String file, String node) {
     JsonObject manifest;
@@ -80,7 +80,7 @@ final class StaticPod {
     }
     if (!manifest.string("apiVersion", "").equals("v1")
         || !manifest.string("kind", "").equals("Pod")) {
-      throw new IllegalArgumentException("it must have apiVersion: v1 and kind: Pod");
+      throw new IllegalArgumentException("the manifest must have apiVersion: v1 and kind: Pod");
     }
     StructType type = Objects.requireNonNull(BuiltinSchemas.forKind("v1", "Pod"));
     JsonObject pod;
@@ -122,7 +122,7 @@ final class StaticPod {
     annotations.remove(PodOrigin.MIRROR);
     annotations.put(PodOrigin.SOURCE, PodOrigin.FILE);
     annotations.put(HASH, hash);
-    // No taint of its node drives it away: nobody could make it anew elsewhere.
+    // Tolerate all NoExecute taints, because a static pod cannot be recreated on another node.
     spec.ensureList("tolerations").add(JsonObject.of("operator", "Exists", "effect", "NoExecute"));
     pod.remove("status");
   }
@@ -137,7 +137,7 @@ final class StaticPod {
     }
   }
 
-  /** What the pod would need the API server for. */
+  /** Returns the kind of API object that the pod references, if any. */
   private static Optional<String> reference(JsonObject spec) {
     if (!spec.string("serviceAccountName", "").isEmpty()) {
       return Optional.of("serviceaccounts");

@@ -12,8 +12,8 @@ import kontiki.node.kubelet.plan.PodOrigin;
 import kontiki.node.kubelet.pod.PodWorkers;
 
 /**
- * Runs the pods that the machine's manifests describe, whether there is an API server or not. Looks
- * every {@link #PERIOD}, on one virtual thread.
+ * Runs the static pods defined by the host's manifests, with or without an API server. Polls every
+ * {@link #PERIOD} on one virtual thread.
  */
 public final class StaticPods implements AutoCloseable {
   static final Duration PERIOD = Duration.ofSeconds(1);
@@ -23,21 +23,25 @@ public final class StaticPods implements AutoCloseable {
   private final Rounds rounds = new Rounds("static-pods", this::round);
 
   /**
-   * What to do next.
+   * The pods to start and stop.
    *
-   * @param stops uids
+   * @param stops pod UIDs
    */
   record Changes(List<Pod> starts, List<String> stops) {}
 
   /**
-   * @param place a directory of manifests, or one
+   * Creates the source.
+   *
+   * @param place a manifest file or a directory of manifests
    */
   public StaticPods(Path place, String node, PodWorkers workers) {
     this.manifests = new Manifests(place, node);
     this.workers = workers;
   }
 
-  /** The pods of the manifests are the workers' when this returns. */
+  /**
+   * Starts polling. The current manifests have been passed to the pod workers when this returns.
+   */
   public void start() {
     look();
     rounds.start();
@@ -60,10 +64,10 @@ public final class StaticPods implements AutoCloseable {
   }
 
   /**
-   * A pod that was changed ends before its successor of the same name begins. Of several manifests
-   * with the same name the first counts.
+   * Computes the changes. A changed pod stops before its replacement starts. If several manifests
+   * have the same name, the first wins.
    *
-   * @param working all pods of the node that have not ended
+   * @param working the node's active pods
    */
   static Changes decide(List<Pod> wanted, List<Pod> working) {
     Map<String, Pod> byName = new LinkedHashMap<>();

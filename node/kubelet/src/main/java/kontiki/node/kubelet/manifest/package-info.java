@@ -1,4 +1,4 @@
-/** Pods that files of the machine describe, and what stands for them in the cluster. */
+/** Static pods and their mirror pods. */
 @NullMarked
 package kontiki.node.kubelet.manifest;
 

@@ -19,12 +19,12 @@ import kontiki.node.kubelet.settings.Reserved;
 import kontiki.orchestrator.api.quota.Amounts;
 
 /**
- * What the machine is and has. Read once.
+ * The host's system information and resources, read once at startup.
  *
  * @param capacity cpu, memory, ephemeral-storage, hugepages and pods
- * @param allocatable what of it pods can ask for
- * @param pods what all pods together may use
- * @param memoryBytes the machine's memory
+ * @param allocatable the part of the capacity that pods can request
+ * @param pods the cgroup limits for all pods together
+ * @param memoryBytes the host's total memory
  */
 public record NodeFacts(
     NodeSystemInfo info,
@@ -32,13 +32,13 @@ public record NodeFacts(
     Map<String, Quantity> allocatable,
     PodLimits pods,
     long memoryBytes) {
-  /** The version of Kubernetes that this kubelet behaves as. */
+  /** The Kubernetes version that this kubelet implements. */
   public static final String VERSION = KubeletConfig.VERSION;
 
   /**
-   * Reads the machine; a file that is absent leaves its field empty.
+   * Reads the host's information. A missing file leaves its field empty.
    *
-   * @throws IllegalArgumentException when more is reserved than there is
+   * @throws IllegalArgumentException if reservations exceed the capacity
    */
   public static NodeFacts read(KubeletConfig config, VersionResponse engine) throws IOException {
     long memory = installedMemory();
@@ -87,7 +87,7 @@ public record NodeFacts(
         return Long.parseLong(line.replaceAll("\\D", "")) * 1024;
       }
     }
-    throw new IOException("/proc/meminfo does not say how much memory there is");
+    throw new IOException("MemTotal not found in /proc/meminfo");
   }
 
   private static String osImage() throws IOException {

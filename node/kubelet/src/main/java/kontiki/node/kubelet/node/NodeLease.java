@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews the node's Lease in {@code kube-node-lease}, by which the node lifecycle controller knows
- * that the node lives (docs: "Node heartbeats"), on one virtual thread.
+ * Renews the node's Lease in {@code kube-node-lease} on one virtual thread. The node lifecycle
+ * controller uses it as the node's heartbeat (docs: "Node heartbeats").
  */
 public final class NodeLease implements AutoCloseable {
   private static final String NAMESPACE = "kube-node-lease";
@@ -35,7 +35,7 @@ public final class NodeLease implements AutoCloseable {
   private final Rounds rounds = new Rounds("node-lease", this::round);
   private String toldProblem = "";
 
-  /** Renews the lease of a node; {@code node} gives it once it is registered. */
+  /** Creates the controller. {@code node} supplies the Node once it is registered. */
   public NodeLease(
       String nodeName, ApiClient client, Supplier<Optional<Node>> node, InstantSource clock) {
     this.nodeName = nodeName;

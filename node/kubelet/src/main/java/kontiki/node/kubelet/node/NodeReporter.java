@@ -32,9 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers the node and keeps its status true, on one virtual thread. The engine is asked every
- * {@link #POLL_NOT_READY} until it is ready and every {@link #POLL_READY} afterwards; a change is
- * written at once, an unchanged status every {@link KubeletConfig#STATUS_HEARTBEAT}.
+ * Registers the node and keeps its status up to date, on one virtual thread. The container runtime
+ * is polled every {@link #POLL_NOT_READY} until it is ready, then every {@link #POLL_READY}. A
+ * change is reported immediately, and an unchanged status every {@link
+ * KubeletConfig#STATUS_HEARTBEAT}.
  */
 public final class NodeReporter implements AutoCloseable {
   static final Duration POLL_NOT_READY = Duration.ofMillis(100);
@@ -60,11 +61,13 @@ public final class NodeReporter implements AutoCloseable {
   private volatile @Nullable Node node;
   private volatile NodeStatus shown = new NodeStatus();
 
-  /** What the server has in place of the conditions written, since it took the node for lost. */
+  /** The conditions that replaced the reported ones when the node was marked unreachable. */
   private final AtomicReference<List<NodeCondition>> overwritten = new AtomicReference<>(List.of());
 
   /**
-   * @param strain says what else the node's conditions depend on; asked at each look
+   * Creates the reporter.
+   *
+   * @param strain supplies the pressure and shutdown state; called on each sync
    */
   public NodeReporter(
       KubeletConfig config,
@@ -87,7 +90,10 @@ public final class NodeReporter implements AutoCloseable {
     rounds.start();
   }
 
-  /** The server has the node so. Where it counts as lost, its status is sent at the next look. */
+  /**
+   * Handles a Node update from the API server. If Ready is Unknown, the next sync reports the
+   * status again.
+   */
   public void seen(Node there) {
     shown = Objects.requireNonNullElseGet(there.getStatus(), NodeStatus::new);
     List<NodeCondition> its = shown.getConditions();
@@ -97,7 +103,7 @@ public final class NodeReporter implements AutoCloseable {
     }
   }
 
-  /** The node as registered; empty before. */
+  /** Returns the Node, or empty until it is registered. */
   public Optional<Node> node() {
     return Optional.ofNullable(node);
   }
@@ -107,7 +113,7 @@ public final class NodeReporter implements AutoCloseable {
     rounds.close();
   }
 
-  /** Looks and writes once; how long to wait. */
+  /** Syncs the status once and returns the delay before the next sync. */
   Duration step() {
     List<NodeCondition> lost = overwritten.getAndSet(List.of());
     if (!lost.isEmpty()) {
@@ -119,7 +125,7 @@ public final class NodeReporter implements AutoCloseable {
     try {
       boolean changed = !health.equals(written) || !now.equals(writtenStrain);
       List<Image> images = health.good() ? runtime.listImages() : List.of();
-      // The engine lists them in any order.
+      // The runtime lists images in no particular order.
       changed |= health.good() && !Set.copyOf(images).equals(writtenImages);
       if (node == null) {
         register(health, images);
@@ -203,7 +209,7 @@ public final class NodeReporter implements AutoCloseable {
               "status");
     } catch (ApiException refused) {
       if (refused.isNotFound()) {
-        // Somebody deleted the node: register it anew.
+        // The Node was deleted, so register it again.
         node = null;
       }
       throw refused;
@@ -228,8 +234,9 @@ public final class NodeReporter implements AutoCloseable {
   }
 
   /**
-   * Others may add conditions of their own, so lists are merged. Addresses are merged by their
-   * type, which would leave one of two: they are replaced.
+   * Builds a strategic merge patch, which preserves conditions set by other components. Addresses
+   * are replaced instead, because merging them by type would drop one of two addresses of the same
+   * type.
    */
   private static Map<String, Object> patch(NodeStatus status) {
     Map<String, Object> patch = new LinkedHashMap<>(Json.map(status));

@@ -28,19 +28,19 @@ import kontiki.node.kubelet.plan.PodNeeds;
 import kontiki.node.kubelet.pressure.Pressure;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the node object and its status. Pure. */
+/** Builds the Node object and its status. Has no side effects. */
 public final class NodeStatusPlan {
-  /** How many images a node tells of. */
+  /** The maximum number of images in the node status. */
   static final int MAX_IMAGES = 50;
 
   /** Users can pull one image under any number of tags, and the Node object has to stay small. */
   static final int MAX_NAMES_PER_IMAGE = 5;
 
-  /** Whether the engine can run pods; the problem is empty when it can. */
+  /** The health of the container runtime. The problem is empty if the runtime can run pods. */
   public record RuntimeHealth(String problem) {
     public static final RuntimeHealth GOOD = new RuntimeHealth("");
 
-    /** Those that the runtime interface requires. */
+    /** The conditions that the CRI requires. */
     private static final Set<String> NEEDED = Set.of("RuntimeReady", "NetworkReady");
 
     public boolean good() {
@@ -48,8 +48,8 @@ public final class NodeStatusPlan {
     }
 
     /**
-     * What an engine's answer means; its words are those that people search for. Engines tell of
-     * other things too, as of options that they will drop one day: those stop no pod.
+     * Interprets a CRI status response, using the upstream kubelet's messages. Other conditions,
+     * such as deprecation warnings, do not affect pods and are ignored.
      */
     public static RuntimeHealth of(StatusResponse response) {
       for (RuntimeCondition condition : response.getStatus().getConditionsList()) {
@@ -70,7 +70,7 @@ public final class NodeStatusPlan {
 
   private NodeStatusPlan() {}
 
-  /** The labels that the kubelet owns. */
+  /** Returns the labels that the kubelet owns. */
   static Map<String, String> labels(KubeletConfig config, NodeFacts facts) {
     Map<String, String> labels = new LinkedHashMap<>();
     labels.put("beta.kubernetes.io/arch", facts.info().getArchitecture());
@@ -81,7 +81,7 @@ public final class NodeStatusPlan {
     return labels;
   }
 
-  /** The node to register. */
+  /** Returns the Node to register. */
   static Node node(KubeletConfig config, NodeFacts facts, NodeStatus status) {
     return new NodeBuilder()
         .withNewMetadata()
@@ -107,9 +107,9 @@ public final class NodeStatusPlan {
   }
 
   /**
-   * The status now.
+   * Returns the current status.
    *
-   * @param before conditions as last written, for the times of their transitions
+   * @param before the last reported conditions, used for transition times
    */
   static NodeStatus status(
       KubeletConfig config,
@@ -140,10 +140,10 @@ public final class NodeStatusPlan {
   }
 
   /**
-   * Operators give a node extended resources by its capacity, and schedulers read what is
-   * allocatable.
+   * Copies extended resources from the capacity, where operators add them, to allocatable, which
+   * the scheduler reads.
    *
-   * @return what must change there; null for a resource that is gone
+   * @return the changes to allocatable; a null value removes the resource
    */
   static Map<String, @Nullable Quantity> extendedChanges(NodeStatus status) {
     Map<String, @Nullable Quantity> changes = new LinkedHashMap<>();

@@ -4,9 +4,9 @@ import java.util.Set;
 import kontiki.node.kubelet.pressure.Pressure;
 
 /**
- * What keeps a node from taking pods although its engine is well.
+ * The node's pressure and shutdown state, which can block new pods even if the runtime is healthy.
  *
- * @param closing why it takes none at all; empty while it does
+ * @param closing why the node accepts no pods at all; empty unless it is shutting down
  */
 public record NodeStrain(Set<Pressure> pressures, String closing) {
   public static final NodeStrain NONE = new NodeStrain(Set.of(), "");

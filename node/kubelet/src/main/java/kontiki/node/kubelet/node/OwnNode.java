@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Judges new pods by what others have written into the node: labels, taints, extended resources. It
- * follows the node's object, and asks the server itself only before it refuses or counts, because a
- * scheduler may have heard of a change sooner. What it cannot learn refuses no pod. Thread-safe.
+ * Admits new pods based on the Node's labels, taints and extended resources. It watches the Node,
+ * and reads it directly from the API server only before rejecting a pod or counting extended
+ * resources, because the scheduler may have seen a change first. A pod is not rejected if the Node
+ * cannot be read. Thread-safe.
  */
 public final class OwnNode implements NodeGate, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OwnNode.class);
@@ -34,7 +35,9 @@ public final class OwnNode implements NodeGate, AutoCloseable {
   private final NodeGate first;
 
   /**
-   * @param first its refusals count before these
+   * Creates the handler.
+   *
+   * @param first a handler that is checked before this one
    */
   public OwnNode(String name, ApiClient client, NodeGate first) {
     this.name = name;
@@ -43,7 +46,7 @@ public final class OwnNode implements NodeGate, AutoCloseable {
     this.first = first;
   }
 
-  /** Begins to follow the node, and tells of each change. */
+  /** Starts watching the Node and notifies the listener of each change. */
   public void start(Consumer<Node> changed) {
     informer.handler(ResourceHandler.<Node>each(changed::accept)).start();
   }
@@ -79,7 +82,7 @@ public final class OwnNode implements NodeGate, AutoCloseable {
         .orElse(Amounts.NONE);
   }
 
-  /** The proxy says so while network policies do not count on the node. */
+  /** The proxy sets NetworkUnavailable while network policies are not enforced on the node. */
   @Override
   public Optional<String> withoutNetwork() {
     return informer.store().get(name).map(Node::getStatus).stream()
@@ -89,13 +92,15 @@ public final class OwnNode implements NodeGate, AutoCloseable {
         .findFirst();
   }
 
-  /** A static pod waits for no server: it may be one. */
+  /**
+   * Returns the latest Node. Static pods use the cache, because one of them may be the API server.
+   */
   private Optional<Node> newest(Pod pod) {
     try {
       return PodOrigin.isStatic(pod) ? informer.store().get(name) : nodes.find(name);
     } catch (ApiException away) {
       LOG.warn(
-          "node={} pod={} event=not-compared-with-node error={}",
+          "node={} pod={} event=node-predicates-skipped error={}",
           name,
           pod.getMetadata().getName(),
           away.getMessage());

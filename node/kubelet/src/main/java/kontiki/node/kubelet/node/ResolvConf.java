@@ -12,15 +12,15 @@ import kontiki.node.kubelet.runtime.SandboxSpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's resolver settings from a file as in resolv.conf(5), read at each call. */
+/** Reads the node's resolver settings from a resolv.conf(5) file on each call. */
 public record ResolvConf(Path file) implements SandboxSpec.NodeResolver {
   private static final Logger LOG = LoggerFactory.getLogger(ResolvConf.class);
 
-  /** Where systemd-resolved listens: in a pod, these are the pod's own loopback addresses. */
+  /** The addresses of the systemd-resolved stub. In a pod, they would be the pod's own loopback. */
   private static final List<String> STUBS = List.of("127.0.0.53", "127.0.0.54");
 
   /**
-   * The resolver settings that pods inherit.
+   * Returns the resolver settings that pods inherit.
    *
    * @param resolvConf the kubelet's setting, if given: a file, or the empty string for none
    */
@@ -33,7 +33,9 @@ public record ResolvConf(Path file) implements SandboxSpec.NodeResolver {
         : new ResolvConf(Path.of(resolvConf.get()));
   }
 
-  /** The host's file, or systemd-resolved's upstream servers if the former lists only its stub. */
+  /**
+   * Uses the host's file, or systemd-resolved's upstream servers if that file lists only the stub.
+   */
   static SandboxSpec.NodeResolver ofHost(Path host, Path upstream) {
     return () -> {
       DNSConfig config = new ResolvConf(host).read();
@@ -70,7 +72,7 @@ public record ResolvConf(Path file) implements SandboxSpec.NodeResolver {
     return config.build();
   }
 
-  /** Without trailing dots and the root domain: with "search ." musl resolves no external name. */
+  /** Drops trailing dots and the root domain: with "search ." musl resolves no external name. */
   private static List<String> domains(List<String> values) {
     return values.stream()
         .map(domain -> domain.replaceFirst("\\.+$", ""))

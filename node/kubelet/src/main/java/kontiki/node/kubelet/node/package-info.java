@@ -1,4 +1,4 @@
-/** The node as the API server knows it: registration, status, lease. */
+/** The Node object: registration, status and lease. */
 @NullMarked
 package kontiki.node.kubelet.node;
 

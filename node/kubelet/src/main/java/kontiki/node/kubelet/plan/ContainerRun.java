@@ -4,12 +4,12 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a container as the engine reports it; restarting makes a new run with the next
- * attempt.
+ * One instance of a container as the runtime reports it. A restart creates a new instance with the
+ * next attempt number.
  *
- * @param specHash what the container was made from, see {@link SpecHash}
- * @param terminationMessagePath where on the node its last words are; null where it has no such
- *     file
+ * @param specHash the hash of the spec that it was created from, see {@link SpecHash}
+ * @param terminationMessagePath the host path of its termination message file, or null if it has
+ *     none
  */
 public record ContainerRun(
     String id,
@@ -28,7 +28,7 @@ public record ContainerRun(
     String specHash,
     @Nullable String terminationMessagePath) {
 
-  /** How far a run has come. */
+  /** The CRI container state. */
   public enum State {
     CREATED,
     RUNNING,
@@ -48,7 +48,7 @@ public record ContainerRun(
     return exited() && exitCode == 0;
   }
 
-  /** When it ended; for an engine that lost that time, when it was made. */
+  /** Returns the finish time, or the creation time if the runtime has lost it. */
   public Instant endedAt() {
     return finishedAt == null ? createdAt : finishedAt;
   }

@@ -11,7 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code containerStatuses} of a pod, with the reasons that people know from the kubelet. */
+/** Builds a pod's {@code containerStatuses}, with the same reasons as the upstream kubelet. */
 final class ContainerStatuses {
   static final String CREATING = "ContainerCreating";
   static final String INITIALIZING = "PodInitializing";
@@ -20,13 +20,16 @@ final class ContainerStatuses {
   private final StatusFacts facts;
   private final String runtime;
 
-  /** The runtime's name stands before each container id: {@code containerd://...}. */
+  /** Creates a generator. The runtime name prefixes each container ID: {@code containerd://...}. */
   ContainerStatuses(StatusFacts facts, String runtime) {
     this.facts = facts;
     this.runtime = runtime;
   }
 
-  /** Of an ordinary container; {@code initialized} when the init containers are through. */
+  /**
+   * Returns the status of a regular container. {@code initialized} is true once the init containers
+   * are done.
+   */
   ContainerStatus ofMain(Container container, boolean initialized) {
     ContainerRun run = facts.runs().newest(container.getName());
     boolean started = run != null && run.running() && facts.health().started(run.id());
@@ -45,7 +48,7 @@ final class ContainerStatuses {
     return status(init, run, INITIALIZING, run != null && run.running(), ready);
   }
 
-  /** Of an ephemeral container, which is never ready. */
+  /** Returns the status of an ephemeral container, which is never ready. */
   ContainerStatus ofEphemeral(Container container) {
     ContainerRun run = facts.runs().newest(container.getName());
     return status(container, run, CREATING, null, false);
@@ -155,12 +158,12 @@ final class ContainerStatuses {
         .orElse(null);
   }
 
-  /** As the API writes times; null stays null, which leaves the field out. */
+  /** Formats a time for the API. Returns null for null, which omits the field. */
   static @Nullable String time(@Nullable Instant time) {
     return time == null ? null : time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  /** A duration as Go prints it: {@code 10s}, {@code 1m20s}, {@code 5m0s}. */
+  /** Formats a duration as Go does: {@code 10s}, {@code 1m20s}, {@code 5m0s}. */
   static String goDuration(Duration duration) {
     return duration.toMinutes() == 0
         ? duration.toSeconds() + "s"

@@ -8,23 +8,25 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the containers of a pod's spec. */
+/** Accessors for the containers in a pod spec. */
 public final class Containers {
   private Containers() {}
 
-  /** The init containers, sidecars among them, in their order. */
+  /** Returns the init containers in order, including sidecars. */
   public static List<Container> inits(PodSpec spec) {
     return spec.getInitContainers() == null ? List.of() : spec.getInitContainers();
   }
 
-  /** The containers that make the pod up, the init containers first; no ephemeral ones. */
+  /**
+   * Returns the init containers followed by the regular containers, without ephemeral containers.
+   */
   public static List<Container> all(PodSpec spec) {
     return Stream.concat(inits(spec).stream(), spec.getContainers().stream()).toList();
   }
 
   /**
-   * The ephemeral containers, as containers like the others; KEP-277 names what they lack:
-   * restarts, probes, hooks, ports and resources. Those beyond the limit are left out.
+   * Returns the ephemeral containers as regular containers, omitting those over the limit. They
+   * have no restarts, probes, hooks, ports or resources (KEP-277).
    */
   public static List<Container> ephemeral(PodSpec spec) {
     return spec.getEphemeralContainers() == null
@@ -36,8 +38,8 @@ public final class Containers {
   }
 
   /**
-   * The name of the container whose processes an ephemeral one is to see; null where it names none,
-   * or is no ephemeral one.
+   * Returns the name of an ephemeral container's target, or null if it has none or is not
+   * ephemeral.
    */
   public static @Nullable String target(PodSpec spec, String name) {
     if (spec.getEphemeralContainers() == null) {
@@ -73,7 +75,7 @@ public final class Containers {
         .build();
   }
 
-  /** The container of that name, of whatever sort. */
+  /** Returns the init, regular or ephemeral container with this name, or null. */
   public static @Nullable Container named(PodSpec spec, String name) {
     return Stream.concat(all(spec).stream(), ephemeral(spec).stream())
         .filter(container -> container.getName().equals(name))
@@ -81,12 +83,12 @@ public final class Containers {
         .orElse(null);
   }
 
-  /** Whether an init container keeps running beside the others (KEP-753). */
+  /** Returns whether an init container is a sidecar (KEP-753). */
   public static boolean sidecar(Container init) {
     return "Always".equals(init.getRestartPolicy());
   }
 
-  /** The pod's restart policy; Always where the spec says nothing. */
+  /** Returns the pod's restart policy, which defaults to Always. */
   public static RestartPolicy policy(PodSpec spec) {
     return switch (spec.getRestartPolicy()) {
       case "OnFailure" -> RestartPolicy.ON_FAILURE;

@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the probes say, by container id.
+ * The probe results of a pod, by container ID.
  *
  * @param starting containers whose startup probe has not succeeded yet
- * @param unready containers whose readiness probe does not succeed
- * @param failed containers whose startup or liveness probe failed for good, with the name of that
- *     probe
+ * @param unready containers whose readiness probe is failing
+ * @param failed containers whose startup or liveness probe reached its failure threshold, with the
+ *     probe's name
  */
 public record Health(Set<String> starting, Set<String> unready, Map<String, String> failed) {
   public static final Health GOOD = new Health(Set.of(), Set.of(), Map.of());
@@ -21,7 +21,7 @@ public record Health(Set<String> starting, Set<String> unready, Map<String, Stri
     failed = Map.copyOf(failed);
   }
 
-  /** The same, with more containers that have not started yet. */
+  /** Returns a copy in which these containers also count as not started. */
   public Health withStarting(Set<String> ids) {
     Set<String> all = new HashSet<>(starting);
     all.addAll(ids);

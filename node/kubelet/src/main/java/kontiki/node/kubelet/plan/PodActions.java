@@ -7,16 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to do next for one pod. An executor does it in the order of the fields and then asks again;
+ * The next actions for one pod. The worker performs them in field order and then computes new ones;
  * stops run in the background.
  *
- * @param stopPod stop all containers and the sandboxes
- * @param sandboxAttempt make a new sandbox with this attempt; null for none
- * @param kills containers to stop
- * @param starts containers to make and start in the newest sandbox
- * @param crashLoops the back-off states, when the starts are done
- * @param backingOff containers that wait before their next start, and the length of their pause
- * @param wakeAt ask again then, even if nothing happens; null for no such time
+ * @param stopPod whether to stop all containers and sandboxes
+ * @param sandboxAttempt the attempt number of a sandbox to create, or null
+ * @param kills the containers to stop
+ * @param starts the containers to create and start in the newest sandbox
+ * @param crashLoops the backoff states after the starts
+ * @param backingOff the containers in restart backoff, with their delays
+ * @param wakeAt when to sync again even without an event, or null
  */
 public record PodActions(
     boolean stopPod,
@@ -35,18 +35,18 @@ public record PodActions(
   }
 
   /**
-   * Stop a container.
+   * A container to stop.
    *
-   * @param message for the event that tells of it
-   * @param graceSeconds the time that it gets for this reason; null for the pod's
+   * @param message the message of the Killing event
+   * @param graceSeconds the grace period override, or null to use the pod's
    */
   public record Kill(
       String containerId, String name, String message, @Nullable Long graceSeconds) {}
 
   /**
-   * Make and start a container's next run.
+   * A container to create and start.
    *
-   * @param target the id of a container whose processes it is to see; null for none
+   * @param target the ID of the container whose PID namespace it joins, or null
    */
   public record Start(String name, int attempt, @Nullable String target) {
     public Start(String name, int attempt) {
@@ -54,7 +54,7 @@ public record PodActions(
     }
   }
 
-  /** Whether there is nothing to do now. */
+  /** Returns whether there is nothing to do now. */
   public boolean idle() {
     return !stopPod && sandboxAttempt == null && kills.isEmpty() && starts.isEmpty();
   }

@@ -26,11 +26,13 @@ import kontiki.orchestrator.client.Tolerations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node takes a pod that was bound to it. What a pod asks for and would not get refuses
- * it, with the reasons that people know from the kubelet.
+ * The checks that decide whether the node admits a pod bound to it. A pod that requests something
+ * the node cannot provide is rejected, with the same reasons as in the upstream kubelet.
  */
 public final class PodAdmission {
-  /** Those that touch nobody outside the pod (docs: "Using sysctls in a Kubernetes Cluster"). */
+  /**
+   * Sysctls that have no effect outside the pod (docs: "Using sysctls in a Kubernetes Cluster").
+   */
   private static final Set<String> SAFE_SYSCTLS =
       Set.of(
           "kernel.shm_rmid_forced",
@@ -52,11 +54,12 @@ public final class PodAdmission {
   private final Supplier<Abilities> node;
 
   /**
-   * What not every node can do.
+   * Optional features of a node.
    *
-   * @param appArmor the kernel and the container runtime enforce AppArmor profiles
-   * @param seLinux the kernel and the container runtime apply SELinux labels
-   * @param strictGroups the engine can run a process without the groups that its image names
+   * @param appArmor whether the kernel and the container runtime enforce AppArmor profiles
+   * @param seLinux whether the kernel and the container runtime apply SELinux labels
+   * @param strictGroups whether the runtime can run a process without the groups defined in its
+   *     image
    */
   public record Abilities(boolean appArmor, boolean seLinux, boolean strictGroups) {}
 
@@ -65,7 +68,7 @@ public final class PodAdmission {
     this.node = node;
   }
 
-  /** Why the node does not take the pod; empty where it does. */
+  /** Returns why the pod is rejected, or empty if it is admitted. */
   public static Optional<Waiting> refusal(Pod pod, Abilities node) {
     return PodSize.excess(pod)
         .map(why -> new Waiting("PodTooLarge", why))
@@ -77,8 +80,8 @@ public final class PodAdmission {
   }
 
   /**
-   * Why a container may not start. Asked before each start, because ephemeral containers and
-   * annotations are added, and the container runtime can change, after the pod was admitted.
+   * Returns why a container may not start, if so. Checked before each start, because ephemeral
+   * containers and annotations can be added, and the container runtime can change, after admission.
    */
   public static Optional<Waiting> refusal(Pod pod, Container container, Supplier<Abilities> node) {
     String key = AppArmorAnnotation.PREFIX + container.getName();
@@ -97,9 +100,9 @@ public final class PodAdmission {
   }
 
   /**
-   * The container with the profile that the pod's AppArmor annotation names. The API server copies
-   * that when a pod is created. An annotation can be changed later without any policy check, so
-   * here it only confines a container that no field confines.
+   * Returns the container with the profile from the pod's AppArmor annotation. The API server
+   * copies the annotation to the field when a pod is created. An annotation can be changed later
+   * without any policy check, so here it applies only to a container that no field confines.
    */
   public static Container withAppArmorAnnotation(Pod pod, Container container) {
     String value =
@@ -122,7 +125,7 @@ public final class PodAdmission {
     return profile != null && !"Unconfined".equals(profile.getType());
   }
 
-  /** The same for what the spec alone asks for. */
+  /** Runs the checks that depend only on the pod spec. */
   public static Optional<Waiting> refusal(PodSpec spec, Abilities node) {
     PodAdmission admission = new PodAdmission(spec, () -> node);
     return admission
@@ -136,7 +139,7 @@ public final class PodAdmission {
         .or(admission::hostAddresses);
   }
 
-  /** Why a pod is not for a node with these labels and taints; empty where it is. */
+  /** Returns why the pod does not match the node's labels and taints, or empty if it does. */
   public static Optional<Waiting> misfit(Pod pod, Node node) {
     if (!NodeSelectors.matches(pod.getSpec(), node)) {
       return Optional.of(
@@ -172,7 +175,7 @@ public final class PodAdmission {
         : Optional.of(
             new Waiting(
                 "DynamicResourcesNotSupported",
-                "devices of resource claims are not given out on this node"));
+                "resource claims (dynamic resource allocation) are not supported on this node"));
   }
 
   private Optional<Waiting> sysctls() {
@@ -188,7 +191,7 @@ public final class PodAdmission {
                     "SysctlForbidden", "forbidden sysctl: \"" + name + "\" not allowlisted"));
   }
 
-  /** The network plugin passes a hostIP on to iptables or nft. */
+  /** Validates each hostIP, because the network plugin passes it on to iptables or nft. */
   private Optional<Waiting> hostAddresses() {
     return Containers.all(spec).stream()
         .flatMap(container -> container.getPorts().stream())
@@ -211,7 +214,7 @@ public final class PodAdmission {
         : Optional.empty();
   }
 
-  /** The profile that counts for a container: its own, or else the pod's. */
+  /** Returns the container's effective profile: its own, or else the pod's. */
   public static @Nullable AppArmorProfile appArmorProfile(PodSpec spec, Container container) {
     SecurityContext own = container.getSecurityContext();
     if (own != null && own.getAppArmorProfile() != null) {
@@ -223,8 +226,8 @@ public final class PodAdmission {
   }
 
   /**
-   * Whether a pod or one of its containers has SELinux' options. They refuse no pod: where there is
-   * no SELinux they have no effect (docs: "Assign SELinux labels to a Container").
+   * Returns whether the pod or one of its containers has SELinux options. They never cause a
+   * rejection: without SELinux they have no effect (docs: "Assign SELinux labels to a Container").
    */
   public static boolean asksForSeLinux(PodSpec spec) {
     return spec.getSecurityContext() != null
@@ -247,8 +250,8 @@ public final class PodAdmission {
   }
 
   /**
-   * Why a pod finds no room beside others; empty where it does. Only what the node says that it has
-   * is counted.
+   * Returns why the pod does not fit next to the other pods, or empty if it fits. Only resources
+   * that the node advertises are checked.
    */
   public static Optional<Waiting> noRoom(PodNeeds pod, List<PodNeeds> others, Amounts allocatable) {
     Amounts used = others.stream().map(PodNeeds::amounts).reduce(Amounts.NONE, Amounts::plus);

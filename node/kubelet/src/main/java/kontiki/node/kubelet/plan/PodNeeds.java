@@ -13,15 +13,15 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.Json;
 
 /**
- * What a pod takes of a node that others cannot have as well.
+ * The node resources and host ports that a pod reserves.
  *
- * @param amounts what it requests, its overhead, and itself as one of {@code pods}
- * @param ports of the node's addresses
+ * @param amounts its requests, its overhead, and one unit of {@code pods}
+ * @param ports its host ports
  */
 public record PodNeeds(Amounts amounts, List<HostPort> ports) {
   private static final String ANY = "0.0.0.0";
 
-  /** A port of the node. */
+  /** A host port. */
   record HostPort(String protocol, String address, int number) {
     boolean collides(HostPort other) {
       return number == other.number
@@ -55,15 +55,15 @@ public record PodNeeds(Amounts amounts, List<HostPort> ports) {
     return Objects.requireNonNullElse(container.getPorts(), List.of());
   }
 
-  /** Whether a resource is one that operators declare, and not one of the machine. */
+  /** Returns whether a resource is an extended resource rather than a native one. */
   public static boolean isExtended(String resource) {
     return resource.contains("/") && !resource.contains("kubernetes.io/");
   }
 
   /**
-   * What a node has for this pod: nothing of what it does not name, as of huge pages. An extended
-   * resource that it does not name is not counted, because it may be one of the whole cluster
-   * (docs: "Cluster-level extended resources").
+   * Returns the allocatable amounts to check this pod against. A native resource that the node does
+   * not advertise, such as huge pages, counts as zero. An unadvertised extended resource is not
+   * checked, because it may be cluster-level (docs: "Cluster-level extended resources").
    */
   public Amounts offered(Amounts named) {
     Amounts offered = named;
@@ -75,7 +75,7 @@ public record PodNeeds(Amounts amounts, List<HostPort> ports) {
     return offered;
   }
 
-  /** What a node says that it has. */
+  /** Converts a resource list from a node status. */
   public static Amounts amounts(Map<String, Quantity> quantities) {
     return Amounts.of(tree(quantities));
   }

@@ -4,25 +4,25 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Map;
 import java.util.Objects;
 
-/** Where a pod comes from, and how much depends on it. */
+/** Identifies static, mirror and critical pods. */
 public final class PodOrigin {
-  /** Names the source of a pod that a kubelet has. */
+  /** The annotation that names a pod's source. */
   public static final String SOURCE = "kubernetes.io/config.source";
 
-  /** Of a source: a file of the machine. */
+  /** The source of static pods. */
   public static final String FILE = "file";
 
-  /** On what stands for a static pod at the API server. */
+  /** The annotation that marks a mirror pod. */
   public static final String MIRROR = "kubernetes.io/config.mirror";
 
-  /** The least priority of {@code system-cluster-critical}. */
+  /** The priority of {@code system-cluster-critical}, the lowest that counts as critical. */
   private static final int CRITICAL = 2_000_000_000;
 
   private PodOrigin() {}
 
   /**
-   * Whether a file of the machine describes the pod. Any user can set the annotation, but a pod
-   * from the API server has a resource version.
+   * Returns whether the pod is a static pod. Any user can set the annotation, but a pod from the
+   * API server has a resource version.
    */
   public static boolean isStatic(Pod pod) {
     return FILE.equals(annotations(pod).get(SOURCE))
@@ -30,12 +30,12 @@ public final class PodOrigin {
         && pod.getMetadata().getResourceVersion() == null;
   }
 
-  /** Whether the pod only stands for a static one. */
+  /** Returns whether the pod is the mirror of a static pod. */
   public static boolean isMirror(Pod pod) {
     return annotations(pod).containsKey(MIRROR);
   }
 
-  /** Whether the node, or the cluster, cannot do without the pod. */
+  /** Returns whether the pod is critical to the node or the cluster. */
   public static boolean isCritical(Pod pod) {
     return isStatic(pod) || isMirror(pod) || priority(pod) >= CRITICAL;
   }

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
 
-/** The phase of a pod from the states of its containers, after the Pod lifecycle document. */
+/** Computes a pod's phase from its container states (docs: "Pod Lifecycle"). */
 public final class PodPhase {
   static final String PENDING = "Pending";
   static final String RUNNING = "Running";
@@ -15,12 +15,12 @@ public final class PodPhase {
 
   private PodPhase() {}
 
-  /** Whether a pod in it never runs again. */
+  /** Returns whether the phase is Succeeded or Failed. */
   public static boolean over(String phase) {
     return phase.equals(SUCCEEDED) || phase.equals(FAILED);
   }
 
-  /** Whether the pod never runs again, as far as the API server knows. */
+  /** Returns whether the pod's status has a terminal phase. */
   public static boolean isOver(Pod pod) {
     return pod.getStatus() != null
         && pod.getStatus().getPhase() != null
@@ -28,9 +28,9 @@ public final class PodPhase {
   }
 
   /**
-   * The phase.
+   * Computes the phase.
    *
-   * @param stopping nothing restarts any more: ended containers decide
+   * @param stopping whether the pod is terminating, so that exited containers will not restart
    */
   static String of(
       PodSpec spec, List<ContainerStatus> inits, List<ContainerStatus> mains, boolean stopping) {

@@ -12,24 +12,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what brings a pod nearer to its spec. Sources of the rules: the Pod lifecycle and the
- * sidecar (KEP-753) documents.
+ * Computes the actions that move a pod toward its spec, following the Pod lifecycle and sidecar
+ * (KEP-753) documents.
  *
  * <ul>
- *   <li>Without a ready sandbox one is made, unless nothing would run in it.
- *   <li>Init containers run one after the other, each to its success; a sidecar (an init container
- *       with restart policy Always) only has to have started. A new sandbox runs them all again.
- *   <li>Containers that end are started again as the restart policy says, after a growing pause; at
- *       once with another image.
- *   <li>A container with a changed image, or whose startup or liveness probe failed, is stopped;
- *       the next decision then starts it again.
- *   <li>An ephemeral container (KEP-277) is started once, whatever the others do, and as soon as
- *       the container that it looks into runs. It keeps no pod alive.
- *   <li>When no container will ever run again the pod is stopped.
+ *   <li>If there is no ready sandbox, one is created, unless nothing would run in it.
+ *   <li>Init containers run in order, each until it succeeds; a sidecar (an init container with
+ *       restart policy Always) only has to have started. A new sandbox runs them all again.
+ *   <li>Exited containers restart according to the restart policy, with exponential backoff, or
+ *       immediately if the image changed.
+ *   <li>A container whose image changed, or whose startup or liveness probe failed, is stopped; the
+ *       next sync restarts it.
+ *   <li>An ephemeral container (KEP-277) starts once, independently of the others, as soon as its
+ *       target is running. It does not keep the pod alive.
+ *   <li>When no container will run again, the pod is stopped.
  * </ul>
  */
 public final class PodPlan {
-  /** What a decision is made from. */
+  /** The inputs for computing the actions. */
   public record Input(
       PodSpec spec, PodRuns runs, Health health, Map<String, CrashLoop> crashLoops, Instant now) {}
 
@@ -45,7 +45,7 @@ public final class PodPlan {
     this.crashLoops = new LinkedHashMap<>(in.crashLoops);
   }
 
-  /** The next actions. */
+  /** Computes the next actions. */
   public static PodActions decide(Input in) {
     return new PodPlan(in).decide();
   }
@@ -87,7 +87,10 @@ public final class PodPlan {
     FAILED
   }
 
-  /** Whether containers can run in it: the host's network never becomes the pod's own or back. */
+  /**
+   * Returns whether containers can run in the sandbox. A sandbox cannot switch to or from the host
+   * network.
+   */
   private boolean usable(SandboxRun sandbox) {
     boolean hostNetwork = Boolean.TRUE.equals(in.spec.getHostNetwork());
     return sandbox.ready()
@@ -148,7 +151,7 @@ public final class PodPlan {
     return up || initialized ? Step.PASSED : Step.WAITS;
   }
 
-  /** Plans for an ordinary container; whether it will never run again. */
+  /** Plans a regular container and returns whether it will never run again. */
   private boolean main(Container container) {
     ContainerRun run = in.runs.newest(container.getName());
     if (run != null && run.running()) {
@@ -209,11 +212,11 @@ public final class PodPlan {
   private void start(Container container, @Nullable ContainerRun inSandbox) {
     String name = container.getName();
     ContainerRun newest = in.runs.newest(name);
-    // A container that takes its sandbox down with it backs off like any other.
+    // A container that crashes its sandbox backs off like any other.
     ContainerRun before =
         inSandbox == null && newest != null && !newest.succeeded() ? newest : inSandbox;
     if (before != null && !before.specHash().equals(SpecHash.of(container))) {
-      // What was corrected does not wait for what was wrong.
+      // A changed spec resets the backoff.
       crashLoops.remove(name);
     } else if (before != null && before.exited()) {
       CrashLoop loop = crashLoops.get(name);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Everything the engine knows of one pod, the newest first. */
+/** The sandboxes and containers that the container runtime has for one pod, newest first. */
 public record PodRuns(List<SandboxRun> sandboxes, List<ContainerRun> containers) {
   public static final PodRuns NONE = new PodRuns(List.of(), List.of());
 
@@ -30,7 +30,7 @@ public record PodRuns(List<SandboxRun> sandboxes, List<ContainerRun> containers)
     return sandboxes.isEmpty() ? null : sandboxes.getFirst();
   }
 
-  /** All runs of a container, the newest first. */
+  /** Returns all instances of a container, newest first. */
   public List<ContainerRun> runsOf(String container) {
     return containers.stream().filter(run -> run.name().equals(container)).toList();
   }
@@ -40,7 +40,7 @@ public record PodRuns(List<SandboxRun> sandboxes, List<ContainerRun> containers)
     return runs.isEmpty() ? null : runs.getFirst();
   }
 
-  /** The newest run of a container inside a given sandbox. */
+  /** Returns the newest instance of a container in the given sandbox. */
   public @Nullable ContainerRun newestIn(String sandboxId, String container) {
     return runsOf(container).stream()
         .filter(run -> run.sandboxId().equals(sandboxId))
@@ -48,7 +48,7 @@ public record PodRuns(List<SandboxRun> sandboxes, List<ContainerRun> containers)
         .orElse(null);
   }
 
-  /** The same, but these containers count as created and not yet running. */
+  /** Returns a copy in which these containers count as created but not yet running. */
   public PodRuns withNotStarted(Set<String> ids) {
     return new PodRuns(
         sandboxes,
@@ -61,7 +61,7 @@ public record PodRuns(List<SandboxRun> sandboxes, List<ContainerRun> containers)
     return containers.stream().anyMatch(ContainerRun::running);
   }
 
-  /** Whether nothing of the pod is alive any more. */
+  /** Returns whether no container is running and no sandbox is ready. */
   public boolean stopped() {
     return !anyRunning() && sandboxes.stream().noneMatch(SandboxRun::ready);
   }

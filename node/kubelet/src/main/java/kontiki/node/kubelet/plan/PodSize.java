@@ -12,35 +12,38 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Limits on the parts of a pod that cost the kubelet memory and time which all pods share. */
+/** Limits on the parts of a pod that consume kubelet memory and time, which all pods share. */
 public final class PodSize {
-  /** Init containers included. Each container has up to three probes. */
+  /** Includes init containers. Each container has up to three probes. */
   public static final int MAX_CONTAINERS = 100;
 
-  /** Later ones are not started. */
+  /** Ephemeral containers beyond this limit are not started. */
   public static final int MAX_EPHEMERAL_CONTAINERS = 32;
 
-  /** Admission compares them with those of all other pods. */
+  /** Admission compares a pod's host ports with those of all other pods. */
   public static final int MAX_HOST_PORTS = 1024;
 
   /**
-   * What the container runtime stores of a pod and returns in every list of all pods, which must
-   * fit into one gRPC message.
+   * Limits the metadata that the container runtime stores per pod. The runtime returns it when
+   * listing all pods, and that response must fit in one gRPC message.
    */
   public static final int MAX_METADATA_BYTES = 32 << 10;
 
-  /** Longer annotations, such as kubectl's last applied configuration, stay in the API server. */
+  /**
+   * Longer annotations, such as kubectl's last applied configuration, are not passed to the
+   * runtime.
+   */
   private static final int MAX_PASSED_ANNOTATION_LENGTH = 4 << 10;
 
-  /** Container runtimes take settings from annotations such as {@code io.katacontainers.config}. */
+  /** Container runtimes read settings from annotations such as {@code io.katacontainers.config}. */
   private static final String RUNTIME_ANNOTATIONS = "io.";
 
-  /** What an entry of a map or list costs besides its text. */
+  /** The overhead of a map or list entry. */
   private static final int ENTRY_BYTES = 8;
 
   private PodSize() {}
 
-  /** Which limit the pod exceeds; empty if none. */
+  /** Returns a message about the limit that the pod exceeds, or empty if there is none. */
   public static Optional<String> excess(Pod pod) {
     List<Container> containers = Containers.all(pod.getSpec());
     long hostPorts =
@@ -65,7 +68,7 @@ public final class PodSize {
         : Optional.empty();
   }
 
-  /** The annotations that the container runtime gets. */
+  /** Returns the annotations to pass to the container runtime. */
   public static Map<String, String> runtimeAnnotations(Pod pod) {
     Map<String, String> passed = new LinkedHashMap<>(pod.getMetadata().getAnnotations());
     passed

@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Other amounts of processor and memory for containers that run (KEP-1287). Pure. */
+/** Plans in-place CPU and memory resizes of running containers (KEP-1287). Has no side effects. */
 public final class ResizePlan {
   private static final List<String> RESIZABLE = List.of("cpu", "memory");
 
-  /** What one container has to go through. */
+  /** How a container is resized. */
   public enum Way {
     NONE,
     IN_PLACE,
@@ -28,7 +28,7 @@ public final class ResizePlan {
 
   private ResizePlan() {}
 
-  /** The resources of each container, by its name. */
+  /** Returns the resources of each container, by name. */
   public static Map<String, ResourceRequirements> resources(PodSpec spec) {
     Map<String, ResourceRequirements> resources = new LinkedHashMap<>();
     Containers.all(spec)
@@ -40,7 +40,7 @@ public final class ResizePlan {
     return Objects.requireNonNullElseGet(container.getResources(), ResourceRequirements::new);
   }
 
-  /** The pod with these resources instead of its own. */
+  /** Returns the pod with its container resources replaced by these. */
   public static Pod with(Pod pod, Map<String, ResourceRequirements> resources) {
     return resources.equals(resources(pod.getSpec()))
         ? pod
@@ -64,7 +64,10 @@ public final class ResizePlan {
         .toList();
   }
 
-  /** How a container that runs with some resources comes to others, as its policy says. */
+  /**
+   * Returns how to move a running container to the desired resources, according to its resize
+   * policy.
+   */
   public static Way way(
       Container container, ResourceRequirements has, ResourceRequirements wanted) {
     Way way = Way.NONE;

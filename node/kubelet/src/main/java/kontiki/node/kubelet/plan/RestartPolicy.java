@@ -1,6 +1,6 @@
 package kontiki.node.kubelet.plan;
 
-/** When a container that ended is started again. */
+/** A pod's restart policy. */
 public enum RestartPolicy {
   ALWAYS,
   ON_FAILURE,

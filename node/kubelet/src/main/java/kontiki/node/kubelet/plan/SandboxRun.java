@@ -3,7 +3,9 @@ package kontiki.node.kubelet.plan;
 import java.time.Instant;
 import java.util.List;
 
-/** A pod sandbox as the engine reports it; {@code ips} is empty for pods in the node's network. */
+/**
+ * A pod sandbox as the container runtime reports it. {@code ips} is empty for host-network pods.
+ */
 public record SandboxRun(
     String id,
     int attempt,

@@ -8,15 +8,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pod's status is made from.
+ * The inputs for generating a pod's status.
  *
- * @param pod the pod with its status as last known
- * @param waiting why a container does not run although it should, by its name
- * @param backingOff containers in their crash back-off, by name, with its length
- * @param lastWords termination messages by container id
- * @param stopping whether the pod is being stopped for good, so that nothing restarts
- * @param failure why the kubelet ended the pod; null where it did not
- * @param hostIps the node's addresses, one of each family
+ * @param pod the pod with its last known status
+ * @param waiting why each container that should be running is not, by name
+ * @param backingOff the containers in crash loop backoff, by name, with their delays
+ * @param lastWords termination messages by container ID
+ * @param stopping whether the pod is terminating, so that nothing restarts
+ * @param failure why the kubelet terminated the pod, or null if it did not
+ * @param hostIps the node's addresses, one per IP family
  */
 public record StatusFacts(
     Pod pod,
@@ -31,12 +31,16 @@ public record StatusFacts(
     Instant now) {
 
   /**
-   * A reason in CamelCase and a message for people.
+   * A CamelCase reason and a human-readable message.
    *
-   * @param isOwnFault whether the pod broke a rule, so that its end is no disruption
+   * @param isOwnFault whether the pod exceeded its own limits, so that terminating it is not a
+   *     disruption
    */
   public record Waiting(String reason, String message, boolean isOwnFault) {
-    /** Messages quote the pod's spec and output; a status with long ones could not be stored. */
+    /**
+     * Messages quote the pod's spec and output, and a status with very long messages could not be
+     * stored.
+     */
     private static final int MAX_MESSAGE = 4096;
 
     public Waiting {

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The status of a pod as the kubelet reports it. */
+/** Generates the pod status that the kubelet reports. */
 public final class StatusPlan {
   private static final Set<String> OWN_CONDITIONS =
       Set.of(
@@ -27,10 +27,12 @@ public final class StatusPlan {
           "PodResizePending",
           "PodResizeInProgress");
 
-  /** Says that the pod is not to blame for its end (KEP-3329). */
+  /**
+   * The condition that marks a termination as a disruption rather than a pod failure (KEP-3329).
+   */
   private static final String DISRUPTED = "DisruptionTarget";
 
-  /** Reasons for which a node ends pods that have run. */
+  /** The reasons for which the kubelet disrupts running pods. */
   private static final Set<String> DISRUPTIONS = Set.of("Evicted", "Terminated");
 
   private final StatusFacts facts;
@@ -44,17 +46,19 @@ public final class StatusPlan {
   }
 
   /**
-   * The status that the facts amount to. Conditions of others are kept; times of conditions change
-   * only with their status. The status and each condition name the pod's generation that they were
-   * made for (KEP-5067).
+   * Generates the status. Conditions owned by other components are preserved, and a transition time
+   * changes only when the condition's status does. The status and each condition record the
+   * observed generation (KEP-5067).
    *
-   * @param runtime the engine's name, the scheme of container ids
+   * @param runtime the container runtime's name, used as the scheme of container IDs
    */
   public static PodStatus of(StatusFacts facts, String runtime) {
     return new StatusPlan(facts).status(new ContainerStatuses(facts, runtime));
   }
 
-  /** A status with the foreign conditions exchanged for these. */
+  /**
+   * Returns the status with the conditions that the kubelet does not own taken from the given list.
+   */
   public static PodStatus withConditionsOfOthers(PodStatus own, List<PodCondition> known) {
     List<PodCondition> conditions = new ArrayList<>();
     boolean disrupted = known.stream().anyMatch(one -> one.getType().equals(DISRUPTED));
@@ -107,7 +111,7 @@ public final class StatusPlan {
       status.withReason(facts.failure().reason()).withMessage(facts.failure().message());
     }
     if (phase.equals(PodPhase.FAILED) && status.hasReason() && neverRan(inits) && neverRan(mains)) {
-      // kubectl would show ContainerCreating for ever, and not why the node has refused the pod.
+      // Otherwise kubectl would show ContainerCreating forever instead of the rejection reason.
       status.withInitContainerStatuses(List.of()).withContainerStatuses(List.of());
     }
     addresses(status);
@@ -115,7 +119,7 @@ public final class StatusPlan {
   }
 
   private String phase(List<ContainerStatus> inits, List<ContainerStatus> mains) {
-    // A pod that is over stays over, whatever the container runtime has forgotten since.
+    // A terminal phase is final, even if the container runtime has since removed the containers.
     if (PodPhase.isOver(facts.pod())) {
       return facts.pod().getStatus().getPhase();
     }
@@ -221,7 +225,7 @@ public final class StatusPlan {
             "containers with unready status: " + bracketed(unready));
   }
 
-  /** Ready is the containers' readiness and every readiness gate's condition. */
+  /** Returns the Ready condition, which requires ContainersReady and all readiness gates. */
   private PodCondition ready(PodCondition containersReady) {
     if (!containersReady.getStatus().equals("True")) {
       return condition("Ready", false, containersReady.getReason(), containersReady.getMessage());

@@ -1,6 +1,6 @@
 /**
- * What a kubelet decides, without doing it: from a pod's spec and what its container engine reports
- * follow the next actions and the status. Pure: no clock, no file, no socket.
+ * Pure functions that compute a pod's next actions and status from its spec and its runtime state.
+ * They use no clock, files or sockets.
  */
 @NullMarked
 package kontiki.node.kubelet.plan;

@@ -24,8 +24,8 @@ import kontiki.orchestrator.api.quota.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which pods the node has taken, and which not. Each is decided about once; one that another
- * kubelet took stays taken. Thread-safe.
+ * Admits or rejects pods and tracks the resources allocated to them. Each pod is decided once, and
+ * a pod admitted before a kubelet restart stays admitted. Thread-safe.
  */
 final class Admissions {
   private final EngineFeatures features;
@@ -33,18 +33,20 @@ final class Admissions {
   private final PodEvents events;
   private final Amounts allocatable;
 
-  /** Guarded by itself, by the pods' uids. */
+  /** Decisions by pod UID. Guarded by itself. */
   private final Map<String, Decision> decisions = new LinkedHashMap<>();
 
-  /** What wakes the pods that wait for room to grow, by their uids; guarded by the decisions. */
+  /** Wake-up callbacks of pods with a deferred resize, by UID. Guarded by {@link #decisions}. */
   private final Map<String, Runnable> deferred = new LinkedHashMap<>();
 
-  /** Why no pod grows while others may be unknown; guarded by the decisions. */
+  /** Defers all resizes until every pod on the node is known. Guarded by {@link #decisions}. */
   private Optional<Waiting> counting =
-      Optional.of(new Waiting("Deferred", "The node has not yet heard of all its pods"));
+      Optional.of(new Waiting("Deferred", "The node has not finished syncing its pods"));
 
   /**
-   * @param needs what the pod takes of the node; null when it takes nothing, or nothing any more
+   * An admission decision.
+   *
+   * @param needs the resources that the pod holds, or null if it holds none
    */
   private record Decision(Optional<Waiting> refusal, @Nullable PodNeeds needs) {}
 
@@ -56,7 +58,7 @@ final class Admissions {
     this.allocatable = PodNeeds.amounts(allocatable);
   }
 
-  /** A pod that an earlier kubelet took counts before any new one is decided about. */
+  /** Accounts for a pod admitted before a kubelet restart, ahead of any new admission. */
   void known(Pod pod) {
     PodStatus status = pod.getStatus();
     if (status != null && status.getStartTime() != null) {
@@ -68,7 +70,7 @@ final class Admissions {
     }
   }
 
-  /** What a pod has by its status; its spec may ask for more than it was given. */
+  /** Returns the resources allocated according to the pod's status; the spec may request more. */
   private static PodNeeds given(Pod pod) {
     Map<String, ResourceRequirements> given =
         new LinkedHashMap<>(ResizePlan.resources(pod.getSpec()));
@@ -86,7 +88,7 @@ final class Admissions {
     return PodNeeds.of(ResizePlan.with(pod, given).getSpec());
   }
 
-  /** Why the node does not take the pod; null where it does. */
+  /** Runs admission for a pod. Returns why it is rejected, or null if it is admitted. */
   @Nullable Waiting refusal(Pod pod, PodRuns runs) {
     String uid = pod.getMetadata().getUid();
     synchronized (decisions) {
@@ -120,7 +122,10 @@ final class Admissions {
     return why.orElse(null);
   }
 
-  /** Reports what an admitted pod asks for and does not get. Ephemeral containers can add to it. */
+  /**
+   * Emits warnings for fields of an admitted pod that have no effect. Ephemeral containers can add
+   * more.
+   */
   void warnOfIgnored(Pod pod) {
     if (PodAdmission.asksForSeLinux(pod.getSpec()) && !features.abilities().seLinux()) {
       events.warning(
@@ -141,9 +146,9 @@ final class Admissions {
   }
 
   /**
-   * Lets a pod that the node has taken get its sandbox.
+   * Checks that the network is ready for an admitted pod's sandbox.
    *
-   * @throws UncheckedIOException while the node has no network for it
+   * @throws UncheckedIOException if it is not
    */
   void requireNetwork(Pod pod) {
     Optional<String> why = gate.withoutNetwork();
@@ -155,10 +160,10 @@ final class Admissions {
   }
 
   /**
-   * Gives a pod that the node has taken what it asks for now, if there is room.
+   * Allocates the resources that an admitted pod now requests, if they fit.
    *
-   * @param wake called once when there may be room, where there is none now
-   * @return why not, with the reason that its condition has; empty when it has it
+   * @param wake called once when resources may have become free, if they do not fit now
+   * @return the reason for the PodResizePending condition, or empty if the resources were allocated
    */
   Optional<Waiting> resize(Pod pod, Runnable wake) {
     PodNeeds needs = PodNeeds.of(pod.getSpec());
@@ -186,7 +191,7 @@ final class Admissions {
     return Optional.empty();
   }
 
-  /** All pods that an earlier kubelet took are known. */
+  /** Signals that all previously admitted pods have been restored. */
   void allKnown() {
     synchronized (decisions) {
       counting = Optional.empty();
@@ -203,7 +208,7 @@ final class Admissions {
     waiting.forEach(Runnable::run);
   }
 
-  /** The pod has ended, or is the node's no more: others can have what it took. */
+  /** Frees the resources of a pod that has terminated or was removed from the node. */
   void release(String uid) {
     synchronized (decisions) {
       deferred.remove(uid);
@@ -216,7 +221,7 @@ final class Admissions {
     wakeDeferred();
   }
 
-  /** Nothing is left of the pod. */
+  /** Drops the decision for a pod that has been fully cleaned up. */
   void forget(String uid) {
     synchronized (decisions) {
       decisions.remove(uid);

@@ -10,26 +10,28 @@ import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last answers of the API server of one kind, by their keys: those used last, also from the
- * kubelet before. Thread-safe.
+ * An LRU cache of API server responses of one kind, checkpointed so that it survives kubelet
+ * restarts. Thread-safe.
  */
 final class Answers<T> {
-  /** How many are kept. */
   static final int MAX_KEPT = 1000;
 
-  /** Their total size. The largest go first, so that large objects do not displace small ones. */
+  /**
+   * The maximum total size. The largest entries are evicted first, so that they do not displace
+   * small ones.
+   */
   static final int MAX_BYTES = 8 << 20;
 
   private final String kind;
   private final Class<T> type;
   private final Told told;
 
-  /** As JSON, whose size is known and much smaller than that of the objects. */
+  /** Stored as JSON, whose size is known and much smaller than that of the objects. */
   private final Map<String, Answer<byte[]>> answers = new LinkedHashMap<>(16, 0.75f, true);
 
   private long bytes;
 
-  /** Something that is good until then, and afterwards while the server cannot be asked. */
+  /** A cached value. After it expires, it is used only while the API server is unavailable. */
   record Answer<T>(T value, Instant until) {}
 
   Answers(String kind, Class<T> type, Told told) {
@@ -82,7 +84,7 @@ final class Answers<T> {
     }
   }
 
-  /** Asks the server before these are used again. */
+  /** Marks the matching entries as expired, so that they are fetched again before use. */
   synchronized void outdate(Predicate<String> keys) {
     answers.replaceAll((key, old) -> keys.test(key) ? new Answer<>(old.value, Instant.MIN) : old);
   }

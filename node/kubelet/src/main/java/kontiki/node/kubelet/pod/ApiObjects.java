@@ -32,14 +32,14 @@ import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 
 /**
- * Fetches what pods refer to. A ConfigMap or Secret is fetched again when it is older than {@link
- * #FRESH}; an absent one at once. Tokens are kept until four fifths of their time have passed. When
- * the server cannot say, the last answer counts. Thread-safe.
+ * Fetches and caches the objects that pods reference. A ConfigMap or Secret is fetched again once
+ * it is older than {@link #FRESH}; missing objects are not cached. Tokens are reused for 80% of
+ * their lifetime. While the API server is unavailable, the last response is used. Thread-safe.
  */
 public final class ApiObjects implements ClusterObjects {
   static final Duration FRESH = Duration.ofSeconds(10);
 
-  /** Bounds the memory of the responses that are being read; each can have more than 1 MiB. */
+  /** Bounds the memory of in-flight responses, each of which can exceed 1 MiB. */
   private static final int MAX_CONCURRENT_REQUESTS = 8;
 
   private final Semaphore requests = new Semaphore(MAX_CONCURRENT_REQUESTS, true);
@@ -56,7 +56,9 @@ public final class ApiObjects implements ClusterObjects {
   private final Answers<ServiceList> servicesBefore;
 
   /**
-   * @param told has what the kubelet before was answered
+   * Creates the cache.
+   *
+   * @param told holds the responses cached before the kubelet restarted
    */
   public ApiObjects(ApiClient client, Informer<Service> services, Told told, InstantSource clock) {
     this.client = client;
@@ -80,7 +82,7 @@ public final class ApiObjects implements ClusterObjects {
     secrets.outdate(key -> Store.namespaceOf(key).equals(namespace));
   }
 
-  /** Whether the server did not say anything about the object itself. */
+  /** Returns whether the failure is about the API server rather than the requested object. */
   private static boolean isAway(ApiException failure) {
     return failure.code() == 0 || failure.code() == 429 || failure.code() >= 500;
   }
@@ -139,7 +141,7 @@ public final class ApiObjects implements ClusterObjects {
     return now;
   }
 
-  /** What environment variables need of a Service; the rest can be large. */
+  /** Keeps only the Service fields needed for environment variables; the rest can be large. */
   private static Service addressOnly(Service service) {
     return new ServiceBuilder()
         .withNewMetadata()
@@ -214,7 +216,7 @@ public final class ApiObjects implements ClusterObjects {
       }
     }
     Answers.Answer<T> found = kept.get(key);
-    // It can have been displaced just now, which does not mean that it is gone.
+    // The entry may have just been evicted, which does not mean that the object was deleted.
     return found == null ? find(kept, type, namespace, name) : Optional.of(found.value());
   }
 

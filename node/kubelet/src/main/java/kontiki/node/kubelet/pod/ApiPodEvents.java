@@ -8,7 +8,7 @@ import kontiki.node.kubelet.plan.Containers;
 import kontiki.orchestrator.client.EventRecorder;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the events of pods to the API server. */
+/** Records pod events in the API server. */
 public final class ApiPodEvents implements PodEvents {
   private final EventRecorder recorder;
 
@@ -28,7 +28,7 @@ public final class ApiPodEvents implements PodEvents {
         message);
   }
 
-  /** Where the container is in the pod, as {@code kubectl describe} shows it. */
+  /** Returns the container's field path, as {@code kubectl describe} shows it. */
   private static String path(Pod pod, String container) {
     PodSpec spec = pod.getSpec();
     String list = "containers";

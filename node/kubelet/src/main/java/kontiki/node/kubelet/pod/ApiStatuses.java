@@ -25,26 +25,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes pod statuses to the API server. A pod has at most one writer thread, which sends its
- * newest status until that is stored, so an older status never replaces a newer one. At most {@link
- * #SENDERS} requests run at once, and a pod that waits for a retry holds up no other. Thread-safe.
+ * Writes pod statuses to the API server. Each pod has at most one writer thread, which sends the
+ * latest status until it is stored, so an older status never replaces a newer one. At most {@link
+ * #SENDERS} requests run concurrently, and a pod waiting to retry does not block other pods.
+ * Thread-safe.
  */
 public final class ApiStatuses implements PodStatusSink, AutoCloseable {
   static final int SENDERS = 4;
 
-  /** After this many refusals in a row, a pod's deletion no longer waits for its status. */
+  /** After this many consecutive rejections, a pod's deletion no longer waits for its status. */
   private static final int MAX_REFUSALS = 4;
 
-  /** A pod that others keep changing lets other pods go first after this many conflicts. */
+  /** After this many conflicts, a frequently updated pod yields to other pods. */
   private static final int MAX_CONFLICTS = 5;
 
-  /** The same status would be refused again. */
+  /** Status codes for which a retry of the same status would be rejected again. */
   private static final Set<Integer> INVALID = Set.of(400, 413, 422);
 
-  /** These say nothing about the status; 0 stands for no response. */
+  /** Status codes that are unrelated to the pod status; 0 means no response. */
   private static final Set<Integer> UNAVAILABLE = Set.of(0, 401, 429, 502, 503, 504);
 
-  /** Doubles with each refusal, up to {@link #MAX_REFUSALS} times. */
+  /** Doubles with each rejection, up to {@link #MAX_REFUSALS} times. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(ApiStatuses.class);
@@ -57,17 +58,19 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
 
   /** One pod's state; guarded by itself. */
   private static final class Entry {
-    /** The newest version seen, from the pod's source or as the response to a write. */
+    /** The latest version seen, from the pod's source or from the response to a write. */
     private Pod pod;
 
     private @Nullable PodStatus wanted;
 
-    /** What the API server is known to have; null during a write, and after one that failed. */
+    /**
+     * The status known to be stored in the API server; null during a write and after a failed one.
+     */
     private @Nullable PodStatus stored;
 
     private boolean finish;
 
-    /** Whether there is news since the last attempt began. */
+    /** Whether anything changed since the last attempt began. */
     private boolean changed;
 
     private int refusals;
@@ -86,7 +89,7 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
     }
   }
 
-  /** Records no events. */
+  /** Creates a manager that records no events. */
   public ApiStatuses(ApiClient client) {
     this(client, (pod, container, kind, reason, message) -> {});
   }
@@ -192,7 +195,10 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
     }
   }
 
-  /** If there is none, the calling thread stops being the pod's writer in the same step. */
+  /**
+   * Returns whether work remains. If not, atomically unregisters the calling thread as the pod's
+   * writer.
+   */
   private static boolean hasWork(Entry entry) {
     synchronized (entry) {
       if (entry.written() && !entry.finish) {
@@ -203,7 +209,9 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
   }
 
   /**
-   * @param status null if it is stored already
+   * A pending write.
+   *
+   * @param status null if the status is already stored
    */
   private record Work(Pod pod, @Nullable PodStatus status) {}
 
@@ -218,7 +226,10 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
     }
   }
 
-  /** After a refusal, a different status or the pod's deletion cuts the pause short. */
+  /**
+   * Waits before a retry. After a rejection, a new status or the pod's deletion cuts the wait
+   * short.
+   */
   private static void pause(Entry entry) throws InterruptedException {
     synchronized (entry) {
       long end = System.nanoTime() + (RETRY.toNanos() << entry.refusals);
@@ -254,7 +265,7 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
             work.pod,
             null,
             "FailedStatusUpdate",
-            "The API server refused the pod's status: " + failure.getMessage());
+            "The API server rejected the pod's status: " + failure.getMessage());
         synchronized (entry) {
           entry.refusals =
               INVALID.contains(code) ? MAX_REFUSALS : Math.min(entry.refusals + 1, MAX_REFUSALS);
@@ -292,7 +303,7 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
             .anyMatch(one -> "Ready".equals(one.getType()) && "True".equals(one.getStatus()));
   }
 
-  /** The one that the API server wrote later. */
+  /** Returns the pod with the higher resource version. */
   private static Pod newer(Pod known, Pod other) {
     return version(known) > version(other) ? known : other;
   }
@@ -302,7 +313,9 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
     return version != null && version.matches("\\d{1,18}") ? Long.parseLong(version) : -1;
   }
 
-  /** Which claims a pod has is said by others, and a node may not change it. */
+  /**
+   * Preserves the resource claim statuses, which other components own and a node may not change.
+   */
   private static PodStatus withClaimsOf(Pod pod, PodStatus own) {
     PodStatus known = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
     return new PodStatusBuilder(own)
@@ -312,7 +325,7 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
         .build();
   }
 
-  /** Writes the status; empty if the pod is gone. */
+  /** Writes the status. Returns empty if the pod no longer exists. */
   private Optional<Pod> put(Pod pod, PodStatus status) {
     String uid = pod.getMetadata().getUid();
     Resource<Pod> pods = client.resource(Pod.class).inNamespace(pod.getMetadata().getNamespace());
@@ -353,7 +366,7 @@ public final class ApiStatuses implements PodStatusSink, AutoCloseable {
               .inNamespace(pod.getMetadata().getNamespace())
               .deleteIfPresent(pod.getMetadata().getName(), DeleteOptions.force(uid));
     } catch (ApiException refused) {
-      // Another pod has the name by now: ours is gone.
+      // A conflict means that another pod now has this name, so this one is already deleted.
       if (!refused.isConflict()) {
         throw refused;
       }

@@ -9,8 +9,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 /**
- * Slow work for one pod, such as hooks and stops, on threads of its own, so that the pod's thread
- * goes on reporting the status. Used by the pod's thread alone.
+ * Runs slow operations for one pod, such as hooks and stops, on separate threads, so that the pod
+ * worker can keep reporting status. Used only by the pod worker thread.
  */
 final class BackgroundTasks<K> implements AutoCloseable {
   private final Runnable wake;
@@ -18,6 +18,8 @@ final class BackgroundTasks<K> implements AutoCloseable {
   private final Map<K, Future<?>> tasks = new LinkedHashMap<>();
 
   /**
+   * Creates a runner.
+   *
    * @param wake called when a task has finished
    */
   BackgroundTasks(Runnable wake) {
@@ -36,13 +38,13 @@ final class BackgroundTasks<K> implements AutoCloseable {
     threads.execute(task);
   }
 
-  /** The tasks that were started, and neither removed nor cancelled since. */
+  /** Returns the keys of the tasks that were started and not yet removed or cancelled. */
   Set<K> pending() {
     return Set.copyOf(tasks.keySet());
   }
 
   /**
-   * Removes the finished tasks. Call it before reading the container runtime, so that what is read
+   * Removes the finished tasks. Call this before reading the runtime state, so that the state
    * includes their effects.
    */
   Map<K, Future<?>> removeFinished() {
@@ -65,7 +67,7 @@ final class BackgroundTasks<K> implements AutoCloseable {
     }
   }
 
-  /** Cancels all tasks, and waits until they call the container runtime no more. */
+  /** Cancels all tasks and waits until they no longer call the container runtime. */
   @Override
   public void close() {
     threads.shutdownNow();

@@ -24,15 +24,15 @@ import kontiki.node.kubelet.probe.HandlerResult;
 import kontiki.node.kubelet.probe.Handlers;
 
 /**
- * Runs lifecycle hooks and stops containers (docs: "Termination of Pods"). A call blocks for as
- * long as the tenant's container likes, so it never runs on the thread that reports the pod's
- * status. Interrupting the caller cancels it. Thread-safe.
+ * Runs lifecycle hooks and stops containers (docs: "Termination of Pods"). A tenant's container can
+ * block a call indefinitely, so calls never run on the thread that reports the pod's status.
+ * Interrupting the caller cancels the call. Thread-safe.
  */
 final class ContainerLifecycle {
-  /** A container always has this long between the stop signal and SIGKILL. */
+  /** The minimum time between the stop signal and SIGKILL. */
   private static final long MIN_STOP_SECONDS = 2;
 
-  /** Longer grace periods are cut to this, because they would overflow the runtime's timers. */
+  /** Longer grace periods are capped, because they would overflow the runtime's timers. */
   private static final long MAX_GRACE_SECONDS = Duration.ofDays(3650).toSeconds();
 
   private static final long DEFAULT_GRACE_SECONDS = 30;
@@ -50,7 +50,10 @@ final class ContainerLifecycle {
     this.clock = clock;
   }
 
-  /** The seconds that containers of a pod get to stop: the deletion's, or the spec's. */
+  /**
+   * Returns the pod's grace period in seconds: that of the deletion if set, otherwise that of the
+   * spec.
+   */
   static long gracePeriod(Pod pod) {
     Long deletion = pod.getMetadata().getDeletionGracePeriodSeconds();
     if (pod.getMetadata().getDeletionTimestamp() != null && deletion != null) {
@@ -61,9 +64,9 @@ final class ContainerLifecycle {
   }
 
   /**
-   * Runs the postStart hook of a container that has one.
+   * Runs a container's postStart hook.
    *
-   * @throws PodExecutor.StartFailure if it failed, after the container was stopped
+   * @throws PodExecutor.StartFailure if the hook failed; the container has then been stopped
    */
   void postStart(Pod pod, Handlers.Target target) {
     String name = target.container().getName();
@@ -81,12 +84,17 @@ final class ContainerLifecycle {
     }
   }
 
-  /** Stops one container: its preStop hook, the signal, and after the grace period SIGKILL. */
+  /**
+   * Stops one container: runs its preStop hook, sends the stop signal, and sends SIGKILL after the
+   * grace period.
+   */
   void kill(Pod pod, PodActions.Kill kill, String podIp) {
     kill(pod, kill, podIp, NO_WAIT);
   }
 
-  /** The signal waits for {@code turn}, within the grace period. */
+  /**
+   * Delays the stop signal until {@code predecessors} have exited, for at most the grace period.
+   */
   private void kill(Pod pod, PodActions.Kill kill, String podIp, CountDownLatch turn) {
     events.normal(pod, kill.name(), "Killing", kill.message());
     long asked = Objects.requireNonNullElse(kill.graceSeconds(), gracePeriod(pod));
@@ -130,7 +138,7 @@ final class ContainerLifecycle {
    */
   void stopPod(Pod pod, PodRuns runs, long graceSeconds, String podIp) {
     List<Future<?>> stops = new ArrayList<>();
-    // Closing waits for all; an interruption reaches each.
+    // Closing the executor waits for all tasks and passes an interrupt on to each.
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       CountDownLatch before = NO_WAIT;
       for (List<ContainerRun> group : stopOrder(pod, runs)) {
@@ -157,7 +165,7 @@ final class ContainerLifecycle {
     runs.sandboxes().forEach(sandbox -> runtime.stopPodSandbox(sandbox.id()));
   }
 
-  /** Groups of containers that stop together; none is empty. */
+  /** Returns the non-empty groups of containers that stop together, in order. */
   private static List<List<ContainerRun>> stopOrder(Pod pod, PodRuns runs) {
     List<String> sidecars =
         Containers.inits(pod.getSpec()).reversed().stream()

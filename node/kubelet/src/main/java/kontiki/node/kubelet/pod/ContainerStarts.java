@@ -23,14 +23,14 @@ import kontiki.node.kubelet.volume.VolumeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the containers of one pod, and remembers why one does not run yet and how often it ended.
- * Used by the pod's thread alone.
+ * Starts the containers of one pod, and tracks their waiting reasons and restart backoff. Used only
+ * by the pod worker thread.
  */
 final class ContainerStarts implements AutoCloseable {
   /**
-   * Where containers are started.
+   * The context in which containers are started.
    *
-   * @param volumes by their names, prepared on the node
+   * @param volumes the host paths of the prepared volumes, by name
    */
   record Place(
       Pod pod, SandboxRun sandbox, String podIp, Fields fields, Map<String, Path> volumes) {}
@@ -51,6 +51,8 @@ final class ContainerStarts implements AutoCloseable {
   private final Set<String> hooked = new HashSet<>();
 
   /**
+   * Creates a starter.
+   *
    * @param wake called when a pull or a postStart hook has finished
    */
   ContainerStarts(PodTools tools, Runnable wake) {
@@ -59,15 +61,18 @@ final class ContainerStarts implements AutoCloseable {
     this.hooks = new BackgroundTasks<>(wake);
   }
 
-  /** The IDs of containers that run, but do not count as started before their postStart hook. */
+  /**
+   * Returns the IDs of running containers that do not count as started until their postStart hook
+   * succeeds.
+   */
   Set<String> awaitingHook() {
     return Set.copyOf(hooked);
   }
 
   /**
-   * Takes note of finished postStart hooks; call it before reading the container runtime.
+   * Processes finished postStart hooks. Call this before reading the runtime state.
    *
-   * @return the names of the containers whose hook failed, and which were stopped
+   * @return the names of the containers that were stopped because their hook failed
    */
   Set<String> removeFinishedHooks() {
     Set<String> names = new HashSet<>();
@@ -84,12 +89,12 @@ final class ContainerStarts implements AutoCloseable {
     return names;
   }
 
-  /** Whether a postStart hook is running; no other container starts meanwhile. */
+  /** Returns whether a postStart hook is running. No other container starts until it finishes. */
   boolean hookRunning() {
     return !hooks.pending().isEmpty();
   }
 
-  /** The pod stops, and does not wait for postStart hooks. */
+  /** Cancels the postStart hooks, which a stopping pod does not wait for. */
   void cancelHooks() {
     hooks.cancel();
   }
@@ -99,7 +104,7 @@ final class ContainerStarts implements AutoCloseable {
     hooks.close();
   }
 
-  /** Why containers wait that were to be started, by name. */
+  /** Returns the waiting reasons of containers that could not be started, by name. */
   Map<String, StatusFacts.Waiting> waiting() {
     return Map.copyOf(waiting);
   }
@@ -108,20 +113,21 @@ final class ContainerStarts implements AutoCloseable {
     return Map.copyOf(crashLoops);
   }
 
-  /** The containers whose start failed in the last call. */
+  /** Returns the containers that failed to start in the last call. */
   Set<String> failed() {
     return Set.copyOf(failed);
   }
 
-  /** These containers wait for their time only. */
+  /** Clears the waiting reasons of containers that now wait only for their backoff. */
   void backOff(Set<String> names) {
     names.forEach(waiting::remove);
   }
 
   /**
-   * Tries every start, so that one that fails does not hold up the others; whether any was made.
+   * Attempts every start, so that one failure does not block the others. Returns whether any
+   * container started.
    *
-   * @throws PodExecutor.StartFailure the first that failed
+   * @throws PodExecutor.StartFailure the first failure
    */
   boolean start(PodActions actions, Place place) {
     failed.clear();
@@ -141,7 +147,7 @@ final class ContainerStarts implements AutoCloseable {
     return started;
   }
 
-  /** Starts a container if its image is there; whether it was started. */
+  /** Starts a container if its image is present, and returns whether it started. */
   private boolean start(PodActions.Start start, PodActions actions, Place place) {
     Container container = Containers.named(place.pod.getSpec(), start.name());
     if (container == null) {
@@ -157,7 +163,10 @@ final class ContainerStarts implements AutoCloseable {
     return true;
   }
 
-  /** The image, if it is there; else it is written down why the container waits. */
+  /**
+   * Returns the image if it is present. Otherwise updates the container's waiting reason and
+   * returns null.
+   */
   private @Nullable Image present(PodActions.Start start, ImagePulls.State state) {
     return switch (state) {
       case ImagePulls.State.Pulling _ -> {
@@ -172,7 +181,10 @@ final class ContainerStarts implements AutoCloseable {
     };
   }
 
-  /** The pod's volumes with the images among them that the container mounts; null if one lacks. */
+  /**
+   * Returns the pod's volumes plus the image volumes that the container mounts, or null if an image
+   * is missing.
+   */
   private @Nullable Map<String, Path> withImages(
       Container container, PodActions.Start start, Place place) {
     Map<String, Path> volumes = new LinkedHashMap<>(place.volumes);

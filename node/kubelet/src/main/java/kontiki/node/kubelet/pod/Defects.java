@@ -8,11 +8,13 @@ import kontiki.node.kubelet.volume.VolumeException;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what can go wrong on a sound node from what only a mistake in this program explains. */
+/** Distinguishes expected operational failures from those that indicate a bug. */
 final class Defects {
   private Defects() {}
 
-  /** The failure where its message alone does not say enough: the log needs its origin. */
+  /**
+   * Returns the failure if it is unexpected and its stack trace should be logged, otherwise null.
+   */
   static @Nullable Throwable in(Throwable failure) {
     return switch (failure) {
       case IOException _,

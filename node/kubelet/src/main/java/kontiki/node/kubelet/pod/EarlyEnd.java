@@ -3,9 +3,9 @@ package kontiki.node.kubelet.pod;
 import kontiki.node.kubelet.plan.StatusFacts;
 
 /**
- * A pod ends for the sake of its node.
+ * A request to terminate a pod because of an eviction or a node shutdown.
  *
- * @param why becomes the reason and the message of the pod's status
- * @param mostSeconds its containers get no more than that to stop
+ * @param why the reason and message for the pod's status
+ * @param mostSeconds the maximum grace period for its containers
  */
 public record EarlyEnd(StatusFacts.Waiting why, long mostSeconds) {}

@@ -13,10 +13,10 @@ import kontiki.node.kubelet.runtime.SeLinuxRelabeling;
 import kontiki.orchestrator.client.Json;
 
 /**
- * What the machine and its engine can do beyond what all can. Asked anew each time, because an
- * engine can be exchanged under a running kubelet. Thread-safe.
+ * Detects the optional features of the host and its container runtime. Nothing is cached, because
+ * the runtime can be replaced while the kubelet is running. Thread-safe.
  *
- * @param root of the host's file system
+ * @param root the root of the host's file system
  */
 record EngineFeatures(CriRuntime runtime, Path root) {
   EngineFeatures(CriRuntime runtime) {
@@ -28,8 +28,8 @@ record EngineFeatures(CriRuntime runtime, Path root) {
   }
 
   /**
-   * A security module counts if the kernel has it and the runtime uses it. Only containerd reports
-   * its configuration; other runtimes are assumed to use what the kernel has.
+   * A security module is available if the kernel has it and the runtime uses it. Only containerd
+   * reports its configuration; other runtimes are assumed to use what the kernel has.
    */
   PodAdmission.Abilities abilities(StatusResponse status) {
     String json = status.getInfoOrDefault("config", "{}");
@@ -44,7 +44,7 @@ record EngineFeatures(CriRuntime runtime, Path root) {
         status.getFeatures().getSupplementalGroupsPolicy());
   }
 
-  /** Whether mounts below a read-only one can be made read-only too, for pods run in this way. */
+  /** Returns whether the runtime handler supports recursive read-only mounts. */
   boolean recursiveReadOnly(String handler) {
     return runtime.status(false).getRuntimeHandlersList().stream()
         .filter(one -> one.getName().equals(handler))

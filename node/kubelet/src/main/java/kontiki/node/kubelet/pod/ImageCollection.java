@@ -33,10 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees the disk that images lie on (docs: "Container image lifecycle"): when it is fuller than
- * {@link NodeLimits} allow, images that no container and no volume has go, those first that were
- * used the longest ago. Images that were imported stay, because nobody could get them back. Looks
- * every {@link #PERIOD}, on one virtual thread.
+ * Garbage collects images (docs: "Container image lifecycle"). When disk usage exceeds the
+ * threshold in {@link NodeLimits}, images that no container or volume uses are removed, least
+ * recently used first. Imported images are kept, because they cannot be pulled again. Runs every
+ * {@link #PERIOD} on one virtual thread.
  */
 public final class ImageCollection implements AutoCloseable {
 
@@ -51,7 +51,7 @@ public final class ImageCollection implements AutoCloseable {
   private final InstantSource clock;
   private final Rounds rounds = new Rounds("image-collection", this::round);
 
-  /** When each image was last in use, or else first seen; by its id. */
+  /** When each image was last used, or else first seen, by image ID. */
   private Map<String, Instant> used = Map.of();
 
   public ImageCollection(CriRuntime runtime, String pauseImage, InstantSource clock) {
@@ -59,7 +59,10 @@ public final class ImageCollection implements AutoCloseable {
   }
 
   /**
-   * @param pods of the node; the engine does not know which images are their volumes
+   * Creates the collector.
+   *
+   * @param pods supplies the node's pods; the runtime does not know which images are used as
+   *     volumes
    */
   public ImageCollection(
       CriRuntime runtime,
@@ -92,7 +95,7 @@ public final class ImageCollection implements AutoCloseable {
     return PERIOD;
   }
 
-  /** Removes all that no container has, however much room there is. */
+  /** Removes all unused images, regardless of disk usage. */
   public synchronized void removeUnused() {
     List<Image> images = runtime.listImages();
     Instant now = clock.instant();
@@ -121,7 +124,7 @@ public final class ImageCollection implements AutoCloseable {
     }
   }
 
-  /** The ids of the images that are volumes of pods. */
+  /** Returns the IDs of the images that pods use as volumes. */
   private List<String> volumes() {
     return pods.get().stream()
         .filter(pod -> !PodPhase.isOver(pod))
@@ -151,7 +154,7 @@ public final class ImageCollection implements AutoCloseable {
     return uses;
   }
 
-  /** How many bytes are to be freed; 0 while there is room. */
+  /** Returns how many bytes to free, or 0 if usage is below the high threshold. */
   static long excess(NodeLimits limits, long capacity, long available) {
     long taken = capacity - available;
     long high = limits.imagesHighPercent();
@@ -160,7 +163,7 @@ public final class ImageCollection implements AutoCloseable {
         : taken - capacity / 100 * limits.imagesLowPercent();
   }
 
-  /** Those to remove for so many bytes, if they were not used since. */
+  /** Selects images unused since the given time, until they add up to the given size. */
   private List<Image> surplus(List<Image> images, long bytes, Instant since) {
     return surplus(
         images.stream().filter(image -> !image.getRepoTagsList().contains(pauseImage)).toList(),
@@ -188,7 +191,7 @@ public final class ImageCollection implements AutoCloseable {
     return surplus;
   }
 
-  /** Whether a registry has it under each of its names. */
+  /** Returns whether every tag of the image was pulled from a registry. */
   private static boolean pulled(Image image) {
     return image.getRepoDigestsCount() > 0
         && image.getRepoTagsList().stream().noneMatch(tag -> ImagePulls.imported(tag, image));

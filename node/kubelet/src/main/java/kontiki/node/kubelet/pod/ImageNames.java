@@ -2,9 +2,11 @@ package kontiki.node.kubelet.pod;
 
 import java.util.regex.Pattern;
 
-/** What the names of images look like (OCI distribution specification, "Pulling manifests"). */
+/**
+ * Validates and normalizes image references (OCI distribution specification, "Pulling manifests").
+ */
 final class ImageNames {
-  /** More than any of the parts may have together; longer ones are not looked at. */
+  /** Exceeds the length of any valid reference. Longer names are rejected without matching. */
   private static final int MAX_LENGTH = 1024;
 
   private static final String DEFAULT_REGISTRY = "docker.io";
@@ -21,18 +23,20 @@ final class ImageNames {
 
   private ImageNames() {}
 
-  /** Whether a registry could have an image of this name. */
+  /** Returns whether the name is a valid image reference. */
   static boolean wellFormed(String name) {
     return name.length() <= MAX_LENGTH && NAME.matcher(name).matches();
   }
 
-  /** The name with its registry and, unless it has a digest, its tag written out. */
+  /** Returns the name with an explicit registry and, unless it has a digest, an explicit tag. */
   static String normalized(String image) {
     String version = image.substring(withoutVersion(image).length());
     return repository(image) + (version.isEmpty() ? ":latest" : version);
   }
 
-  /** The repository with its registry, by the rules of the distribution/reference library. */
+  /**
+   * Returns the repository with its registry, by the rules of the distribution/reference library.
+   */
   static String repository(String image) {
     String name = withoutVersion(image);
     int slash = name.indexOf('/');

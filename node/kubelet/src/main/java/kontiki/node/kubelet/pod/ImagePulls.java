@@ -27,33 +27,33 @@ import kontiki.node.kubelet.image.ImageArchive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets images onto the node. Pulls run in the background, in {@link SharedPulls}; whoever wants the
- * image asks again when it was woken. Failed pulls are repeated after 10 s, then after twice as
- * long each time, up to 5 min. Thread-safe.
+ * Ensures that images are present on the node. Pulls run in the background in {@link SharedPulls},
+ * and the caller checks again when it is woken. Failed pulls are retried after 10 s, doubling up to
+ * 5 min. Thread-safe.
  */
 public final class ImagePulls {
-  /** For one pod, and for one namespace. */
+  /** The maximum number of parallel pulls per pod and per namespace. */
   public static final int MAX_PARALLEL = 4;
 
   private static final Duration FIRST_BACKOFF = Duration.ofSeconds(10);
   private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
 
-  /** How it stands with an image. */
+  /** The state of an image on the node. */
   public sealed interface State {
     record Present(Image image) implements State {}
 
     record Pulling() implements State {}
 
-    /** Not there; ask again then. */
+    /** The image is unavailable; retry at the given time. */
     record Absent(String reason, String message, Instant askAt) implements State {}
   }
 
-  /** Finds the credentials for an image among the pod's pull secrets. */
+  /** Looks up the registry credentials for an image of a pod. */
   public interface Credentials {
-    /** Those to try, in this order; none for an image that is there for everybody. */
+    /** Returns the credentials to try, in order. An empty list means an anonymous pull. */
     List<AuthConfig> of(Pod pod, String image);
 
-    /** These first, and then what another one finds. */
+    /** Returns a lookup that yields these credentials first, then those of the other. */
     default Credentials and(Credentials other) {
       return (pod, image) ->
           Stream.concat(of(pod, image).stream(), other.of(pod, image).stream()).toList();
@@ -61,10 +61,14 @@ public final class ImagePulls {
   }
 
   /**
-   * @param container null for an image that is a volume
+   * Identifies the pull for one container start.
+   *
+   * @param container null for an image volume
    */
   private record Start(String uid, @Nullable String container, String image, int attempt) {
-    /** Whether the other one is for an image that this container's spec no longer names. */
+    /**
+     * Returns whether the other pull is for an image that this container's spec no longer names.
+     */
     boolean replaces(Start other) {
       return uid.equals(other.uid)
           && container != null
@@ -98,9 +102,9 @@ public final class ImagePulls {
     this.shared = new SharedPulls(runtime, clock);
   }
 
-  /** Asks for the image that is a volume of a pod, for one start of a container that mounts it. */
+  /** Ensures the image of an image volume, for one start of a container that mounts it. */
   public State ensure(Pod pod, ImageVolumeSource volume, int attempt, Runnable wake) {
-    // Without a name: what happens to it is told of the pod as a whole.
+    // The container has no name, so events are recorded for the pod as a whole.
     Container image =
         new ContainerBuilder()
             .withImage(volume.getReference())
@@ -110,9 +114,9 @@ public final class ImagePulls {
   }
 
   /**
-   * Asks for a container's image for one start.
+   * Ensures a container's image for one start.
    *
-   * @param wake called when a pull that this call began or found has ended
+   * @param wake called when a pull that this call started or joined has finished
    */
   public State ensure(Pod pod, Container container, int attempt, Runnable wake) {
     String uid = pod.getMetadata().getUid();
@@ -164,7 +168,7 @@ public final class ImagePulls {
     return new State.Pulling();
   }
 
-  /** When a pod with absent images should ask again; far away if it has none. */
+  /** Returns when a pod with failed pulls should retry, or {@link Instant#MAX} if it has none. */
   public Instant askAt(String uid) {
     Instant now = clock.instant();
     return failures.entrySet().stream()
@@ -176,7 +180,10 @@ public final class ImagePulls {
         .orElse(Instant.MAX);
   }
 
-  /** Forgets a pod that starts no more containers, and cancels pulls that only it waits for. */
+  /**
+   * Drops the state of a pod that will start no more containers, and cancels pulls that only it
+   * waits for.
+   */
   public void forget(String uid) {
     cancel(start -> start.uid().equals(uid));
     failures.keySet().removeIf(key -> key.uid().equals(uid));
@@ -194,7 +201,9 @@ public final class ImagePulls {
         "ImagePullBackOff", message + ": ErrImagePull: " + failure.message(), failure.until());
   }
 
-  /** Runs on the thread in {@link #waiting}, until the pull ends or the thread is interrupted. */
+  /**
+   * Runs on the thread in {@link #waiting} until the pull finishes or the thread is interrupted.
+   */
   private void pull(Pod pod, Container container, Start start, Runnable wake) {
     String name = container.getImage();
     Instant asked = clock.instant();
@@ -245,7 +254,10 @@ public final class ImagePulls {
     return true;
   }
 
-  /** Does nothing while the pod has enough pulls; it asks again when one of them wakes it. */
+  /**
+   * Starts a pull unless the pod is at its limit. In that case the pod retries when another pull
+   * finishes.
+   */
   private synchronized void begin(Start start, Runnable pull) {
     if (waiting.keySet().stream().filter(other -> other.uid.equals(start.uid)).count()
         >= MAX_PARALLEL) {
@@ -270,7 +282,10 @@ public final class ImagePulls {
     return doubled.compareTo(LONGEST_BACKOFF) > 0 ? LONGEST_BACKOFF : doubled;
   }
 
-  /** The spec's policy; where it has none, Always for the tag latest and else IfNotPresent. */
+  /**
+   * Returns the pull policy, which defaults to Always for the latest tag and IfNotPresent
+   * otherwise.
+   */
   static String policy(Container container) {
     if (container.getImagePullPolicy() != null && !container.getImagePullPolicy().isEmpty()) {
       return container.getImagePullPolicy();
@@ -282,9 +297,9 @@ public final class ImagePulls {
   }
 
   /**
-   * An image without a digest of its own repository was imported on this node, so no registry has a
-   * newer one: Always can only mean to use it. Engines list with it the digests of every other
-   * repository that has the same content.
+   * Returns whether the image was imported on this node, that is, has no digest from its own
+   * repository. No registry has a newer version, so it is used even with the Always policy.
+   * Runtimes also list the digests of other repositories that have the same content.
    */
   static boolean imported(String name, Image image) {
     String prefix = repository(name) + "@";
@@ -292,7 +307,7 @@ public final class ImagePulls {
   }
 
   /**
-   * Runtimes also find an image by its ID, which must not spare a pod the check of its credentials.
+   * Runtimes also find an image by its ID, which must not let a pod bypass the credential check.
    */
   private static boolean isImportedTag(String name, Image image) {
     boolean byTag =
@@ -302,7 +317,7 @@ public final class ImagePulls {
     return imported(name, image) && (byTag || image.getRepoDigestsCount() == 0);
   }
 
-  /** The repository of an image's name, written out as engines do: docker.io unless it says. */
+  /** Returns the fully qualified repository of an image. The registry defaults to docker.io. */
   public static String repository(String image) {
     return ImageNames.repository(image);
   }

@@ -16,11 +16,14 @@ import kontiki.node.kubelet.plan.PodRuns;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.server.CriLogLine;
 
-/** Reads what ended containers left to say (docs: "Customizing the termination message"). */
+/**
+ * Reads the termination messages of exited containers (docs: "Customizing the termination
+ * message").
+ */
 final class LastWords {
   private static final int MAX_BYTES = 4096;
 
-  /** The containers of a pod share this equally. */
+  /** Divided equally among the containers of a pod. */
   private static final int MAX_POD_BYTES = 12 * 1024;
 
   private static final int MAX_LOG_BYTES = 2048;
@@ -32,7 +35,7 @@ final class LastWords {
     this.paths = paths;
   }
 
-  /** The messages of all ended runs, by container id; runs without one are absent. */
+  /** Returns the messages of all exited containers that have one, by container ID. */
   Map<String, String> of(Pod pod, PodRuns runs) {
     Map<String, String> words = new LinkedHashMap<>();
     int share = MAX_POD_BYTES / Math.max(1, Containers.all(pod.getSpec()).size());
@@ -72,7 +75,7 @@ final class LastWords {
   private String endOfLog(ObjectMeta pod, ContainerRun run) {
     Path log = paths.logs(pod).resolve(PodPaths.logFile(run.name(), run.attempt()));
     try (OpenPath file = OpenPath.of(log)) {
-      // Each line has about 40 bytes before its text.
+      // Each log line has a prefix of about 40 bytes.
       byte[] tail = file.readLast(MAX_LOG_BYTES + MAX_LOG_LINES * 48);
       boolean all = tail.length == file.status().size();
       List<String> lines =

@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the logs of running containers (docs: "Log rotation"): one of more than {@link
- * NodeLimits#logBytes} is moved away, and the engine begins another; of each run {@link
- * NodeLimits#logFiles} are kept, all but the two newest compressed. Looks every {@link #PERIOD}, on
- * one virtual thread.
+ * Rotates the logs of running containers (docs: "Log rotation"). A log larger than {@link
+ * NodeLimits#logBytes} is renamed and the runtime opens a new one. {@link NodeLimits#logFiles}
+ * files are kept per container instance, all but the two newest compressed. Runs every {@link
+ * #PERIOD} on one virtual thread.
  */
 public final class LogRotation implements AutoCloseable {
 
@@ -45,7 +45,7 @@ public final class LogRotation implements AutoCloseable {
   private final InstantSource clock;
   private final Rounds rounds = new Rounds("log-rotation", this::round);
 
-  /** The logs of the running containers, by id: a container keeps its own. */
+  /** The log paths of running containers, by ID. A container's log path never changes. */
   private Map<String, Path> logs = Map.of();
 
   public LogRotation(CriRuntime runtime, InstantSource clock) {
@@ -71,7 +71,7 @@ public final class LogRotation implements AutoCloseable {
     try {
       rotateAll();
     } catch (CriException unreachable) {
-      LOG.warn("event=logs-not-looked-at error={}", unreachable.getMessage());
+      LOG.warn("event=log-rotation-failed error={}", unreachable.getMessage());
     }
     return PERIOD;
   }
@@ -103,7 +103,7 @@ public final class LogRotation implements AutoCloseable {
 
   private void rotate(String container, Path log) throws IOException {
     List<Path> older = older(log);
-    // This one and the next are files too.
+    // The file being rotated and the new one count toward the limit.
     while (older.size() > limits.logFiles() - 2) {
       Files.deleteIfExists(older.removeFirst());
     }
@@ -117,13 +117,13 @@ public final class LogRotation implements AutoCloseable {
     try {
       runtime.reopenContainerLog(container);
     } catch (CriException failure) {
-      // The engine still writes to the file, whatever its name.
+      // The runtime is still writing to the renamed file, so restore its name.
       Files.move(moved, log);
       throw failure;
     }
   }
 
-  /** Readers see the one or the other, never a part. */
+  /** Compresses a file so that readers never see a partial result. */
   private static void compress(Path file) throws IOException {
     Path made = file.resolveSibling(file.getFileName() + COMPRESSED);
     Path unfinished = file.resolveSibling("." + made.getFileName());
@@ -134,7 +134,7 @@ public final class LogRotation implements AutoCloseable {
     Files.delete(file);
   }
 
-  /** The files that this log was moved to, the oldest first: their names end in the time. */
+  /** Returns the rotated files of a log, oldest first. Their names end in a timestamp. */
   private static List<Path> older(Path log) throws IOException {
     List<Path> files = new ArrayList<>();
     try (DirectoryStream<Path> entries =

@@ -5,22 +5,24 @@ import java.util.Optional;
 import kontiki.node.kubelet.plan.StatusFacts;
 import kontiki.orchestrator.api.quota.Amounts;
 
-/** Whether the node takes new pods, as it is now. Called by the pods' threads. */
+/**
+ * Decides whether the node, in its current state, admits new pods. Called by pod worker threads.
+ */
 public interface NodeGate {
-  /** Why it does not take this one; empty where it does. */
+  /** Returns why the pod is rejected, or empty if it is admitted. */
   Optional<StatusFacts.Waiting> refusal(Pod pod);
 
-  /** What operators have given the node, for a pod that asks for some of it. */
+  /** Returns the node's extended resources, for a pod that requests some. */
   default Amounts extendedResources(Pod pod) {
     return Amounts.NONE;
   }
 
-  /** Why pods that need a network of their own wait; empty where they get one. */
+  /** Returns why pods that need the pod network must wait, or empty if the network is ready. */
   default Optional<String> withoutNetwork() {
     return Optional.empty();
   }
 
-  /** The same, asking another one too. */
+  /** Returns a handler that checks this one first and then the other. */
   default NodeGate and(NodeGate other) {
     return pod -> refusal(pod).or(() -> other.refusal(pod));
   }

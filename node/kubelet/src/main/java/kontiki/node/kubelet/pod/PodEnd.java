@@ -11,11 +11,11 @@ import kontiki.node.kubelet.probe.Probes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of one pod: its containers stop, its status is told, and what it had on the node goes.
- * Used by the pod's thread alone.
+ * Terminates one pod: stops its containers, reports its final status and frees its resources on the
+ * node. Used only by the pod worker thread.
  */
 final class PodEnd {
-  /** How soon a pod whose final status is not yet taken is looked at again. */
+  /** How often to check whether the pod's final status has been stored. */
   private static final Duration SETTLING = Duration.ofMillis(100);
 
   private final PodTools tools;
@@ -33,10 +33,10 @@ final class PodEnd {
   }
 
   /**
-   * Brings the pod nearer to its end.
+   * Performs the next step of the termination.
    *
-   * @param failure why it ends, where that is not its containers' doing
-   * @return when to look again; null when nothing of the pod is left and it may be forgotten
+   * @param failure why the kubelet is terminating the pod, or null
+   * @return when to sync again, or null if the pod is fully cleaned up
    */
   @Nullable Instant advance(
       PodSignals.Desired desired, PodRuns runs, StatusFacts.@Nullable Waiting failure) {
@@ -58,7 +58,8 @@ final class PodEnd {
     }
     probes.close();
     tools.admissions().release(uid);
-    // Before anybody hears of its end: a node without room would look for the next pod to end.
+    // Free the space before reporting termination, or a node under pressure would evict another
+    // pod.
     take(pod, tools.volumes()::clear);
     if (!runs.containers().isEmpty() || failure != null || !reports.terminal(pod)) {
       reports.report(pod, runs, null, true, failure);
@@ -82,7 +83,7 @@ final class PodEnd {
     return null;
   }
 
-  /** How volumes are taken from a pod. */
+  /** A step in cleaning up a pod's volumes. */
   private interface Taking {
     void from(String uid) throws IOException;
   }

@@ -3,18 +3,18 @@ package kontiki.node.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Pod;
 import org.jspecify.annotations.Nullable;
 
-/** Tells people what happened to a pod; never blocks. */
+/** Records events about pods. Never blocks. */
 public interface PodEvents {
-  /** What kind of event it is. */
+  /** The event type. */
   enum Kind {
     NORMAL,
     WARNING
   }
 
   /**
-   * Something happened.
+   * Records an event.
    *
-   * @param container the container it is about; null for the pod as a whole
+   * @param container the container that the event is about, or null for the pod as a whole
    */
   void event(Pod pod, @Nullable String container, Kind kind, String reason, String message);
 

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what was decided for a pod, on the calling pod's thread, and tells of it in events.
- * Blocks for as long as the container runtime takes. Thread-safe.
+ * Performs a pod's actions in the container runtime, on the calling pod worker thread, and records
+ * events for them. Calls block until the runtime responds. Thread-safe.
  */
 final class PodExecutor {
   private static final Logger LOG = LoggerFactory.getLogger(PodExecutor.class);
@@ -51,7 +51,7 @@ final class PodExecutor {
   private final ClusterObjects objects;
   private final PodEvents events;
 
-  /** What carries the actions out. */
+  /** The dependencies. */
   record Tools(
       CriRuntime runtime,
       EngineFeatures features,
@@ -74,7 +74,7 @@ final class PodExecutor {
     this.events = tools.events;
   }
 
-  /** Why a container was not started; the reason is for its status. */
+  /** Thrown if a container could not be started. The reason is used in the container's status. */
   static final class StartFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final String reason;
@@ -89,7 +89,7 @@ final class PodExecutor {
     }
   }
 
-  /** Makes the cgroup, the log directory and the sandbox. */
+  /** Creates the pod's cgroup, log directory and sandbox. */
   void createSandbox(Pod pod, int attempt, NodeLimits limits) {
     try {
       cgroups.make(sandboxes.cgroupParent(pod), PodResources.ofPod(pod.getSpec()));
@@ -131,13 +131,13 @@ final class PodExecutor {
     }
   }
 
-  /** The engine's way to run the pod; empty for its usual one. */
+  /** Returns the pod's runtime handler, or an empty string for the default. */
   private String handler(Pod pod) {
     String name = pod.getSpec().getRuntimeClassName();
     return name == null || name.isEmpty() ? "" : objects.runtimeHandler(name);
   }
 
-  /** What a start needs besides the pod. */
+  /** The inputs for starting a container, other than the pod. */
   record StartRequest(
       Container container,
       PodActions.Start start,
@@ -149,7 +149,7 @@ final class PodExecutor {
   /**
    * Creates and starts a container, and returns its ID.
    *
-   * @throws StartFailure when it does not run now
+   * @throws StartFailure if the container could not be started
    */
   String start(Pod pod, StartRequest request) {
     Container container = PodAdmission.withAppArmorAnnotation(pod, request.container());
@@ -199,9 +199,9 @@ final class PodExecutor {
   }
 
   /**
-   * The pod is to end, so that nobody waits for what was begun.
+   * Aborts the current operation if the thread was interrupted because the pod is terminating.
    *
-   * @throws CriException when the calling thread was interrupted
+   * @throws CriException if the calling thread was interrupted
    */
   static void checkInterrupted(String doing) {
     if (Thread.currentThread().isInterrupted()) {
@@ -216,14 +216,16 @@ final class PodExecutor {
     return new StartFailure(reason, message);
   }
 
-  /** Each attempt has another id, which would make news of the same failure. */
+  /**
+   * Strips IDs, which differ on each attempt and would make a repeated failure look like a new one.
+   */
   static String withoutId(@Nullable String message) {
     return String.valueOf(message).replaceAll("(container|sandbox) \"[0-9a-f]{64}\"", "$1");
   }
 
   /**
-   * Gives a running container the resources that the pod has now. The pod's own limits are raised
-   * before, and lowered when all its containers have theirs.
+   * Applies the pod's current resources to a running container. The pod cgroup's limits are lifted
+   * first and set again after the container is updated.
    */
   void resize(Pod pod, Container container, ContainerRun run) {
     String cgroup = sandboxes.cgroupParent(pod);
@@ -241,7 +243,7 @@ final class PodExecutor {
     LOG.info("pod={} container={} event=resized", name(pod), run.name());
   }
 
-  /** Removes the stopped remains of a pod from the engine, and its cgroup. */
+  /** Removes a stopped pod's containers, sandboxes and cgroup. */
   void removeFromEngine(Pod pod, PodRuns runs) {
     runs.containers().forEach(run -> runtime.removeContainer(run.id()));
     runs.sandboxes().forEach(sandbox -> runtime.removePodSandbox(sandbox.id()));
@@ -250,11 +252,11 @@ final class PodExecutor {
         cgroups.remove(sandboxes.cgroupParent(qos, pod.getMetadata().getUid()));
       }
     } catch (IOException busy) {
-      LOG.warn("pod={} event=cgroup-left error={}", name(pod), busy.toString());
+      LOG.warn("pod={} event=cgroup-not-removed error={}", name(pod), busy.toString());
     }
   }
 
-  /** Removes what newer runs have replaced: all but the two newest runs of each container. */
+  /** Removes all but the two newest instances of each container, and unused sandboxes. */
   void collect(PodRuns runs) {
     SandboxRun newest = runs.newestSandbox();
     List<ContainerRun> kept = new ArrayList<>();

@@ -17,7 +17,7 @@ import kontiki.node.kubelet.volume.VolumeException;
 import kontiki.node.kubelet.volume.Volumes;
 import org.jspecify.annotations.Nullable;
 
-/** What one pod's containers find in files: its volumes and its hosts. The pod thread's own. */
+/** Prepares the volumes and the hosts file of one pod. Used only by the pod worker thread. */
 final class PodFiles {
   private final PodTools tools;
   private Map<String, Path> volumes = Map.of();
@@ -28,7 +28,7 @@ final class PodFiles {
     this.tools = tools;
   }
 
-  /** Where each volume is on the node, since it was last prepared. */
+  /** Returns the host path of each volume, as last prepared. */
   Map<String, Path> volumes() {
     return volumes;
   }
@@ -37,7 +37,7 @@ final class PodFiles {
     return preparedAt.isBefore(time);
   }
 
-  /** Brings the volumes to what their sources say now. */
+  /** Sets up the volumes and refreshes their contents. */
   void prepare(Pod pod, @Nullable SandboxRun sandbox) {
     Volumes.Prepared prepared = tools.volumes().prepare(pod, fields(pod, sandbox));
     volumes = prepared.places();
@@ -54,7 +54,10 @@ final class PodFiles {
     preparedForSandbox = sandbox == null;
   }
 
-  /** The same before a start, unless it was just done for the sandbox. */
+  /**
+   * Prepares the files for a container start. Skips the volumes if they were just prepared for the
+   * sandbox.
+   */
   void prepareStart(Pod pod, SandboxRun sandbox) {
     if (!preparedForSandbox) {
       prepare(pod, sandbox);
@@ -71,7 +74,8 @@ final class PodFiles {
         Files.createDirectories(file.getParent());
         Files.createFile(file);
       }
-      // In place: the file is mounted into containers, which a new file would not reach.
+      // Write in place: the file is bind-mounted into containers, which would not see a
+      // replacement.
       try (OpenPath hosts = OpenPath.of(file)) {
         hosts.setPermissions(0644);
         if (!hosts.hasContent(text)) {
@@ -83,7 +87,7 @@ final class PodFiles {
     }
   }
 
-  /** What a pod can be told of itself in variables and files. */
+  /** Returns the downward API values for the pod. */
   Fields fields(Pod pod, @Nullable SandboxRun sandbox) {
     List<String> ips = List.of();
     if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
@@ -94,7 +98,7 @@ final class PodFiles {
     return new Fields(ips, tools.config().nodeIps(), tools.nodeAllocatable());
   }
 
-  /** The pod's address; empty while it has none. */
+  /** Returns the pod's IP address, or an empty string if it has none yet. */
   String podIp(Pod pod, @Nullable SandboxRun sandbox) {
     if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
       return tools.config().nodeIp();

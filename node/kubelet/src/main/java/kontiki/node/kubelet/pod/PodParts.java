@@ -10,7 +10,7 @@ import kontiki.node.kubelet.runtime.ClusterObjects;
 import kontiki.node.kubelet.runtime.SandboxSpec;
 import kontiki.node.kubelet.volume.Mounts;
 
-/** What a kubelet gives to the threads of its pods; all of it thread-safe. */
+/** The dependencies that the kubelet passes to its pod workers. All are thread-safe. */
 public record PodParts(
     CriRuntime runtime,
     ClusterObjects objects,

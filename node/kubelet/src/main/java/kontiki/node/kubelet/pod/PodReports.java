@@ -12,7 +12,10 @@ import kontiki.node.kubelet.plan.StatusPlan;
 import kontiki.node.kubelet.probe.Probes;
 import org.jspecify.annotations.Nullable;
 
-/** What is told of one pod, and was told last. Used by the pod's thread alone. */
+/**
+ * Generates and reports the status of one pod, and remembers the last one. Used only by the pod
+ * worker thread.
+ */
 final class PodReports {
   private final PodTools tools;
   private final Probes probes;
@@ -27,12 +30,12 @@ final class PodReports {
     this.resizes = resizes;
   }
 
-  /** Whether a terminal phase was reported, by this kubelet or an earlier one. */
+  /** Returns whether a terminal phase was reported, including before a kubelet restart. */
   boolean terminal(Pod pod) {
     return last == null ? PodPhase.isOver(pod) : PodPhase.over(last.getPhase());
   }
 
-  /** Starts and stops probes so that they match the containers that run. */
+  /** Starts and stops probes to match the running containers. */
   void updateProbes(Pod pod, PodRuns runs, String podIp) {
     probes.update(
         pod,
@@ -41,17 +44,17 @@ final class PodReports {
         last == null ? pod.getStatus() : null);
   }
 
-  /** What was told last, or else what the source has. */
+  /** Returns the last reported status, or the one from the pod's source if none was reported. */
   @Nullable PodStatus newest(Pod pod) {
     return last == null ? pod.getStatus() : last;
   }
 
   /**
-   * Tells the pod's status.
+   * Reports the pod's status.
    *
-   * @param actions what was decided, null where the pod ends
-   * @param stopping nothing of the pod runs any more
-   * @param failure why the pod ended, where that is not its containers' doing
+   * @param actions the computed actions, or null if the pod is terminating
+   * @param stopping whether the pod has stopped for good
+   * @param failure why the kubelet terminated the pod, or null
    */
   void report(
       Pod pod,
@@ -77,13 +80,16 @@ final class PodReports {
     PodStatus status = resizes.into(own, pod.getMetadata().getGeneration());
     last = status;
     if (PodPhase.over(status.getPhase())) {
-      // Who hears of it can give its place to another at once.
+      // Release first: once the phase is visible, another pod can be scheduled in this one's place.
       tools.admissions().release(pod.getMetadata().getUid());
     }
     tools.statuses().report(pod, status);
   }
 
-  /** Our own last status, which may be ahead of the source, with the conditions of others. */
+  /**
+   * Merges the last reported status, which may be newer than the source's, with external
+   * conditions.
+   */
   private static PodStatus merged(Pod pod, PodStatus own) {
     return pod.getStatus() == null || pod.getStatus().getConditions() == null
         ? own

@@ -33,8 +33,9 @@ import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resources that the node gives one pod, which its spec may be ahead of (KEP-1287). They are in
- * a file of the pod, so that the next kubelet knows what was given. Used by the pod's thread alone.
+ * Tracks the resources allocated to one pod, which can lag behind its spec (KEP-1287). The
+ * allocation is checkpointed in the pod directory, so it survives kubelet restarts. Used only by
+ * the pod worker thread.
  */
 final class PodResizes {
   private final PodTools tools;
@@ -45,15 +46,15 @@ final class PodResizes {
   private Optional<Told> inProgress = Optional.empty();
 
   /**
-   * What the pod has.
+   * The checkpointed allocation.
    *
-   * @param allocated by the names of containers
-   * @param applied what running containers were limited to last, by their ids
+   * @param allocated the allocated resources, by container name
+   * @param applied the resources last applied to running containers, by container ID
    */
   record Given(
       Map<String, ResourceRequirements> allocated, Map<String, ResourceRequirements> applied) {}
 
-  /** A condition. */
+  /** A PodResizePending or PodResizeInProgress condition. */
   private record Told(String type, String reason, String message, Instant since) {}
 
   PodResizes(PodTools tools, String uid, Runnable wake) {
@@ -62,7 +63,10 @@ final class PodResizes {
     this.file = tools.paths().pod(uid).resolve("resources.json");
   }
 
-  /** The pod with the resources that it has on this node: those of its spec as soon as they fit. */
+  /**
+   * Allocates the resources in the spec if they fit, and returns the pod with its allocated
+   * resources.
+   */
   Pod allocated(Pod pod, PodRuns runs) {
     Map<String, ResourceRequirements> wanted = ResizePlan.resources(pod.getSpec());
     Given before = given == null ? load().orElse(new Given(wanted, Map.of())) : given;
@@ -70,7 +74,7 @@ final class PodResizes {
     for (ContainerRun run : runs.containers()) {
       ResourceRequirements made = before.allocated.get(run.name());
       if (run.running() && made != null) {
-        // A run that is new was made with what the pod had until now.
+        // A new container instance was created with the previous allocation.
         applied.put(run.id(), before.applied.getOrDefault(run.id(), made));
       }
     }
@@ -87,15 +91,18 @@ final class PodResizes {
   }
 
   /**
-   * The pod with the resources that it was last given. A resize that does not fit must not raise
-   * its CPU weight or protect it from eviction. For any thread.
+   * Returns the pod with its last allocated resources. A resize that does not fit must not raise
+   * its CPU weight or protect it from eviction. Thread-safe.
    */
   Pod granted(Pod pod) {
     Given now = given;
     return now == null ? pod : ResizePlan.with(pod, now.allocated);
   }
 
-  /** Adds what brings running containers to the pod's resources, and does what needs no restart. */
+  /**
+   * Resizes containers in place where possible, and adds kills to the actions for those that need a
+   * restart.
+   */
   PodActions apply(Pod pod, PodRuns runs, PodActions actions) {
     Given now = Objects.requireNonNull(given);
     Map<String, ResourceRequirements> applied = new LinkedHashMap<>(now.applied);
@@ -142,13 +149,13 @@ final class PodResizes {
         actions.wakeAt());
   }
 
-  /** The same condition stays as old as it is. */
+  /** Creates a condition, keeping the transition time of the previous one. */
   private Told told(Optional<Told> before, String type, String reason, String message) {
     Instant since = before.map(Told::since).orElse(tools.clock().instant());
     return new Told(type, reason, message, since);
   }
 
-  /** The status with what is known here. */
+  /** Adds the resize conditions and the container resources to a status. */
   PodStatus into(PodStatus status, @Nullable Long generation) {
     Given now = given;
     if (now == null) {

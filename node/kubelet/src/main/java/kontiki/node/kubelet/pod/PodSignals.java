@@ -9,20 +9,25 @@ import java.util.function.BooleanSupplier;
 import kontiki.node.kubelet.plan.PodOrigin;
 import org.jspecify.annotations.Nullable;
 
-/** What other threads ask of one pod's thread, which waits here. Thread-safe. */
+/**
+ * Passes updates and wake-ups from other threads to a pod worker, which waits on it. Thread-safe.
+ */
 final class PodSignals {
   /**
-   * What is wanted of the pod.
+   * The desired state of the pod.
    *
-   * @param removed its source no longer has it
-   * @param early the node needs its resources; null if not
+   * @param removed whether the pod was removed from its source
+   * @param early the eviction or shutdown request, or null
    */
   record Desired(Pod pod, boolean removed, @Nullable EarlyEnd early) {
     boolean deleted() {
       return removed || pod.getMetadata().getDeletionTimestamp() != null;
     }
 
-    /** A pod that left the API server before it had stopped was deleted by force. */
+    /**
+     * Returns the grace period. A pod removed from the API server before it stopped was
+     * force-deleted and gets none.
+     */
     long graceSeconds() {
       long own = removed && !PodOrigin.isStatic(pod) ? 0 : ContainerLifecycle.gracePeriod(pod);
       return early == null ? own : Math.min(own, early.mostSeconds());
@@ -56,7 +61,7 @@ final class PodSignals {
     wake();
   }
 
-  /** The first reason stays; the shortest grace period applies. */
+  /** Requests termination. The first reason is kept, and the shortest grace period applies. */
   synchronized void end(EarlyEnd end) {
     EarlyEnd first = desired.early == null ? end : desired.early;
     long seconds = Math.min(first.mostSeconds(), end.mostSeconds());
@@ -77,7 +82,7 @@ final class PodSignals {
     }
   }
 
-  /** Waits until the time or a signal; false once closed. */
+  /** Waits until the given time or a wake-up. Returns false once closed. */
   synchronized boolean awaitUntil(Instant time) {
     try {
       while (!woken && !closed) {
@@ -96,9 +101,10 @@ final class PodSignals {
   }
 
   /**
-   * Runs work that is interrupted if the pod has to stop; how it ended is then of no interest.
+   * Runs work that is interrupted if the pod has to terminate, in which case its outcome is
+   * ignored.
    *
-   * @return the work's result, or true if the pod has to stop
+   * @return the work's result, or true if the pod has to terminate
    */
   boolean unlessEnding(BooleanSupplier work) {
     synchronized (this) {

@@ -6,17 +6,21 @@ import java.util.Set;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodRuns;
 
-/** Stops one pod, or single containers of it, in the background. Used by the pod's thread alone. */
+/**
+ * Stops one pod, or some of its containers, in the background. Used only by the pod worker thread.
+ */
 final class PodStops implements AutoCloseable {
   private final ContainerLifecycle lifecycle;
 
-  /** By container ID. */
+  /** Keyed by container ID. */
   private final BackgroundTasks<String> containers;
 
-  /** At most one, by its grace period in seconds. */
+  /** At most one task, keyed by its grace period in seconds. */
   private final BackgroundTasks<Long> whole;
 
   /**
+   * Creates a stopper.
+   *
    * @param wake called when a stop has finished
    */
   PodStops(ContainerLifecycle lifecycle, Runnable wake) {
@@ -26,16 +30,16 @@ final class PodStops implements AutoCloseable {
   }
 
   /**
-   * Forgets finished stops; call it before reading the container runtime.
+   * Removes finished stops. Call this before reading the runtime state.
    *
-   * @throws RuntimeException why one of them failed
+   * @throws RuntimeException if one of them failed
    */
   void removeFinished() {
     containers.removeFinished().values().forEach(BackgroundTasks::throwIfFailed);
     whole.removeFinished().values().forEach(BackgroundTasks::throwIfFailed);
   }
 
-  /** Starts those of the stops that are not under way. */
+  /** Starts stopping the containers that are not already being stopped. */
   void stopContainers(Pod pod, List<PodActions.Kill> kills, String podIp) {
     Set<String> stopping = containers.pending();
     kills.stream()
@@ -44,7 +48,9 @@ final class PodStops implements AutoCloseable {
             kill -> containers.start(kill.containerId(), () -> lifecycle.kill(pod, kill, podIp)));
   }
 
-  /** Starts to stop the pod, unless that is under way with no longer a grace period. */
+  /**
+   * Starts stopping the pod, unless a stop with the same or a shorter grace period is in progress.
+   */
   void stopPod(Pod pod, PodRuns runs, long graceSeconds, String podIp) {
     if (whole.pending().stream().allMatch(earlier -> earlier > graceSeconds)) {
       containers.cancel();
@@ -53,7 +59,7 @@ final class PodStops implements AutoCloseable {
     }
   }
 
-  /** Whether the whole pod is being stopped. */
+  /** Returns whether the whole pod is being stopped. */
   boolean stoppingPod() {
     return !whole.pending().isEmpty();
   }

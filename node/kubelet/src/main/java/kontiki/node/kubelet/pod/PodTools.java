@@ -26,7 +26,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What all pods' threads share; its parts are thread-safe. */
+/** The services that all pod workers share. All are thread-safe. */
 record PodTools(
     KubeletConfig config,
     PodPaths paths,
@@ -100,7 +100,7 @@ record PodTools(
     return HostsFile.of(pod, podIps, node, config.clusterDomain());
   }
 
-  /** Deletes a pod's log directory; what cannot be deleted is left and logged. */
+  /** Deletes a pod's log directory. Failures are only logged. */
   void removeLogs(ObjectMeta pod) {
     removeTree(paths.logs(pod));
   }

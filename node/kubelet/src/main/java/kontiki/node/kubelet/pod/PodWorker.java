@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings one pod to what it should be, on one virtual thread from {@link #start} until the pod is
- * gone or {@link #close}. Everything but {@link #update}, {@link #wake} and {@link #close} happens
- * on that thread. Each round reads the engine anew, decides, and does: nothing is remembered that
- * the engine knows, so a new kubelet goes on where the old one ended.
+ * Syncs one pod on its own virtual thread, from {@link #start} until the pod is cleaned up or
+ * {@link #close} is called. Everything except {@link #update}, {@link #wake} and {@link #close}
+ * runs on that thread. Each sync reads the runtime state, computes actions and performs them.
+ * Runtime state is never cached, so a restarted kubelet resumes where the previous one stopped.
  */
 final class PodWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodWorker.class);
@@ -44,15 +44,15 @@ final class PodWorker implements AutoCloseable {
   private final PodStops stops;
   private final PodSignals signals;
 
-  // The pod thread's own.
+  // Confined to the worker thread.
   private final Retries retries = new Retries();
   private boolean deadlineReported;
   private int ephemeralSeen = -1;
 
   /**
-   * Makes a worker.
+   * Creates a worker.
    *
-   * @param gone called once, when nothing of the pod is left and it may be forgotten
+   * @param gone called once, when the pod is fully cleaned up
    */
   PodWorker(Pod pod, PodTools tools, Runnable gone) {
     this.signals = new PodSignals(pod, tools.clock());
@@ -83,32 +83,32 @@ final class PodWorker implements AutoCloseable {
     thread.start();
   }
 
-  /** The newest pod that this worker knows, with the resources that the node has granted it. */
+  /** Returns the latest known pod, with its allocated resources. */
   Pod pod() {
     return resizes.granted(signals.desired().pod());
   }
 
-  /** The pod was changed in its source. */
+  /** Handles an update from the pod's source. */
   void update(Pod pod) {
     signals.update(pod);
   }
 
-  /** The pod is no longer in its source: stop it. */
+  /** Stops the pod because it was removed from its source. */
   void remove() {
     signals.remove();
   }
 
-  /** The node needs what the pod has: stop it, and never start it again. */
+  /** Terminates the pod permanently, for an eviction or a node shutdown. */
   void end(EarlyEnd end) {
     signals.end(end);
   }
 
-  /** Something happened to the pod: look at it. */
+  /** Triggers a sync. */
   void wake() {
     signals.wake();
   }
 
-  /** Ends the thread, soon; the pod's containers run on. */
+  /** Stops the worker thread without waiting for it. The pod's containers keep running. */
   @Override
   public void close() {
     signals.close();
@@ -116,7 +116,7 @@ final class PodWorker implements AutoCloseable {
     probes.close();
   }
 
-  /** Whether the thread ended in this time: the pod is no longer worked on. */
+  /** Waits for the worker thread to exit, and returns whether it did within the timeout. */
   boolean awaitEnd(Duration patience) throws InterruptedException {
     return thread.join(patience);
   }
@@ -145,7 +145,7 @@ final class PodWorker implements AutoCloseable {
     }
   }
 
-  /** Reports the failure of a round, and returns the time of the next. */
+  /** Reports a failed sync and returns the time of the retry. */
   private Instant retryAfter(Throwable failure) {
     Instant now = tools.clock().instant();
     Duration retry = retries.failed(now);
@@ -159,14 +159,15 @@ final class PodWorker implements AutoCloseable {
             "pod={} event=sync-failed retryMillis={} error={}",
             PodExecutor.name(pod()),
             retry.toMillis(),
-            // The message quotes the pod's spec; the pod's status and events have it.
+            // Log only the reason: the message quotes the pod's spec, and is in the pod's status
+            // and events.
             failure instanceof PodExecutor.StartFailure start
                 ? start.reason()
                 : failure.toString());
     return now.plus(retry);
   }
 
-  /** One look at the pod; when to look again, or null when nothing of it is left. */
+  /** Syncs the pod once. Returns when to sync again, or null if the pod is fully cleaned up. */
   private @Nullable Instant round() {
     stops.removeFinished();
     Set<String> failedHooks = starts.removeFinishedHooks();
@@ -226,7 +227,7 @@ final class PodWorker implements AutoCloseable {
     return pursue(pod, runs, retries.due(pod.getSpec(), actions, now), podIp);
   }
 
-  /** Acts and tells what came of it; when to look again. */
+  /** Performs the actions, reports the status and returns when to sync again. */
   private Instant pursue(Pod pod, PodRuns runs, PodActions actions, String podIp) {
     try {
       if (signals.unlessEnding(() -> execute(pod, runs, actions, podIp))) {
@@ -250,7 +251,9 @@ final class PodWorker implements AutoCloseable {
     return earliest(askAt, tools.clock().instant().plus(KubeletConfig.RESYNC));
   }
 
-  /** A container that was just started is not ready before its probes say so. */
+  /**
+   * Updates the probes first, so that a new container is not reported ready before they succeed.
+   */
   private void reportAndCollect(Pod pod, PodActions actions, String podIp) {
     PodRuns runs = tools.reader().read(uid);
     reports.updateProbes(pod, runs, podIp);
@@ -282,7 +285,7 @@ final class PodWorker implements AutoCloseable {
     return earliest(actions.wakeAt(), now.plus(KubeletConfig.RESYNC));
   }
 
-  /** Creates the sandbox or starts containers; whether to decide again at once. */
+  /** Creates the sandbox or starts containers. Returns whether to sync again immediately. */
   private boolean execute(Pod pod, PodRuns runs, PodActions actions, String podIp) {
     if (actions.sandboxAttempt() != null) {
       tools.admissions().requireNetwork(pod);
@@ -304,7 +307,7 @@ final class PodWorker implements AutoCloseable {
     return progress;
   }
 
-  /** When the pod has to end; null for never. */
+  /** Returns the pod's active deadline, or null if it has none. */
   private @Nullable Instant deadline(Pod pod) {
     Long seconds = pod.getSpec().getActiveDeadlineSeconds();
     PodStatus status = reports.newest(pod);

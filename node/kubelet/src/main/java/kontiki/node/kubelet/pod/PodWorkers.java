@@ -27,20 +27,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pods of the node: one {@link PodWorker} each, woken when the engine's state of its pod
- * changes, which is looked for every {@link KubeletConfig#RELIST}. Pods that the engine has but no
- * source names any more are stopped and removed, once the sources are complete. Thread-safe.
+ * Manages one {@link PodWorker} per pod. The container runtime is relisted every {@link
+ * KubeletConfig#RELIST}, and a worker is woken when its pod's state changes. Once all sources have
+ * synced, pods that exist in the runtime but in no source are stopped and removed. Thread-safe.
  */
 public final class PodWorkers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodWorkers.class);
 
-  /** Grace for a pod of which only its containers are left. */
+  /** The default grace period for orphaned pods, whose spec is no longer known. */
   private static final long ORPHAN_GRACE_SECONDS = 30;
 
-  /** How long closing waits for calls of the engine that were interrupted. */
+  /** How long {@link #close} waits for interrupted runtime calls. */
   private static final Duration CLOSING = Duration.ofSeconds(5);
 
-  /** How often the directories of pods are compared with the pods. */
+  /** How often orphaned pod directories are cleaned up. */
   private static final Duration SWEEP = Duration.ofSeconds(30);
 
   private final PodTools tools;
@@ -63,7 +63,7 @@ public final class PodWorkers implements AutoCloseable {
     relist.start();
   }
 
-  /** A source has this pod, newly or changed. */
+  /** Adds or updates a pod from a source. */
   public void put(Pod pod) {
     String uid = pod.getMetadata().getUid();
     synchronized (workers) {
@@ -72,7 +72,7 @@ public final class PodWorkers implements AutoCloseable {
         worker.update(pod);
         return;
       }
-      // It begins with what its configuration is now, not with what others were given before.
+      // A new pod must see current ConfigMaps and Secrets, not those cached for other pods.
       tools.objects().outdate(pod.getMetadata().getNamespace());
       tools.admissions().known(pod);
       PodWorker fresh = new PodWorker(pod, tools, () -> forget(uid));
@@ -81,7 +81,7 @@ public final class PodWorkers implements AutoCloseable {
     }
   }
 
-  /** A source has this pod no more. */
+  /** Handles the removal of a pod from its source. */
   public void remove(String uid) {
     PodWorker worker;
     synchronized (workers) {
@@ -93,7 +93,7 @@ public final class PodWorkers implements AutoCloseable {
     }
   }
 
-  /** The node needs what the pod has. */
+  /** Terminates a pod for an eviction or a node shutdown. */
   public void end(String uid, EarlyEnd end) {
     PodWorker worker;
     synchronized (workers) {
@@ -104,13 +104,13 @@ public final class PodWorkers implements AutoCloseable {
     }
   }
 
-  /** Every source has told its pods: what else the engine has is an orphan. */
+  /** Signals that all sources have synced, so any other pod in the runtime is an orphan. */
   public void sourcesComplete() {
     sourcesComplete = true;
     tools.admissions().allKnown();
   }
 
-  /** The pods that are worked on. */
+  /** Returns the pods that have a worker. */
   public List<Pod> pods() {
     synchronized (workers) {
       return workers.values().stream().map(PodWorker::pod).toList();
@@ -125,7 +125,7 @@ public final class PodWorkers implements AutoCloseable {
         .reduce((older, newer) -> newer);
   }
 
-  /** Removes the containers of pods that have ended, with their files; their logs stay. */
+  /** Removes the containers of terminated pods, including their files. Logs are kept. */
   public void removeEnded() {
     for (Pod pod : pods()) {
       String uid = pod.getMetadata().getUid();
@@ -138,17 +138,17 @@ public final class PodWorkers implements AutoCloseable {
     }
   }
 
-  /** What came of the pods' probes. */
+  /** Returns the probe metrics of all pods. */
   public ProbeCounts probeCounts() {
     return tools.probeCounts();
   }
 
-  /** What the engine has of a pod. */
+  /** Reads a pod's state from the container runtime. */
   public PodRuns runs(String uid) {
     return tools.reader().read(uid);
   }
 
-  /** Ends all threads and waits until the engine is asked nothing more; the containers run on. */
+  /** Stops all threads and waits for their runtime calls to finish. The containers keep running. */
   @Override
   public void close() {
     relist.interrupt();
@@ -164,7 +164,7 @@ public final class PodWorkers implements AutoCloseable {
       }
       for (PodWorker worker : closing) {
         if (!worker.awaitEnd(Duration.between(tools.clock().instant(), deadline))) {
-          LOG.warn("pod={} event=still-worked-on", PodExecutor.name(worker.pod()));
+          LOG.warn("pod={} event=worker-still-running", PodExecutor.name(worker.pod()));
         }
       }
     } catch (InterruptedException interrupted) {
@@ -188,7 +188,7 @@ public final class PodWorkers implements AutoCloseable {
         } catch (CriException | IOException unreachable) {
           LOG.warn("event=relist-failed error={}", unreachable.getMessage());
         } catch (RuntimeException defect) {
-          // Without this thread no pod would ever be looked at again.
+          // Keep the thread alive, or container state changes would no longer be detected.
           LOG.error("event=relist-failed", defect);
         }
       }
@@ -233,7 +233,7 @@ public final class PodWorkers implements AutoCloseable {
     }
   }
 
-  /** Stops and removes, on a thread of its own, a pod that was deleted while no kubelet ran. */
+  /** Stops and removes, on a separate thread, a pod that was deleted while the kubelet was down. */
   private void stopOrphan(PodIdentity orphan) {
     synchronized (orphans) {
       if (!orphans.add(orphan.uid())) {
@@ -268,7 +268,7 @@ public final class PodWorkers implements AutoCloseable {
             LOG.atWarn()
                 .setCause(Defects.in(failure))
                 .log(
-                    "pod={}/{} event=orphan-left error={}",
+                    "pod={}/{} event=orphan-not-removed error={}",
                     orphan.namespace(),
                     orphan.name(),
                     failure.toString());
@@ -280,7 +280,7 @@ public final class PodWorkers implements AutoCloseable {
         });
   }
 
-  /** Removes directories, and logs, of pods that neither a source nor the engine knows. */
+  /** Removes the directories and logs of pods that are in neither a source nor the runtime. */
   private void sweepDirectories(Set<PodIdentity> inEngine) throws IOException {
     Set<String> uids = new LinkedHashSet<>();
     inEngine.forEach(pod -> uids.add(pod.uid()));
@@ -299,7 +299,9 @@ public final class PodWorkers implements AutoCloseable {
     }
   }
 
-  /** On a thread of its own, because a driver may take its time; the next sweep tries again. */
+  /**
+   * Runs on a separate thread, because a CSI driver may be slow. The next sweep retries failures.
+   */
   private void removeVolumes(String uid) {
     synchronized (orphans) {
       if (!orphans.add(uid)) {
@@ -314,7 +316,7 @@ public final class PodWorkers implements AutoCloseable {
           } catch (RuntimeException | IOException failure) {
             LOG.atWarn()
                 .setCause(Defects.in(failure))
-                .log("uid={} event=volumes-left error={}", uid, failure.toString());
+                .log("uid={} event=volumes-not-removed error={}", uid, failure.toString());
           } finally {
             synchronized (orphans) {
               orphans.remove(uid);

@@ -20,21 +20,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registry credentials from a pod's imagePullSecrets, of type kubernetes.io/dockerconfigjson and of
- * the older kubernetes.io/dockercfg.
+ * Reads registry credentials from a pod's imagePullSecrets, of type kubernetes.io/dockerconfigjson
+ * or the legacy kubernetes.io/dockercfg.
  */
 public final class PullSecrets implements ImagePulls.Credentials {
   private static final Logger LOG = LoggerFactory.getLogger(PullSecrets.class);
   private static final String NEW_FORM = ".dockerconfigjson";
   private static final String OLD_FORM = ".dockercfg";
 
-  /** Later secrets of a pod are not read. */
+  /** Secrets beyond this limit are not read. */
   static final int MAX_SECRETS = 64;
 
   /** A larger registry configuration is not parsed. */
   static final int MAX_CONFIG_BYTES = 256 << 10;
 
-  /** A pull tries at most this many credentials, of at most this size together. */
+  /** The limits on the number and total size of the credentials that a pull tries. */
   static final int MAX_CREDENTIALS = 16;
 
   static final int MAX_CREDENTIAL_BYTES = 64 << 10;
@@ -42,10 +42,10 @@ public final class PullSecrets implements ImagePulls.Credentials {
   private final ClusterObjects objects;
   private final PodEvents events;
 
-  /** What one entry of a secret is for, and says. */
+  /** A registry pattern and its credentials. */
   private record Entry(RegistryName registry, AuthConfig auth) {}
 
-  /** Records no events. */
+  /** Creates a lookup that records no events. */
   public PullSecrets(ClusterObjects objects) {
     this(objects, (pod, container, kind, reason, message) -> {});
   }
@@ -118,7 +118,10 @@ public final class PullSecrets implements ImagePulls.Credentials {
     events.warning(pod, null, "InvalidImagePullSecret", message);
   }
 
-  /** A secret that cannot be read does not prevent the pull: the image may not need it. */
+  /**
+   * Returns empty if the Secret cannot be read. The pull goes ahead, because the image may not need
+   * it.
+   */
   private Optional<Secret> find(Pod pod, String name) {
     try {
       return objects.secret(pod.getMetadata().getNamespace(), name);
@@ -132,7 +135,7 @@ public final class PullSecrets implements ImagePulls.Credentials {
     }
   }
 
-  /** The entries of a secret. */
+  /** Parses the entries of a Secret. */
   private static List<Entry> read(Map<String, String> data) {
     List<Entry> entries = new ArrayList<>();
     Object named = null;
@@ -157,7 +160,7 @@ public final class PullSecrets implements ImagePulls.Credentials {
         && Json.read(text, Object.class) instanceof Map<?, ?> object) {
       return object;
     }
-    throw new IllegalArgumentException("too large, or no JSON object");
+    throw new IllegalArgumentException("too large or not a JSON object");
   }
 
   private static AuthConfig auth(Map<?, ?> fields) {

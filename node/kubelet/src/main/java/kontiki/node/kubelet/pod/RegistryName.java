@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A registry, or a part of it, as pull secrets name it: {@code https://index.docker.io/v1/}, {@code
- * *.example.com}, {@code registry.example.com:5000/team}. More particular ones come first.
+ * A registry, or a path in one, as written in pull secrets: {@code https://index.docker.io/v1/},
+ * {@code *.example.com}, {@code registry.example.com:5000/team}. More specific patterns sort first.
  *
- * @param port empty for the usual one
- * @param path empty for the whole registry, else with its slash
+ * @param port empty for the default port
+ * @param path empty for the whole registry; otherwise starts with a slash
  */
 public record RegistryName(String host, String port, String path)
     implements Comparable<RegistryName> {
@@ -24,7 +24,7 @@ public record RegistryName(String host, String port, String path)
     int slash = name.indexOf('/');
     String host = slash < 0 ? name : name.substring(0, slash);
     String path = slash < 0 ? "" : name.substring(slash);
-    // Of the registry's API, not of a repository.
+    // /v1 and /v2 are registry API prefixes, not part of a repository.
     path = path.replaceFirst("^/v[12](/|$)", "/").replaceFirst("(?<!/)/+$", "");
     int colon = host.lastIndexOf(':');
     boolean hasPort = colon > host.lastIndexOf(']');
@@ -33,14 +33,14 @@ public record RegistryName(String host, String port, String path)
     return new RegistryName(alone.equals("index.docker.io") ? "docker.io" : alone, port, path);
   }
 
-  /** Whether credentials for this are good for a repository. */
+  /** Returns whether credentials for this pattern apply to a repository. */
   public boolean covers(RegistryName repository) {
     return port.equals(repository.port)
         && repository.path.startsWith(path)
         && matchesHost(repository.host);
   }
 
-  /** An asterisk stands for any text within one part of a host's name. */
+  /** An asterisk matches any text within one label of the hostname. */
   private boolean matchesHost(String other) {
     List<String> patterns = List.of(host.split("\\.", -1));
     List<String> labels = List.of(other.split("\\.", -1));
@@ -48,7 +48,7 @@ public record RegistryName(String host, String port, String path)
         && IntStream.range(0, labels.size()).allMatch(i -> matches(patterns.get(i), labels.get(i)));
   }
 
-  /** Takes the first place of each literal part, so that it never backtracks. */
+  /** Matches each literal part at its first occurrence, so it never backtracks. */
   private static boolean matches(String pattern, String label) {
     String[] parts = pattern.split("\\*", -1);
     if (parts.length == 1 || !label.startsWith(parts[0])) {

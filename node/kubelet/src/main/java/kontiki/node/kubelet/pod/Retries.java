@@ -12,11 +12,12 @@ import kontiki.node.kubelet.plan.PodActions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The growing pauses between a pod's failures. A start that failed is not tried during the pause,
- * whatever wakes the pod, unless its spec changes. Used by the pod's thread alone.
+ * The exponential backoff between a pod's failed syncs. A failed start is not retried during the
+ * backoff, even if the worker is woken, unless the spec changes. Used only by the pod worker
+ * thread.
  */
 final class Retries {
-  /** Stands for the sandbox among the names of containers. */
+  /** Represents the sandbox in a set of container names. */
   private static final String SANDBOX = "";
 
   private static final Duration FIRST = Duration.ofMillis(250);
@@ -27,19 +28,19 @@ final class Retries {
   private Duration next = FIRST;
   private Instant until = Instant.MIN;
 
-  /** All that the actions would start. */
+  /** Returns the names of everything that the actions would start. */
   static Set<String> startsOf(PodActions actions) {
     return actions.sandboxAttempt() != null
         ? Set.of(SANDBOX)
         : actions.starts().stream().map(PodActions.Start::name).collect(Collectors.toSet());
   }
 
-  /** These wait for the end of the pause that begins next. */
+  /** Holds these starts back until the next backoff expires. */
   void hold(Set<String> names) {
     held.addAll(names);
   }
 
-  /** Begins a pause, and says how long it is. */
+  /** Starts a backoff and returns its duration. */
   Duration failed(Instant now) {
     Duration pause = next;
     until = now.plus(pause);
@@ -47,20 +48,20 @@ final class Retries {
     return pause;
   }
 
-  /** Nothing is amiss: the next pause is a short one. */
+  /** Resets the backoff to its initial delay. */
   void reset() {
     held.clear();
     next = FIRST;
   }
 
-  /** Something has succeeded, which says nothing about what still waits. */
+  /** Resets the backoff after a success, unless other starts are still held back. */
   void progressed() {
     if (held.isEmpty()) {
       reset();
     }
   }
 
-  /** What of the actions may be done now, and when to ask for the rest. */
+  /** Returns the actions that are not held back, with the time at which to retry the rest. */
   PodActions due(PodSpec wanted, PodActions actions, Instant now) {
     if (!wanted.equals(spec)) {
       reset();

@@ -17,10 +17,10 @@ import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.PodSandboxConfig;
 
 /**
- * Runs image pulls: at most {@link ImagePulls#MAX_PARALLEL} at once for one namespace, so that its
- * slow registries leave slots for others, and {@link #MAX_PER_NODE} in all. Callers of a namespace
- * that want the same image with the same credentials share one pull, which is cancelled when the
- * last of them is interrupted. Thread-safe.
+ * Runs image pulls: at most {@link ImagePulls#MAX_PARALLEL} at once per namespace, so that one
+ * namespace's slow registries leave slots for others, and {@link #MAX_PER_NODE} in total. Callers
+ * in a namespace that request the same image with the same credentials share one pull, which is
+ * cancelled when the last of them is interrupted. Thread-safe.
  */
 final class SharedPulls {
   static final int MAX_PER_NODE = 2 * ImagePulls.MAX_PARALLEL;
@@ -43,7 +43,7 @@ final class SharedPulls {
   private final InstantSource clock;
   private final Semaphore slots = new Semaphore(MAX_PER_NODE, true);
 
-  /** Guarded by itself, as are the counts of callers. */
+  /** Guarded by itself, as are the caller counts. */
   private final Map<Key, Pull> pulls = new HashMap<>();
 
   SharedPulls(CriRuntime runtime, InstantSource clock) {
@@ -54,8 +54,8 @@ final class SharedPulls {
   /**
    * Pulls with the first credentials that the registry accepts.
    *
-   * @return how long the pull took once it had a slot
-   * @throws ExecutionException with the reason why it failed
+   * @return how long the pull took, excluding the wait for a slot
+   * @throws ExecutionException if the pull failed
    */
   Duration pull(String namespace, String image, List<AuthConfig> credentials)
       throws InterruptedException, ExecutionException {
@@ -87,7 +87,7 @@ final class SharedPulls {
     }
   }
 
-  /** The slots that the namespace's pulls share; they are dropped with its last pull. */
+  /** Returns the slots that the namespace's pulls share. They are dropped with its last pull. */
   private Semaphore slotsOf(String namespace) {
     return pulls.entrySet().stream()
         .filter(one -> one.getKey().namespace.equals(namespace))

@@ -23,8 +23,8 @@ import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
 import kontiki.node.kubelet.volume.LinuxMounts;
 
 /**
- * A small CSI driver: its volumes are directories, and devices that all are {@code /dev/zero}. It
- * notes each call, and fails when told to, after it has done what was asked.
+ * A minimal CSI driver whose volumes are directories, or devices that are all {@code /dev/zero}. It
+ * records each call, and can inject a failure after performing the call.
  */
 public final class TestDriver extends NodeGrpc.NodeImplBase implements AutoCloseable {
   private final String name;
@@ -43,10 +43,10 @@ public final class TestDriver extends NodeGrpc.NodeImplBase implements AutoClose
       new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
 
   /**
-   * Registers with a kubelet.
+   * Creates a driver that registers with a kubelet.
    *
-   * @param kubelet the kubelet's directory
-   * @param volumes has a directory for each volume
+   * @param kubelet the kubelet's root directory
+   * @param volumes the parent of the volume directories
    */
   public TestDriver(String name, Path kubelet, Path volumes, Type... can) throws IOException {
     this.name = name;
@@ -60,14 +60,14 @@ public final class TestDriver extends NodeGrpc.NodeImplBase implements AutoClose
     return kubelet.resolve("plugins").resolve(name + ".sock");
   }
 
-  /** Begins to listen, also after its end. */
+  /** Starts listening. Can be called again after the driver was killed. */
   public void start() throws IOException {
     Files.createDirectories(socket().getParent());
     servers.add(serve(socket(), this));
     present();
   }
 
-  /** Asks to be registered, at a socket made anew. */
+  /** Requests registration on a newly created socket. */
   public void present() throws IOException {
     Path registration = kubelet.resolve("plugins_registry").resolve(name + "-reg.sock");
     Files.createDirectories(registration.getParent());
@@ -85,7 +85,7 @@ public final class TestDriver extends NodeGrpc.NodeImplBase implements AutoClose
         .start();
   }
 
-  /** Ends as one that is killed does; what it has mounted stays. */
+  /** Stops as if killed, leaving its mounts in place. */
   public void end() {
     servers.forEach(Server::shutdownNow);
     servers.clear();
@@ -97,24 +97,22 @@ public final class TestDriver extends NodeGrpc.NodeImplBase implements AutoClose
     var unused = loop.shutdownGracefully();
   }
 
-  /** The next call of this name fails. */
+  /** Makes the next call with this name fail. */
   public void fail(String call) {
     failing.add(call);
   }
 
-  /** The next call of this name answers after this. */
+  /** Runs an action before the next call with this name responds. */
   public void during(String call, Deed deed) {
     meanwhile.put(call, deed);
   }
 
-  /**
-   * Knows nothing of a volume any more, as one that kept that in its container; it stays mounted.
-   */
+  /** Forgets a volume but leaves it mounted, like a driver that kept its state in its container. */
   public void forget(String volume) {
     forgotten.add(volume);
   }
 
-  /** What it was asked about a volume, such as {@code publish}. */
+  /** Returns the calls received for a volume, such as {@code publish}. */
   public List<String> calls(String volume) {
     return calls.stream()
         .filter(call -> call.endsWith(" " + volume))
@@ -122,7 +120,7 @@ public final class TestDriver extends NodeGrpc.NodeImplBase implements AutoClose
         .toList();
   }
 
-  /** How it was last asked to show a volume to a pod. */
+  /** Returns the last NodePublishVolume request for a volume. */
   public NodePublishVolumeRequest published(String volume) {
     return published.stream()
         .filter(request -> request.getVolumeId().equals(volume))
@@ -130,12 +128,12 @@ public final class TestDriver extends NodeGrpc.NodeImplBase implements AutoClose
         .orElseThrow();
   }
 
-  /** The secrets that came with the last call of this name about a volume. */
+  /** Returns the secrets of the last call with this name for a volume. */
   public Map<String, String> secrets(String call, String volume) {
     return secrets.getOrDefault(call + " " + volume, Map.of());
   }
 
-  /** The files of a volume. */
+  /** Returns the directory of a volume. */
   public Path files(String volume) throws IOException {
     return Files.createDirectories(volumes.resolve(volume));
   }
@@ -166,7 +164,7 @@ public final class TestDriver extends NodeGrpc.NodeImplBase implements AutoClose
     to.onCompleted();
   }
 
-  /** A part of what a call does. */
+  /** One step of a call. */
   public interface Deed {
     void run() throws IOException;
   }
@@ -174,7 +172,7 @@ public final class TestDriver extends NodeGrpc.NodeImplBase implements AutoClose
   private <T> void carryOut(StreamObserver<T> to, String call, String volume, Deed deed, T answer) {
     calls.add(call + " " + volume);
     if (forgotten.contains(volume)) {
-      // Drivers say the one or the other.
+      // Real drivers return either NOT_FOUND or success for an unknown volume.
       if (call.equals("unpublish")) {
         to.onError(Status.NOT_FOUND.withDescription("no such volume").asException());
       } else {

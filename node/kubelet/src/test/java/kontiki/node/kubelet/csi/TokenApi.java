@@ -12,7 +12,10 @@ import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.memory.MemoryApi;
 
-/** A server in memory that also gives tokens, as in 1970: each names its pod and audience. */
+/**
+ * An in-memory API server that also issues tokens, dated 1970. Each token names its pod and
+ * audience.
+ */
 record TokenApi(MemoryApi others) implements ApiTransport {
   @Override
   public ApiTransport.Answer send(ApiRequest request) throws IOException, InterruptedException {

@@ -40,8 +40,8 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.memory.MemoryApi;
 
 /**
- * The volumes of a node without the rest of a kubelet, so that nothing happens unless a test does
- * it. Its clock runs so fast that nobody waits, and no answer is kept. It really mounts.
+ * A node's volume code without the rest of the kubelet, so that nothing happens in the background.
+ * The clock runs so fast that waits time out at once and nothing stays cached. Uses real mounts.
  */
 public final class VolumeBench implements AutoCloseable {
   private final AtomicLong minutes = new AtomicLong();
@@ -83,12 +83,12 @@ public final class VolumeBench implements AutoCloseable {
             new ImageVolumes(paths, mounts, new FakeRuntime(clock)));
   }
 
-  /** Here and in the other methods JSON has single quotes. */
+  /** Parses JSON written with single quotes, as in the other methods. */
   private static <T> T read(String json, Class<T> type) {
     return Json.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
   }
 
-  /** The node's one driver, once it is registered; its CSIDriver has these fields. */
+  /** Returns the node's only driver once it is registered. Its CSIDriver has the given fields. */
   TestDriver driver(String name, String spec, Type... can) throws IOException {
     new VolumeObjects(client, name).describe(false);
     client.resource(CSIDriver.class).mergePatch(name, Map.of("spec", read(spec, Map.class)));
@@ -99,7 +99,7 @@ public final class VolumeBench implements AutoCloseable {
     return driver;
   }
 
-  /** A claim with its volume, both of this name; the volume has these fields. */
+  /** Creates a bound PVC and PV, both with this name. The PV has the given fields. */
   public void bound(String driver, String name, String spec) {
     new VolumeObjects(client, driver).bound(name, "Filesystem");
     change(name, spec);
@@ -111,7 +111,7 @@ public final class VolumeBench implements AutoCloseable {
         .mergePatch(volume, Map.of("spec", read(spec, Map.class)));
   }
 
-  /** A pod of this node. */
+  /** Creates a pod on this node. */
   public Pod pod(String name, String spec) {
     Pod pod =
         read(
@@ -128,7 +128,7 @@ public final class VolumeBench implements AutoCloseable {
             .formatted(securityContext, claim));
   }
 
-  /** Where a pod has its volume "data", on a node that has 64 MiB of memory for pods. */
+  /** Returns the path of the pod's "data" volume, on a node with 64 MiB of allocatable memory. */
   public Path prepare(Pod pod) {
     return prepareAll(pod).places().get("data");
   }
@@ -154,7 +154,7 @@ public final class VolumeBench implements AutoCloseable {
     return client;
   }
 
-  /** As {@code 0:7 2770}; of a link itself. */
+  /** Returns the owner and mode, such as {@code 0:7 2770}, without following links. */
   public static String ownership(Path path) throws IOException {
     var all = Files.readAttributes(path, "unix:uid,gid,mode", LinkOption.NOFOLLOW_LINKS);
     return "%s:%s %o".formatted(all.get("uid"), all.get("gid"), (int) all.get("mode") & 07777);

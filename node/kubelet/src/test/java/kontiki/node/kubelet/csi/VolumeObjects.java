@@ -24,9 +24,9 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 
-/** Makes what a cluster has of storage, as its control plane would. */
+/** Creates storage API objects as the control plane would. */
 public record VolumeObjects(ApiClient client, String driver) {
-  /** Says how the driver is to be treated. */
+  /** Creates the CSIDriver object. */
   public void describe(boolean attach) {
     var unused =
         client
@@ -45,7 +45,7 @@ public record VolumeObjects(ApiClient client, String driver) {
                     .build());
   }
 
-  /** A claim with its volume, both of this name. */
+  /** Creates a bound PVC and PV, both with this name. */
   public void bound(String name, String mode) {
     var claims = client.resource(PersistentVolumeClaim.class).inNamespace("default");
     PersistentVolumeClaim claim =
@@ -90,7 +90,7 @@ public record VolumeObjects(ApiClient client, String driver) {
                     .build());
   }
 
-  /** Has the driver asked again and again to show its volumes. */
+  /** Sets requiresRepublish on the driver. */
   public void republish() {
     var unused =
         client
@@ -98,7 +98,7 @@ public record VolumeObjects(ApiClient client, String driver) {
             .mergePatch(driver, Map.of("spec", Map.of("requiresRepublish", true)));
   }
 
-  /** A secret that comes with one call about a volume, such as {@code nodeStage}. */
+  /** Adds a Secret for one kind of call on a volume, such as {@code nodeStage}. */
   public void secret(String volume, String call, String value) {
     String name = volume + "-" + call.toLowerCase(Locale.ROOT);
     var secrets = client.resource(Secret.class).inNamespace("default");
@@ -122,12 +122,12 @@ public record VolumeObjects(ApiClient client, String driver) {
     }
   }
 
-  /** The volume of a pod that stands for a claim. */
+  /** Returns a pod volume that references a PVC. */
   public static Volume volume(String claim) {
     return new VolumeBuilder().withName("data").withNewPersistentVolumeClaim(claim, false).build();
   }
 
-  /** A pod with one volume, which its container has at {@code /data}. */
+  /** Returns a pod with one volume mounted at {@code /data}. */
   public static PodSpec pod(Container container, Volume volume) {
     return new PodSpecBuilder()
         .addToContainers(

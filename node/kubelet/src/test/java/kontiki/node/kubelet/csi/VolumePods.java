@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
 
-/** Pods of one kubelet that have a volume. */
+/** Runs pods with a volume on one kubelet. */
 record VolumePods(KubeletUnderTest kubelet) {
-  /** A pod with a claim's volume, once it is ready. */
+  /** Runs a pod that uses a PVC and waits until it is ready. */
   Pod run(String name, String claim) {
     kubelet.create(
         name, VolumeObjects.pod(FakeNode.container().build(), VolumeObjects.volume(claim)));
@@ -19,7 +19,7 @@ record VolumePods(KubeletUnderTest kubelet) {
     kubelet.awaitGone(pod);
   }
 
-  /** Where a pod's volume is mounted. */
+  /** Returns the host path at which a pod's volume is mounted. */
   Path place(Pod pod, String volume) {
     return kubelet
         .config()

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Creates trees that no path can reach the bottom of. */
+/** Creates directory trees deeper than the path length limit. */
 public final class DeepTree {
   private DeepTree() {}
 
-  /** Nests directories; each level also has the file {@code f} with one byte. */
+  /** Creates nested directories, each containing a one-byte file {@code f}. */
   public static void create(Path root, int levels) throws IOException {
     OpenPath directory = OpenPath.of(root);
     for (int i = 0; i < levels; i++) {
@@ -22,7 +22,7 @@ public final class DeepTree {
     directory.close();
   }
 
-  /** The status of every entry below the root. */
+  /** Returns the status of every entry below the root. */
   public static List<FileStatus> list(Path root) throws IOException {
     List<FileStatus> all = new ArrayList<>();
     try (OpenPath top = OpenPath.of(root)) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Walking and deleting trees that a container has made, or is changing. */
+/** Tests walking and deleting trees that a container created or is changing. */
 class FileTreesTest {
   @TempDir private Path directory;
   private Path volume;

@@ -42,7 +42,7 @@ class ImageArchiveTest {
   void aDynamicallyLinkedProgramBringsItsLibraries() throws IOException {
     assumeTrue(System.getProperty("os.name").equals("Linux"), "the libraries are Linux's");
     byte[] tar = ImageArchive.kubia(Path.of("/bin/ls")).tar();
-    // The name of a tar entry is followed by zeros, and starts without a slash.
+    // A tar entry name is zero-padded and has no leading slash.
     assertThat(new String(tar, StandardCharsets.ISO_8859_1))
         .containsPattern("\0(usr/)?lib[\\w/-]*/libc\\.so\\.6\0")
         .containsPattern("\0(usr/)?lib[\\w/-]*/ld-linux[\\w.-]*\0");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pods of files, as the cluster sees them. */
+/** Tests static pods and their mirror pods. */
 class StaticPodsTest {
   private static final String MIRROR = "web-" + KubeletUnderTest.NODE;
 

@@ -52,7 +52,7 @@ class NodeReporterTest {
     return client.resource(Node.class).get(NODE).getMetadata().getResourceVersion();
   }
 
-  /** A strategic merge patch takes two addresses of one type for the same. */
+  /** A strategic merge patch treats two addresses of the same type as one. */
   @Test
   void aNodeKeepsBothItsAddresses() throws IOException {
     List<byte[]> patches = new ArrayList<>();
@@ -117,7 +117,7 @@ class NodeReporterTest {
         .containsExactly("10.0.0.1", "fd00::1", NODE);
   }
 
-  /** Each write wakes all who watch nodes. */
+  /** Each write notifies every watcher of nodes. */
   @Test
   void aNodeIsWrittenWhenSomethingChangedAndEveryFewMinutes() throws IOException {
     KubeletConfig config =

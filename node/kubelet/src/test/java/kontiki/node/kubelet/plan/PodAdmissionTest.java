@@ -142,7 +142,7 @@ class PodAdmissionTest {
     }
   }
 
-  /** Of a pod that has the port 80 of this address; empty for none. */
+  /** Returns the requests of a pod with host port 80 on this address; empty means no hostIP. */
   private static PodNeeds needs(String cpu, String address) {
     return PodNeeds.of(
         new PodSpecBuilder()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pods that name their node, so that no scheduler has looked at them. */
+/** Tests admission of pods that set nodeName and so bypass the scheduler. */
 class AdmissionsTest {
   private static final String DONGLE = "example.com/dongle";
 
@@ -56,7 +56,7 @@ class AdmissionsTest {
                 .build());
   }
 
-  /** That it runs, or else why not. */
+  /** Returns whether the pod is running, or else why it was rejected. */
   private String fate(String name, PodSpecBuilder spec) {
     kubelet.create(name, spec.build());
     Pod pod =

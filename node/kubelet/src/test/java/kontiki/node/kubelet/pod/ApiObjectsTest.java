@@ -33,7 +33,7 @@ class ApiObjectsTest {
   @TempDir private Path directory;
   private ApiObjects objects;
 
-  /** As a kubelet begins: with what the one before was told. */
+  /** Creates the cache as a restarted kubelet would, from the existing checkpoints. */
   @BeforeEach
   void begin() {
     objects = new ApiObjects(client, services, new Told(directory, new NoMounts()), clock);

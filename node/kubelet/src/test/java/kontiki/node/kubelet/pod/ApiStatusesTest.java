@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The message of a status says what happens to its write on the way to the API server. */
+/** Tests status writes. The message of each status selects the fault injected into its write. */
 class ApiStatusesTest {
   private final MemoryApi api = new MemoryApi(InstantSource.system(), new Random(1));
   private final Resource<Pod> pods = new ApiClient(api).resource(Pod.class).inNamespace("default");
@@ -93,7 +93,7 @@ class ApiStatusesTest {
     arrived.acquireUninterruptibly();
     statuses.report(pod, status("skipped"));
     statuses.report(pod, status("newest"));
-    // Another pod's write is not held up, and gives a second writer of the first its chance.
+    // Another pod's write is not blocked, and gives any second writer of the first pod time to run.
     reportAndSettle(create("b"), status("other"));
     assertThat(written).isEmpty();
 

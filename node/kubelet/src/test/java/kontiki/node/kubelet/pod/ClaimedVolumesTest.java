@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where a pod finds the volume of its claim. */
+/** Tests how a pod's PVC is resolved to a path on the node. */
 class ClaimedVolumesTest {
   private final SteppingClock clock = new SteppingClock();
   private final ApiClient client = new ApiClient(new MemoryApi(clock, new Random(1)));
@@ -116,7 +116,7 @@ class ClaimedVolumesTest {
     }
   }
 
-  /** A volume that is bound to the claim, or to one of another time. */
+  /** Creates a PV that is bound to the PVC, or to an earlier PVC with the same name. */
   private void bind(
       String uid,
       UnaryOperator<

@@ -22,7 +22,7 @@ import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Containers that cannot start. */
+/** Tests containers that cannot start. */
 class FailedStartsTest {
   @TempDir private Path directory;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which images are asked for, and which no registry can have a newer version of. */
+/** Tests which images are pulled and which count as imported. */
 class ImagePullsTest {
   private static final InstantSource CLOCK = InstantSource.system();
 

@@ -15,7 +15,7 @@ import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An engine that has nothing but the calls of the Container Runtime Interface. */
+/** Tests image volumes with a container runtime that supports only the CRI calls. */
 class ImageVolumesTest {
   private static final String REFUSAL =
       "MountVolume.SetUp failed for volume \"files\" : this node cannot mount images as volumes:"

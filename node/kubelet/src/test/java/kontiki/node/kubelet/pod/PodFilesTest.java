@@ -22,7 +22,7 @@ import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a container does to its files does not keep it from restarting. */
+/** Tests that a container's changes to its files do not prevent its restart. */
 class PodFilesTest {
   @TempDir private Path directory;
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Hooks, stops and deletions, with calls to the container runtime held at chosen points. */
+/** Tests hooks, stops and deletions by blocking container runtime calls at chosen points. */
 class PodLifecycleTest {
   private static final String STOP = "stopContainer";
   private static final String EXEC = "execSync";

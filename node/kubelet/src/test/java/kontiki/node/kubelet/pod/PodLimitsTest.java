@@ -21,7 +21,7 @@ import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the node's settings allow a pod. */
+/** Tests the per-pod limits in the kubelet settings. */
 class PodLimitsTest {
   @TempDir private Path directory;
 

@@ -20,7 +20,7 @@ import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pods that get other amounts while they run. */
+/** Tests in-place pod resize. */
 class PodResizesTest {
   @TempDir private Path directory;
 
@@ -92,7 +92,7 @@ class PodResizesTest {
     }
   }
 
-  /** The clock stands, so that only the other pod's end can make the kubelet look again. */
+  /** The clock is frozen, so only the other pod's termination can trigger another sync. */
   @Test
   void whatDoesNotFitBesideAnotherPodIsGivenWhenThatEnds() throws IOException {
     try (FakeNode node = FakeNode.startWith(InstantSource.fixed(Instant.now()), directory)) {

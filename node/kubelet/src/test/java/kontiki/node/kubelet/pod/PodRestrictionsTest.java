@@ -34,7 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A pod runs with the restrictions that it asks for, within the node's limits, or not at all. */
+/**
+ * Tests that a pod runs only with the restrictions that it requests and within the node's limits.
+ */
 class PodRestrictionsTest {
   private static final String APP_ARMOR = "container.apparmor.security.beta.kubernetes.io/";
 
@@ -207,7 +209,7 @@ class PodRestrictionsTest {
     kubelet.pods().mergePatch("greedy", Map.of("spec", Map.of("containers", List.of(bigger))));
 
     kubelet.await("greedy", "infeasible", now -> KubeletUnderTest.is(now, "PodResizePending"));
-    // Eviction and the CPU weights work from the same list.
+    // Eviction and the CPU weights use the same pod list.
     assertThat(kubelet.text("/pods")).contains("greedy").doesNotContain("\"cpu\":\"7777\"");
   }
 
@@ -237,7 +239,7 @@ class PodRestrictionsTest {
     node.ready("next", FakeNode.container().build());
   }
 
-  /** The fields are JSON in which ' stands for ", or null for none. */
+  /** Creates a pod. The fields are JSON with single quotes, or null for none. */
   private static void create(
       String name, Map<String, String> annotations, String spec, String container) {
     Container only = parse(container, Container.class);

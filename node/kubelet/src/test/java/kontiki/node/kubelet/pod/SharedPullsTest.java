@@ -75,7 +75,7 @@ class SharedPullsTest {
         () -> {});
   }
 
-  /** Returns once the pod waits for its pull. */
+  /** Returns once the pod is waiting for its pull. */
   private void request(String uid, String image) {
     int before = waiters.size();
     assertThat(ensure(uid, image)).isInstanceOf(ImagePulls.State.Pulling.class);

@@ -11,7 +11,10 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a pod with two containers and an emptyDir may write, and what it is told beyond that. */
+/**
+ * Tests the ephemeral storage limits and eviction messages of a pod with two containers and an
+ * emptyDir.
+ */
 class DiskLimitsTest {
   private static final long MIB = 1L << 20;
 
@@ -27,8 +30,10 @@ class DiskLimitsTest {
   }
 
   /**
-   * @param limits of the volume and of the containers a and b; - for none
-   * @param used by them, in MiB
+   * Builds the pod's usage.
+   *
+   * @param limits the limits of the volume and of containers a and b; - for none
+   * @param used their usage in MiB
    */
   private static PodUse use(String limits, String used) {
     String[] limit = limits.split(" ");

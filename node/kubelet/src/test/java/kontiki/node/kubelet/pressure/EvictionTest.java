@@ -19,7 +19,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that asks for more free memory than its machine has. */
+/** Tests eviction on a node whose memory threshold exceeds the host's memory. */
 class EvictionTest {
   @TempDir private Path directory;
 
@@ -85,7 +85,7 @@ class EvictionTest {
     }
   }
 
-  /** It runs short of nothing: the pod's own limit is what counts. */
+  /** The node is not under pressure; only the pod's own limit applies. */
   @Test
   void aPodThatWritesMoreThanItMayEnds() throws IOException {
     try (FakeNode node = FakeNode.start(directory)) {

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import kontiki.node.kubelet.pod.EarlyEnd;
 import org.junit.jupiter.api.Test;
 
-/** Eviction while the volumes of a pod are still being counted. */
+/** Tests eviction while a pod's volume usage is still being measured. */
 class EvictorTest {
   private final List<String> evicted = new ArrayList<>();
   private Instant now = Instant.EPOCH;
@@ -58,7 +58,7 @@ class EvictorTest {
     return new PodUse(pod, bytes, bytes, 0, 0, List.of(), Map.of());
   }
 
-  /** An evictor that has looked once. */
+  /** Returns an evictor that has synced once. */
   private Evictor shortOf(Signal signal) {
     Threshold threshold =
         new Threshold(signal, Amount.parse("10%"), Duration.ZERO, Amount.parse("0"));

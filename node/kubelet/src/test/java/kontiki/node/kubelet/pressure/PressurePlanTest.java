@@ -16,7 +16,7 @@ class PressurePlanTest {
   private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
   private static final long GIB = 1L << 30;
 
-  /** With Kubernetes' own thresholds. */
+  /** Uses the default Kubernetes thresholds. */
   @ParameterizedTest(name = "{0} {1} of {2}")
   @CsvSource({
     "MEMORY, 104857600, 4294967296, ",

@@ -17,7 +17,8 @@ class VictimsTest {
   private static final long MIB = 1L << 20;
 
   /**
-   * {@code name:priority:request:use}, in MiB; the same for memory, disk and, as use, processes.
+   * Parses {@code name:priority:request:usage}, in MiB. The values apply to memory and disk, and
+   * the usage also to PIDs.
    */
   private static PodUse use(String text) {
     String[] parts = text.split(":");

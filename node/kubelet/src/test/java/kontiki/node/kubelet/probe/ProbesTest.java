@@ -28,7 +28,9 @@ import kontiki.node.kubelet.plan.PodRuns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The container runtime has none of the containers, so each exec probe ends in an error. */
+/**
+ * Tests probes of containers that the runtime does not have, so every exec probe returns an error.
+ */
 class ProbesTest {
   private static final List<String> COMMAND = List.of("check");
   private static final Probe PROBE =
@@ -122,7 +124,7 @@ class ProbesTest {
     return container(name).withStartupProbe(PROBE).withReadinessProbe(PROBE).build();
   }
 
-  /** Each container runs, with its name as its ID. */
+  /** Marks each container as running, with its name as its ID. */
   private void update(PodSpecBuilder spec, PodStatus earlier) {
     Pod pod = new PodBuilder().withSpec(spec.build()).build();
     List<ContainerRun> runs =

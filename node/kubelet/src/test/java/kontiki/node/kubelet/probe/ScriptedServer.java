@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** An HTTP server on loopback that sends fixed bytes for each path, and never closes first. */
+/**
+ * A loopback HTTP server that sends fixed bytes for each path and never closes a connection first.
+ */
 final class ScriptedServer implements AutoCloseable {
   private final ServerSocket server;
   private final Map<String, String> responses;
@@ -34,7 +36,7 @@ final class ScriptedServer implements AutoCloseable {
     return server.getLocalPort();
   }
 
-  /** The lines of each request so far. */
+  /** Returns the lines of each request received so far. */
   List<List<String>> requests() {
     return List.copyOf(requests);
   }

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** On a real containerd pods get what their specs ask for, or are refused by name. */
+/**
+ * Tests on a real containerd that pods get what their specs request, or are rejected with a reason.
+ */
 class AskedForTest {
   private static NodeWithPod all;
   private static KubeletUnderTest kubelet;
@@ -146,7 +148,7 @@ class AskedForTest {
     assertThat(memoryLimit("/pod" + pod.getMetadata().getUid())).isEqualTo("67108864");
   }
 
-  /** Of the node's pods, one of them, or a container. */
+  /** Returns the memory limit of all pods, one pod or a container. */
   private static String memoryLimit(String cgroup) throws IOException {
     String path = all.node().cgroupRoot() + "/kubepods" + cgroup;
     boolean unified = Files.exists(Path.of("/sys/fs/cgroup/cgroup.controllers"));

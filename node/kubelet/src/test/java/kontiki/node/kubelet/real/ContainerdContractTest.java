@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The contract of an engine, on a real containerd. */
+/** Runs the CRI contract tests against a real containerd. */
 class ContainerdContractTest extends CriContract {
   private static ContainerdNode node;
 

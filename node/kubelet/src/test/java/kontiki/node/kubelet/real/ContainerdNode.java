@@ -30,8 +30,8 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * A containerd of a test's own in a network namespace of its own, with the pause and the sample
- * image. Closing it leaves nothing: no process, mount, cgroup, namespace or file.
+ * A dedicated containerd for a test, in its own network namespace, with the pause and sample
+ * images. Closing it removes all its processes, mounts, cgroups, namespaces and files.
  */
 final class ContainerdNode implements AutoCloseable {
   private static final Path CNI_PLUGINS = Path.of("/usr/lib/cni");
@@ -48,7 +48,7 @@ final class ContainerdNode implements AutoCloseable {
   private Process containerd;
   private CriClient client;
 
-  /** Why no such node can be made on this machine; empty when one can. */
+  /** Returns why such a node cannot run on this host, or empty if it can. */
   static String missing() {
     if (!"root".equals(System.getProperty("user.name"))) {
       return "not root";
@@ -111,17 +111,17 @@ final class ContainerdNode implements AutoCloseable {
     return "/" + name;
   }
 
-  /** The machine's address on the link to the node. */
+  /** Returns the host's address on the link to the node. */
   String address() {
     return "10.201." + subnet + ".1";
   }
 
-  /** The node's address on that link. */
+  /** Returns the node's address on that link. */
   private String ownAddress() {
     return "10.201." + subnet + ".2";
   }
 
-  /** Kills containerd without warning. */
+  /** Kills containerd abruptly. */
   void killContainerd() throws Exception {
     containerd.destroyForcibly().waitFor();
   }
@@ -252,8 +252,8 @@ final class ContainerdNode implements AutoCloseable {
   }
 
   /**
-   * Removes all pods from the engine. A kubelet that was ended in the middle of a start leaves a
-   * container behind that the engine does not remove before it has given that start up.
+   * Removes all pods from the runtime. A kubelet that was stopped during a container start leaves a
+   * container that the runtime cannot remove until it has aborted that start.
    */
   void removePods() throws InterruptedException {
     for (PodSandbox sandbox : client.listPodSandboxes(PodSandboxFilter.getDefaultInstance())) {

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What pods of a real containerd do between their deletion and their end. */
+/** Tests terminating pods on a real containerd. */
 class EndingPodsTest {
-  /** What the hook's process is started with: no other is so. */
+  /** A unique argument that identifies the hook's process. */
   private static final List<String> HOOK = List.of("299.5");
 
   private static NodeWithPod all;
@@ -39,7 +39,7 @@ class EndingPodsTest {
     }
   }
 
-  /** Loses its readiness when it is told to stop, and runs on. */
+  /** Returns a container that becomes unready on the stop signal but keeps running. */
   private static PodSpec stubborn() {
     return new PodSpecBuilder()
         .addToContainers(
@@ -58,7 +58,7 @@ class EndingPodsTest {
 
   @Test
   void aPodThatEndsTellsItsReadinessAndTheShortestGraceCounts() {
-    // Keeps the object, so that it can be deleted twice.
+    // Keeps the object in the API server, so that it can be deleted twice.
     kubelet.pods().mergePatch("stubborn", finalizers(List.of("kontiki.test/kept")));
     kubelet.delete("stubborn");
     kubelet.await(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** What the kubelet tells of a busy pod of a real containerd. */
+/** Tests the stats that the kubelet reports for a busy pod on a real containerd. */
 class FiguresTest {
   private static NodeWithPod all;
   private static KubeletUnderTest kubelet;

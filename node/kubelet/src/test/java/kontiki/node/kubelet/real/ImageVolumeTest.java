@@ -13,7 +13,7 @@ import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.volume.LinuxMounts;
 import org.junit.jupiter.api.Test;
 
-/** A pod reads the files of an image that none of its containers runs. */
+/** Tests that a pod can read the files of an image that none of its containers runs. */
 class ImageVolumeTest {
   private static PodSpec reader() {
     String image = shell("c", "").getImage();
@@ -35,7 +35,7 @@ class ImageVolumeTest {
                 .withSubPath("bin")
                 .endVolumeMount()
                 .build())
-        // A container's first process hears SIGTERM only if it has asked for it.
+        // PID 1 receives SIGTERM only if it has installed a handler.
         .withTerminationGracePeriodSeconds(1L)
         .addNewVolume()
         .withName("files")

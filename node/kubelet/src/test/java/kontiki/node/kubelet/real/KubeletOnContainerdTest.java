@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Pods of a real containerd, from their binding to their end. */
+/** Tests the pod lifecycle on a real containerd, from binding to termination. */
 class KubeletOnContainerdTest {
   private static ContainerdNode node;
   private KubeletUnderTest kubelet;

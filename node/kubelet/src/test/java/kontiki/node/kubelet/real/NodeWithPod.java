@@ -9,12 +9,12 @@ import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.volume.LinuxMounts;
 
 /**
- * A kubelet on a containerd of its own, with one ready pod.
+ * A kubelet on a dedicated containerd, with one ready pod.
  *
- * @param directory the kubelet's
+ * @param directory the kubelet's root directory
  */
 record NodeWithPod(ContainerdNode node, KubeletUnderTest kubelet, Path directory) {
-  /** Skips the tests of the caller, and says why, where no containerd can be run. */
+  /** Starts the fixture, or skips the calling tests with a reason if containerd cannot run. */
   static NodeWithPod start(String name, PodSpec spec) throws Exception {
     String missing = ContainerdNode.missing();
     assumeTrue(missing.isEmpty(), "no containerd can be run here: " + missing);
@@ -33,7 +33,7 @@ record NodeWithPod(ContainerdNode node, KubeletUnderTest kubelet, Path directory
     }
   }
 
-  /** Ends all of it. */
+  /** Stops the kubelet and containerd. */
   void close() throws Exception {
     kubelet.close();
     node.removePods();

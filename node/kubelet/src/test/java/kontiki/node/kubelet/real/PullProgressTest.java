@@ -25,9 +25,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** containerd pulls from a registry that is slow or hangs; the repository's name says which. */
+/**
+ * Tests containerd pulls from a registry that is slow or hangs, depending on the repository name.
+ */
 class PullProgressTest {
-  /** containerd writes what it has downloaded in pieces of this size. */
+  /** containerd writes downloaded data in chunks of this size. */
   private static final int PIECE = 1 << 20;
 
   private static final int PIECES = 40;
@@ -44,7 +46,7 @@ class PullProgressTest {
     String missing = ContainerdNode.missing();
     assumeTrue(missing.isEmpty(), "no containerd can be run here: " + missing);
     node = ContainerdNode.start();
-    // Zeros are an empty tar archive.
+    // All zeros is a valid empty tar archive.
     layerDigest = digest(new byte[PIECES * PIECE]);
     config =
         "{\"os\":\"linux\",\"rootfs\":{\"type\":\"layers\",\"diff_ids\":[\"%s\"]}}"

@@ -18,7 +18,7 @@ import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.runtime.Labels;
 import org.junit.jupiter.api.Test;
 
-/** Pods are stopped through CRI while no kubelet runs, as before a reboot. */
+/** Tests pods that are stopped through the CRI while the kubelet is down, as before a reboot. */
 class RebootTest {
   private static final PodSpec SPEC =
       new PodSpecBuilder()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A kubelet that starts while the API server is away, on a real containerd. */
+/** Tests a kubelet that starts while the API server is unreachable, on a real containerd. */
 class ServerAwayTest {
   private static final String LINE = "cat /etc/settings/color; echo \" $WORD\"; exec sleep 1000";
 
@@ -105,7 +105,7 @@ class ServerAwayTest {
         "stays",
         "restarted",
         pod -> pod.getStatus().getContainerStatuses().getFirst().getRestartCount() == 1);
-    // Who may read logs is the server's to say.
+    // Reading logs through the kubelet would need authorization from the API server.
     assertThat(kubelet.text("/containerLogs/default/stays/c")).isEqualTo("blue hello\n");
     KubeletUnderTest.await(() -> "it runs on", () -> running("other").isEmpty());
   }

@@ -25,7 +25,7 @@ import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.UpgradedConnection;
 
-/** SPDY/3.1 as kubectl speaks it with a kubelet: streams with headers on an upgraded connection. */
+/** A SPDY/3.1 client like kubectl's: streams with headers on an upgraded connection. */
 final class SpdyClient implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 30;
 
@@ -36,7 +36,7 @@ final class SpdyClient implements AutoCloseable {
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private int nextId = 1;
 
-  /** One stream; what comes on it is gathered. */
+  /** One stream, which buffers the data that it receives. */
   final class Stream {
     private final int id;
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
@@ -50,7 +50,7 @@ final class SpdyClient implements AutoCloseable {
       send(new DefaultSpdyDataFrame(id, Unpooled.wrappedBuffer(bytes)).setLast(last));
     }
 
-    /** Everything, when the other side has ended it. */
+    /** Returns all data once the peer has closed the stream. */
     byte[] readAll() throws Exception {
       return whole.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
@@ -71,7 +71,7 @@ final class SpdyClient implements AutoCloseable {
   }
 
   /**
-   * Asks for the upgrade.
+   * Requests the connection upgrade.
    *
    * @param protocol such as {@code v4.channel.k8s.io}
    */
@@ -152,7 +152,7 @@ final class SpdyClient implements AutoCloseable {
     }
   }
 
-  /** Waits until the other side has closed the connection. */
+  /** Waits until the peer has closed the connection. */
   boolean awaitEnd() throws Exception {
     return ended.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }

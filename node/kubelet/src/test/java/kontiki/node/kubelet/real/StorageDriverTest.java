@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** On a real containerd, containers use what a driver has mounted. */
+/** Tests on a real containerd that containers can use volumes mounted by a CSI driver. */
 class StorageDriverTest {
   private static final String NAME = "disks.test";
 
@@ -91,9 +91,7 @@ class StorageDriverTest {
     assertThat(files.resolve("file")).hasContent("mine");
   }
 
-  /**
-   * As drivers do in their pods, whose manifests call the kubelet's directory by its usual name.
-   */
+  /** Mounts as CSI driver pods do, whose manifests use the default kubelet directory. */
   @Test
   void whatAContainerMountsForOthersIsOnTheNode() throws Exception {
     String line =
@@ -113,7 +111,7 @@ class StorageDriverTest {
         "mounter",
         new PodSpecBuilder()
             .addToContainers(container)
-            // A container's first process hears SIGTERM only if it has asked for it.
+            // PID 1 receives SIGTERM only if it has installed a handler.
             .withTerminationGracePeriodSeconds(1L)
             .addNewVolume()
             .withName("home")

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Commands, terminals and ports of one pod of a real containerd, asked of the kubelet as the API
+ * Tests exec, attach and port forwarding on a real containerd, calling the kubelet as the API
  * server does.
  */
 @Timeout(120)
@@ -161,7 +161,7 @@ class StreamsTest {
     assertThat(kubelet.text("/containerLogs/default/web/debug")).contains("while read line");
   }
 
-  /** Of the pod's ephemeral container, where the kubelet told it. */
+  /** Returns the state of the pod's ephemeral container, if reported. */
   private static Optional<ContainerState> state(Pod pod) {
     return pod.getStatus().getEphemeralContainerStatuses().stream()
         .map(ContainerStatus::getState)

@@ -36,7 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The variables, arguments and mounts of a container. JSON has single quotes here. */
+/**
+ * Tests a container's environment variables, arguments and mounts. JSON uses single quotes here.
+ */
 class ContainerInputsTest {
   private static final String VOLUMES =
       """

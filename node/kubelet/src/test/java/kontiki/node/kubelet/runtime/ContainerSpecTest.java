@@ -79,7 +79,7 @@ class ContainerSpecTest {
     Files.writeString(directory.resolve(path), text);
   }
 
-  /** Of the volume, /etc/hosts and the termination message. */
+  /** Returns the relabel flags of the volume, /etc/hosts and the termination message file. */
   private List<Boolean> relabeled(String volume) {
     volumes.clear();
     volumes.add(json("{'name':'data'," + volume + "}", Volume.class));

@@ -24,14 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 class ContainerLogsTest {
   private static final String TIME = "2026-01-01T00:00:00.000000000Z stdout ";
 
-  /** No text in any encoding, and a letter of three bytes that two pieces share. */
+  /** Bytes that are invalid in any encoding, and a three-byte character split across two chunks. */
   private static final byte[] WRITTEN = {
     'a', (byte) 0xff, '\r', (byte) 0xe2, (byte) 0x82, (byte) 0xac, '\n'
   };
 
   @TempDir private Path directory;
 
-  /** As an engine writes it: long lines in pieces, cut anywhere. */
+  /** Writes a log as a runtime does, with long lines split at arbitrary points. */
   private static byte[] log() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes((TIME + "P ").getBytes(StandardCharsets.US_ASCII));

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who is let in without a certificate: Prometheus may, somebody else and nobody may not. */
+/**
+ * Tests access without a client certificate: Prometheus is allowed; other users and anonymous
+ * requests are not.
+ */
 class KubeletServerTest {
   private static final String PROMETHEUS = "system:serviceaccount:monitoring:prometheus";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whom the API server's reviews let in, and for how long an answer counts. */
+/** Tests authorization through SubjectAccessReviews and the caching of their results. */
 class NodeAccessTest {
   private static final String USER = "kube-apiserver-kubelet-client";
 

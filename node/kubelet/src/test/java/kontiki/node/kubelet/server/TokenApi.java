@@ -13,15 +13,15 @@ import kontiki.orchestrator.client.memory.MemoryApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API server in memory, which knows also tokens: {@code token-of-NAME} is that of the account
- * NAME, and any other is not good.
+ * An in-memory API server that also reviews tokens: {@code token-of-NAME} authenticates as the
+ * service account NAME, and any other token is invalid.
  */
 final class TokenApi implements ApiTransport {
   private static final String PREFIX = "token-of-";
 
   private final MemoryApi api;
 
-  /** How many tokens were asked about. */
+  /** The number of token reviews received. */
   final AtomicInteger reviews = new AtomicInteger();
 
   TokenApi(MemoryApi api) {

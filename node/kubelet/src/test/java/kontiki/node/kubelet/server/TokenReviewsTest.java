@@ -10,7 +10,7 @@ import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
 
-/** For how long the API server's word about a token counts. */
+/** Tests how long TokenReview results are cached. */
 class TokenReviewsTest {
   private final SteppingClock clock = new SteppingClock();
   private final TokenApi api = new TokenApi(new MemoryApi(clock, new Random(1)));

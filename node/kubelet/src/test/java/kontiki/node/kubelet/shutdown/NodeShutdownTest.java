@@ -87,7 +87,7 @@ class NodeShutdownTest {
             .build());
   }
 
-  /** In nanoseconds of the epoch. */
+  /** Returns the finish time in nanoseconds since the epoch. */
   private static long endedAt(FakeNode node, String name) {
     String id =
         node.kubelet()

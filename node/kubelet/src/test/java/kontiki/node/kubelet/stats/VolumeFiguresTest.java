@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is told of disks and of the volumes on them. */
+/** Tests file system and volume stats. */
 class VolumeFiguresTest {
   private static final Instant NOW = Instant.parse("2026-01-02T03:00:00Z");
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Volumes in memory, devices, and directories of the node, with real mounts. */
+/** Tests memory-backed volumes, devices and host directories with real mounts. */
 class BuiltInVolumesTest {
   @TempDir private Path directory;
   private VolumeBench node;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies of volumes on a node's own disk. */
+/** Tests cloning of node disk volumes. */
 class ClonesTest {
   private static final String SOURCE = "pvc-00000001";
   private static final String CLONE = "pvc-00000002";
@@ -61,7 +61,7 @@ class ClonesTest {
     copy();
     Files.writeString(source.resolve("again"), "later");
     disks().delete(SOURCE);
-    // As by a controller that has missed the answer.
+    // Repeats the request, like a controller that missed the response.
     copy();
     assertThat(Shell.run(root.resolve(CLONE), list)).isEqualTo(before);
     assertThat(root.resolve(CLONE).resolve("again")).hasContent("row");

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import kontiki.node.cri.ImageMount;
 import org.jspecify.annotations.Nullable;
 
-/** What is shown at a second place is a link there, so that nobody has to be root. */
+/** Fakes bind mounts with symbolic links, so that tests do not need root. */
 public final class LinkedMounts implements Mounts {
   private final Set<Path> links = ConcurrentHashMap.newKeySet();
 
@@ -28,7 +28,7 @@ public final class LinkedMounts implements Mounts {
   @Override
   public void readOnly(ImageMount source, Path directory) {}
 
-  /** What the server has is a file that says how it was mounted. */
+  /** Fakes an NFS mount with a file that records the mount arguments. */
   @Override
   public void nfs(String export, Path directory, List<String> options) throws IOException {
     Files.writeString(directory.resolve("mounted"), export + " " + options);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LinuxMountsTest {
   @TempDir Path directory;
 
-  /** The kernel's table has the places behind the links. */
+  /** The kernel's mount table lists resolved paths. */
   @Test
   void whatIsMountedBehindASymbolicLinkIsFoundAndUnmounted() throws IOException {
     assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount");
@@ -36,7 +36,7 @@ class LinuxMountsTest {
     }
   }
 
-  /** Without the kernel's client, without the program, or without a server: each has its words. */
+  /** A missing kernel client, mount helper or server each has its own message. */
   @Test
   void whyNothingOfAServerIsMountedIsSaid() throws IOException {
     assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount");

@@ -15,9 +15,9 @@ import kontiki.node.kubelet.csi.VolumeBench;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The kernel's client, and its server in namespaces of its own. */
+/** Tests the kernel's NFS client against a kernel server in separate namespaces. */
 class NfsTest {
-  /** Serves until its input ends; its link goes with its namespace. */
+  /** Serves until its stdin is closed. Its network link is removed with its namespace. */
   private static final String SERVER =
       """
       ip link add inside type veth peer name kontiki-nfs netns $PPID

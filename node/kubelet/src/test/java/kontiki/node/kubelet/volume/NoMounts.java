@@ -5,7 +5,7 @@ import java.util.List;
 import kontiki.node.cri.ImageMount;
 import org.jspecify.annotations.Nullable;
 
-/** Directories stay what they are, so that nobody has to be root. */
+/** Mounts nothing, so that tests do not need root. */
 public final class NoMounts implements Mounts {
   @Override
   public boolean memory(Path directory, @Nullable Long maxBytes) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** ConfigMap, Secret, downward API and projected volumes. */
+/** Tests ConfigMap, Secret, downward API and projected volumes. */
 class ObjectVolumesTest {
   @TempDir private Path directory;
   private VolumeBench node;

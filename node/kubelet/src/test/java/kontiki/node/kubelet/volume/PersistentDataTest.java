@@ -20,7 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A pod gets its own data or does not start, and no data stops a node. */
+/**
+ * Tests that a pod starts only with its own data, and that volume contents cannot break the node.
+ */
 class PersistentDataTest {
   private static final String DISK = "pvc-00000001";
   private static final String CLONE = "pvc-00000002";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Limits of volumes on a node's own disk, where the kernel has them, as Debian's does. */
+/** Tests quotas on node disk volumes, on kernels that support them, such as Debian's. */
 class ProjectQuotasTest {
   private static final String VOLUME = "pvc-00000001";
   private static final String CLONE = "pvc-00000002";
@@ -54,7 +54,7 @@ class ProjectQuotasTest {
     }
   }
 
-  /** As root in a container, who lacks the capability that ext4 does not limit. */
+  /** Writes like root in a container, which lacks the capability that bypasses ext4 quotas. */
   private static boolean takesTwoMebibytes(Path volume, String file) throws Exception {
     Shell.run(
         volume,

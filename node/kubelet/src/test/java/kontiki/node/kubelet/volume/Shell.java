@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** What tests do with the machine's own programs. */
+/** Runs host commands for tests. */
 final class Shell {
   private Shell() {}
 
-  /** Runs lines that must succeed, in a directory; returns what they said. */
+  /** Runs a script that must succeed in a directory, and returns its output. */
   static String run(Path directory, String lines) throws IOException, InterruptedException {
     Process shell = start(directory, "sh", "-ec", lines);
     String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
