@@ -12,17 +12,17 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What differs between an object and another: the paths that are new, gone, or of another value.
+ * The field-level difference between two objects: the paths that were added, removed or modified.
  */
 final class Comparison {
-  /** Stands for a value that is not there, which is not the same as null. */
+  /** Marks a missing value, which is distinct from null. */
   private static final Object ABSENT = new Object();
 
   final FieldSet added = new FieldSet();
   final FieldSet modified = new FieldSet();
   final FieldSet removed = new FieldSet();
 
-  /** The removed paths that held a value of their own, as opposed to other fields. */
+  /** The removed paths that held a leaf value rather than nested fields. */
   final FieldSet cleared = new FieldSet();
 
   private final List<String> path = new ArrayList<>();
@@ -35,7 +35,7 @@ final class Comparison {
     return comparison;
   }
 
-  /** All paths of an object, as somebody owns them who says all of it. */
+  /** Returns the paths that a manager would own after applying the whole object. */
   static FieldSet allOf(Shape shape, JsonObject object) {
     Comparison owned = new Comparison();
     owned.own(shape, object);
@@ -114,7 +114,7 @@ final class Comparison {
     }
   }
 
-  /** The items of a list by their steps; of several alike the last one counts. */
+  /** Indexes list items by path element. If there are duplicates, the last one wins. */
   private static Map<String, Object> byStep(Shape shape, JsonArray items) {
     Map<String, Object> map = new LinkedHashMap<>();
     for (Object item : items) {

@@ -10,8 +10,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What differs between two states of an object, in any version of its kind. Each version is
- * converted and compared once, when it is asked for.
+ * The difference between two states of an object, in any API version of its kind. Each version is
+ * converted and compared lazily, at most once.
  */
 final class Comparisons {
   private final Versions versions;
@@ -21,7 +21,7 @@ final class Comparisons {
   private final Map<String, UnconvertibleException> failures = new HashMap<>();
 
   /**
-   * @param before null where the object is created
+   * @param before the old object, or null on create
    */
   Comparisons(Versions versions, @Nullable JsonObject before, JsonObject after) {
     this.versions = versions;
@@ -30,9 +30,9 @@ final class Comparisons {
   }
 
   /**
-   * Empty where the kind has that version no more.
+   * Returns the difference in the given version, or empty if that version no longer exists.
    *
-   * @throws UnconvertibleException where the objects cannot be had in it now
+   * @throws UnconvertibleException if the objects cannot currently be converted to that version
    */
   Optional<Comparison> in(String apiVersion) {
     UnconvertibleException failure = failures.get(apiVersion);
@@ -54,7 +54,9 @@ final class Comparisons {
         version.convert().apply(after));
   }
 
-  /** What an object is before it is created: all that is always there. */
+  /**
+   * Returns the baseline for a create: an object with only the fields that are always serialized.
+   */
   private static JsonObject nothing(@Nullable StructType type) {
     if (type == null) {
       return new JsonObject();

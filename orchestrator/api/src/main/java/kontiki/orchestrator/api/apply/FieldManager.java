@@ -3,12 +3,12 @@ package kontiki.orchestrator.api.apply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who changes an object.
+ * Identifies the actor that changes an object.
  *
- * @param name as the request gives it, or made of its User-Agent
- * @param apply whether by server-side apply
- * @param apiVersion the version in which the change is written
- * @param subresource through which it came; empty for the object itself
+ * @param name the name given in the request, or derived from its User-Agent
+ * @param apply whether the change is a server-side apply
+ * @param apiVersion the API version in which the change is written
+ * @param subresource the subresource of the request, or empty for the main resource
  */
 public record FieldManager(String name, boolean apply, String apiVersion, String subresource) {
   public static FieldManager update(String name, String apiVersion, String subresource) {
@@ -19,7 +19,7 @@ public record FieldManager(String name, boolean apply, String apiVersion, String
     return new FieldManager(name, true, apiVersion, subresource);
   }
 
-  /** The manager's name of a request that names none: what its User-Agent begins with. */
+  /** Returns the default manager name for a request: its User-Agent up to the first slash. */
   public static String nameOf(@Nullable String userAgent) {
     if (userAgent == null || userAgent.isEmpty()) {
       return "unknown";
@@ -28,7 +28,7 @@ public record FieldManager(String name, boolean apply, String apiVersion, String
     return prefix.length() > 128 ? prefix.substring(0, 128) : prefix;
   }
 
-  /** Appliers are the same in all versions. */
+  /** Compares identities. The API version distinguishes updaters, but not appliers. */
   boolean sameAs(FieldManager other) {
     return name.equals(other.name)
         && apply == other.apply
@@ -36,7 +36,7 @@ public record FieldManager(String name, boolean apply, String apiVersion, String
         && (apply || apiVersion.equals(other.apiVersion));
   }
 
-  /** As messages name it. */
+  /** Formats the manager for conflict messages. */
   String text() {
     String text = "\"" + name + "\"";
     if (!subresource.isEmpty()) {

@@ -11,10 +11,10 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of paths into an object, as {@code metadata.managedFields} keeps them ({@code fieldsV1}). A
- * step of a path is written as there: {@code f:NAME} a field, {@code k:{"name":"a"}} the list item
- * of these keys, {@code v:"x"} the item of this value. Paths are added while a set is made, by one
- * thread; then it stays as it is, because what is made of it shares its parts.
+ * A set of field paths, as stored in {@code metadata.managedFields} ({@code fieldsV1}). Path
+ * elements use the same notation: {@code f:NAME} for a field, {@code k:{"name":"a"}} for the list
+ * item with these keys, {@code v:"x"} for the item with this value. One thread inserts the paths
+ * while the set is built. It must not change afterwards, because derived sets share its nodes.
  */
 final class FieldSet {
   private static final String KINDS = "fkvi";
@@ -40,7 +40,6 @@ final class FieldSet {
     return nodes.isEmpty();
   }
 
-  /** Adds a path. */
   void insert(List<String> path) {
     FieldSet here = this;
     for (int i = 0; i < path.size(); i++) {
@@ -62,18 +61,21 @@ final class FieldSet {
     return below;
   }
 
-  /** Whether the one-step path is in the set itself. */
+  /** Returns whether the single-element path is a member of the set. */
   boolean has(String step) {
     Node node = nodes.get(step);
     return node != null && node.member;
   }
 
-  /** Whether the one-step path or one that goes on from it is in the set. */
+  /** Returns whether any path in the set starts with this element. */
   boolean touches(String step) {
     return nodes.containsKey(step);
   }
 
-  /** The rests of the paths that begin with a step; null where there are none. */
+  /**
+   * Returns the paths that start with this element, with the element stripped, or null if there are
+   * none.
+   */
   @Nullable FieldSet under(String step) {
     Node node = nodes.get(step);
     return node == null ? null : node.below;
@@ -99,17 +101,17 @@ final class FieldSet {
     return both;
   }
 
-  /** The paths that the other set has not. */
+  /** Returns the paths that are not in the other set. */
   FieldSet difference(FieldSet other) {
     return filter(other, false, false);
   }
 
-  /** The paths of which the other set has neither them nor a beginning of them. */
+  /** Returns the paths that are neither in the other set nor below one of its paths. */
   FieldSet recursiveDifference(FieldSet other) {
     return filter(other, false, true);
   }
 
-  /** The paths that both sets have. */
+  /** Returns the paths that are in both sets. */
   FieldSet intersection(FieldSet other) {
     return filter(other, true, false);
   }
@@ -144,7 +146,7 @@ final class FieldSet {
     return kept;
   }
 
-  /** The form of fieldsV1. */
+  /** Serializes the set as fieldsV1. */
   JsonObject toTree() {
     JsonObject tree = new JsonObject(nodes.size());
     nodes.forEach((step, node) -> {
@@ -160,7 +162,7 @@ final class FieldSet {
     return tree;
   }
 
-  /** Reads fieldsV1. Throws IllegalArgumentException where it has another form. */
+  /** Parses fieldsV1. Throws IllegalArgumentException if it is malformed. */
   static FieldSet of(JsonObject tree) {
     FieldSet set = new FieldSet();
     tree.forEach((step, value) -> {
@@ -182,7 +184,9 @@ final class FieldSet {
     return set;
   }
 
-  /** Tells every path, in the form of messages: {@code .spec.containers[name="a"].image}. */
+  /**
+   * Visits every path, formatted as in error messages: {@code .spec.containers[name="a"].image}.
+   */
   void forEachPath(Consumer<String> action) {
     tell("", action);
   }

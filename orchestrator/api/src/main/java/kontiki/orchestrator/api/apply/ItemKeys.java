@@ -12,8 +12,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the items of a configuration's lists can be told apart: who applies a list by the keys of
- * its items must say them, and each but once. Pure. For one configuration, on one thread.
+ * Validates the associative lists of an apply configuration: every item must have its keys, and no
+ * key may occur twice. Pure. An instance checks one configuration on one thread.
  */
 public final class ItemKeys {
   private final List<String> path = new ArrayList<>();
@@ -22,9 +22,10 @@ public final class ItemKeys {
   private ItemKeys() {}
 
   /**
-   * What is wrong, as {@code .spec.containers: element 0: ...}; an empty list where nothing is.
+   * Returns the errors, such as {@code .spec.containers: element 0: ...}, or an empty list if there
+   * are none.
    *
-   * @param type null for a custom resource without a schema
+   * @param type the object's type, or null for a custom resource without a schema
    */
   public static List<String> problems(@Nullable StructType type, JsonObject configuration) {
     ItemKeys keys = new ItemKeys();
@@ -35,7 +36,7 @@ public final class ItemKeys {
   private void look(Shape shape, @Nullable Object value) {
     switch (shape.form(value, value)) {
       case LEAF -> {
-        // Replaced whole: nothing in it is told apart.
+        // Atomic values are replaced as a whole, so their items need no keys.
       }
       case FIELDS -> {
         if (value instanceof JsonObject object) {
@@ -54,7 +55,7 @@ public final class ItemKeys {
     }
   }
 
-  /** An item without a key ends the list: what comes behind it has no place. */
+  /** Checks the items of a list. Stops at the first item without a key and skips the rest. */
   private void items(Shape shape, JsonArray items) {
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < items.size(); i++) {
@@ -95,7 +96,7 @@ public final class ItemKeys {
         + " (and doesn't have default values for any key fields)";
   }
 
-  /** As messages name an item: {@code [name="a"]}. */
+  /** Formats an item for error messages: {@code [name="a"]}. */
   private static String step(Shape shape, @Nullable Object item) {
     if (shape.listKeys().isEmpty() || !(item instanceof JsonObject object)) {
       return "[=" + Json.writeText(item) + "]";

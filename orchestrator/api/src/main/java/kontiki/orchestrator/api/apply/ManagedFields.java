@@ -13,11 +13,11 @@ import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owners of an object's fields, {@code metadata.managedFields} (KEP-555): who set what. One
- * object's owners at a time, on one thread.
+ * Tracks which manager owns which fields of an object, in {@code metadata.managedFields} (KEP-555).
+ * An instance handles one object on one thread.
  */
 public final class ManagedFields {
-  /** How many entries of plain updates are kept apart; older ones are put together. */
+  /** The maximum number of separate Update entries. Older entries are merged. */
   public static final int MAX_UPDATERS = 10;
 
   private static final String ANCIENT = "ancient-changes";
@@ -38,7 +38,7 @@ public final class ManagedFields {
   private static final FieldSet UNOWNED = unowned();
   private static final FieldSet MANAGED = new FieldSet();
 
-  /** A write of the status cannot change it, and so never owns it, whatever was stored. */
+  /** A status write cannot change the spec, so it never owns it, regardless of what was stored. */
   private static final FieldSet SPEC = new FieldSet();
 
   static {
@@ -46,7 +46,7 @@ public final class ManagedFields {
     MANAGED.insert(List.of("f:metadata", "f:managedFields"));
   }
 
-  /** One owner and what it owns. */
+  /** A manager and the fields it owns. */
   static final class Entry {
     final FieldManager manager;
     FieldSet fields;
@@ -73,11 +73,13 @@ public final class ManagedFields {
   }
 
   /**
-   * Notes in an object that is about to be written by anything but apply who owns its fields now.
+   * Updates the managedFields of an object that is about to be written by any operation other than
+   * apply.
    *
-   * @param before the object as it is stored; null where it is created
-   * @param after the object as it will be stored, in canonical form; its managedFields are set
-   * @param manager owns fields as they are in its own version, which must be one of the versions
+   * @param before the stored object, or null on create
+   * @param after the object to be stored, in canonical form; its managedFields are set in place
+   * @param manager the writer; it owns fields in its own API version, which must be one of {@code
+   *     versions}
    */
   public static void track(
       Versions versions,
@@ -119,7 +121,7 @@ public final class ManagedFields {
     return owners;
   }
 
-  /** Reads the entries; false where there are none, or one of them is of another form. */
+  /** Loads the entries. Returns false if there are none or if one is malformed. */
   private boolean read(@Nullable JsonArray list) {
     if (list == null || list.isEmpty()) {
       return false;
@@ -154,7 +156,7 @@ public final class ManagedFields {
     return entry == null ? new FieldSet() : entry.fields;
   }
 
-  /** The version in which a manager owns its fields; its present one where it owns none. */
+  /** Returns the API version of the manager's entry, or its current version if it has no entry. */
   String versionOf(FieldManager manager) {
     Entry entry = find(manager);
     return entry == null ? manager.apiVersion() : entry.manager.apiVersion();
@@ -169,7 +171,7 @@ public final class ManagedFields {
     return null;
   }
 
-  /** All that anybody owns, by the version in which it is owned. */
+  /** Returns the fields owned by any manager, grouped by API version. */
   Map<String, FieldSet> everything() {
     Map<String, FieldSet> all = new LinkedHashMap<>();
     for (Entry entry : entries) {
@@ -179,10 +181,10 @@ public final class ManagedFields {
   }
 
   /**
-   * What others own of what changed, by owner.
+   * Returns the changed fields that other managers own, grouped by manager.
    *
-   * @param applied the manager's fields; one that it set to null or to an empty value is changed
-   *     too
+   * @param applied the applier's fields; a field that it set to null or to an empty value also
+   *     counts as changed
    */
   List<Entry> conflicts(FieldManager manager, FieldSet applied, Comparisons comparisons) {
     List<Entry> conflicts = new ArrayList<>();
@@ -204,8 +206,8 @@ public final class ManagedFields {
   }
 
   /**
-   * Others lose what this manager changed, and everybody what is gone; with a version that is gone,
-   * all that was owned in it.
+   * Removes the changed and deleted fields from all other managers. A manager whose API version no
+   * longer exists loses all its fields.
    */
   void takeFromOthers(FieldManager manager, Comparisons comparisons) {
     for (Entry entry : entries) {
@@ -221,7 +223,7 @@ public final class ManagedFields {
     try {
       comparison = comparisons.in(entry.manager.apiVersion()).orElse(null);
     } catch (Versions.UnconvertibleException unknown) {
-      // What changed cannot be told in this version: its owners keep what they had.
+      // The diff cannot be computed in this version, so the manager keeps its fields.
       return entry.fields;
     }
     return comparison == null
@@ -233,7 +235,7 @@ public final class ManagedFields {
             .difference(comparison.removed);
   }
 
-  /** Sets what a manager owns; its time changes only with that. */
+  /** Sets the fields that a manager owns. The timestamp is updated only if the entry changes. */
   void set(FieldManager manager, FieldSet fields, Instant now) {
     Entry entry = find(manager);
     if (fields.isEmpty() && !manager.apply()) {
@@ -246,7 +248,7 @@ public final class ManagedFields {
     }
   }
 
-  /** Writes the entries into an object's metadata. */
+  /** Writes the entries to the object's metadata. */
   void write(JsonObject object) {
     capUpdaters();
     entries.sort(
@@ -287,7 +289,7 @@ public final class ManagedFields {
     return tree;
   }
 
-  /** Puts the oldest entries of plain updates of one version into one. */
+  /** Merges the oldest Update entries into one entry per API version. */
   private void capUpdaters() {
     List<Entry> updaters = new ArrayList<>();
     for (Entry entry : entries) {

@@ -8,17 +8,17 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lays a configuration over an object as server-side apply does, without owners: what the
- * configuration does not name stays. Pure.
+ * Merges an apply configuration into an object like server-side apply, but without tracking
+ * ownership. Fields that the configuration omits are kept. Pure.
  */
 public final class Overlay {
   private Overlay() {}
 
   /**
-   * The object with all that the configuration says; neither is changed.
+   * Returns the object merged with the configuration. Neither argument is modified.
    *
-   * @throws IllegalArgumentException where the configuration has a part of something that is only
-   *     replaced whole: what it does not name there would be lost
+   * @throws IllegalArgumentException if the configuration sets an atomic list, map or struct,
+   *     because the parts that it omits would be lost
    */
   public static JsonObject lay(StructType type, JsonObject object, JsonObject configuration) {
     Shape shape = Shape.of(type);

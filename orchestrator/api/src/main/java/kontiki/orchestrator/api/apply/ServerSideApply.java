@@ -12,32 +12,32 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Server-side apply (KEP-555): lays what a manager wants over an object, takes away what it wanted
- * before and nobody wants any more, and refuses to change what others own. Pure: no argument is
- * changed.
+ * Server-side apply (KEP-555). Merges a manager's configuration into an object, prunes fields that
+ * the manager applied earlier and that no manager still owns, and rejects changes to fields that
+ * other managers own. Pure: no argument is modified.
  */
 public final class ServerSideApply {
   private ServerSideApply() {}
 
-  /** What came of it. */
+  /** The result of an apply. */
   public sealed interface Outcome {}
 
-  /** The object with its managedFields, as it is to be stored. */
+  /** The apply succeeded. Holds the object to store, including its managedFields. */
   public record Applied(JsonObject object) implements Outcome {}
 
-  /** Others own what would change: nothing was done. */
+  /** The apply would change fields that other managers own, so nothing was applied. */
   public record Conflicts(List<Conflict> conflicts) implements Outcome {
     public Conflicts {
       conflicts = List.copyOf(conflicts);
     }
 
-    /** Those about other fields. */
+    /** Returns the conflicts that do not concern the given fields. */
     public Conflicts without(Set<String> fields) {
       return new Conflicts(
           conflicts.stream().filter(conflict -> !fields.contains(conflict.field())).toList());
     }
 
-    /** The message of the answer, whose status is 409 with reason Conflict. */
+    /** Returns the message of the response, which has status 409 and reason Conflict. */
     public String message() {
       if (conflicts.size() == 1) {
         Conflict one = conflicts.getFirst();
@@ -59,13 +59,13 @@ public final class ServerSideApply {
   }
 
   /**
-   * One field that another manager owns.
+   * A conflict on one field that another manager owns.
    *
-   * @param manager as messages name it, quoted
-   * @param field as {@code .spec.replicas}
+   * @param manager the quoted manager name, as shown in messages
+   * @param field the path, such as {@code .spec.replicas}
    */
   public record Conflict(String manager, String field) {
-    /** The message of the cause, whose reason is FieldManagerConflict. */
+    /** Returns the message of the status cause, whose reason is FieldManagerConflict. */
     public String message() {
       return "conflict with " + manager;
     }
@@ -74,13 +74,12 @@ public final class ServerSideApply {
   /**
    * Applies a configuration.
    *
-   * @param live the stored object in canonical form, in the manager's version; null where the
-   *     object is created
-   * @param config what the manager wants, and only that: no defaults, no unknown fields
-   * @param ignored paths that the request cannot change, as {@code ["status"]}: they are left out
-   *     of the configuration
-   * @param canonical brings the merged object into canonical form, before it is compared
-   * @param force whether to take over what others own
+   * @param live the stored object in canonical form and in the manager's version, or null on create
+   * @param config only the fields that the manager specified, without defaults or unknown fields
+   * @param ignored paths that the request cannot change, such as {@code ["status"]}; they are
+   *     dropped from the configuration
+   * @param canonical converts the merged object to canonical form before it is compared
+   * @param force whether to take ownership of conflicting fields
    */
   public static Outcome apply(
       Versions versions,
@@ -123,7 +122,7 @@ public final class ServerSideApply {
     return new Applied(after);
   }
 
-  /** What the manager would change of others, in the names that these have for it. */
+  /** Returns the conflicts with other managers, with each path in its owner's API version. */
   private static List<Conflict> conflicts(
       ManagedFields owners, FieldManager manager, FieldSet fields, Comparisons comparisons) {
     List<Conflict> conflicts = new ArrayList<>();
@@ -136,10 +135,10 @@ public final class ServerSideApply {
   }
 
   /**
-   * The object without what the manager wanted last and nobody owns now, in whatever version it is
-   * owned.
+   * Removes the fields that the manager applied last time and that no manager now owns in any
+   * version.
    *
-   * @param version in which the manager wanted it; one that is gone takes nothing away
+   * @param version the API version of the previous apply; nothing is removed if it no longer exists
    */
   private static JsonObject withoutUnwanted(
       Versions versions, JsonObject merged, FieldSet last, String version, ManagedFields owners) {
@@ -168,8 +167,8 @@ public final class ServerSideApply {
   }
 
   /**
-   * The fields of a configuration that was applied earlier, by whatever way, which the object still
-   * has as it said.
+   * Returns the fields of a previously applied configuration (client-side or server-side) that
+   * still have the same value in the live object.
    */
   public static Set<String> agreed(@Nullable StructType type, JsonObject live, JsonObject config) {
     Shape shape = Shape.of(type);
@@ -182,7 +181,7 @@ public final class ServerSideApply {
     return fields;
   }
 
-  /** The configuration without what the request cannot change. */
+  /** Returns the configuration without the fields that the request cannot change. */
   private static JsonObject wanted(JsonObject config, List<List<String>> ignored) {
     FieldSet paths = new FieldSet();
     paths.insert(List.of("f:metadata", "f:managedFields"));

@@ -10,27 +10,31 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a value is taken apart for owning and merging. Without a schema, objects are taken apart by
- * their keys and lists are whole.
+ * Describes how a value is split up for field ownership and merging. Without a schema, objects are
+ * split by key and lists are atomic.
  *
- * @param root whether it is a whole object, whose metadata is known even without a schema
+ * @param root whether the value is a top-level object, whose metadata type is known even without a
+ *     schema
  */
 record Shape(@Nullable StructType struct, @Nullable Schema schema, boolean root) {
-  /** The ways in which a value is taken apart. */
+  /** The level at which a value is owned and merged. */
   enum Form {
-    /** Not at all: owned and replaced whole. */
+    /** Atomic: owned and replaced as a whole. */
     LEAF,
-    /** By keys. */
+    /** An object or map, merged by key. */
     FIELDS,
-    /** A list, by the values of its items. */
+    /** A list whose items are identified by value. */
     SET,
-    /** A list, by keys of its items. */
+    /** A list whose items are identified by key fields. */
     LIST
   }
 
   private static final Shape UNKNOWN = new Shape(null, null, false);
 
-  /** The shape of a whole object; without a type, of a custom resource. */
+  /**
+   * Returns the merge schema of a top-level object. A null type means a custom resource without a
+   * schema.
+   */
   static Shape of(@Nullable StructType type) {
     return new Shape(type, null, true);
   }
@@ -55,7 +59,10 @@ record Shape(@Nullable StructType struct, @Nullable Schema schema, boolean root)
     };
   }
 
-  /** The form in which values can be taken apart: values of another kind are leaves. */
+  /**
+   * Returns the granularity for actual values. A value that does not have the schema's type is a
+   * leaf.
+   */
   Form form(@Nullable Object one, @Nullable Object other) {
     Form form = form();
     Object value = one == null ? other : one;
@@ -68,7 +75,7 @@ record Shape(@Nullable StructType struct, @Nullable Schema schema, boolean root)
     };
   }
 
-  /** The shape of a field's value. */
+  /** Returns the merge schema of a field. */
   Shape child(String key) {
     if (struct != null) {
       Field field = struct.find(key);
@@ -82,17 +89,17 @@ record Shape(@Nullable StructType struct, @Nullable Schema schema, boolean root)
         : UNKNOWN;
   }
 
-  /** Whether a key is a field that the schema names. */
+  /** Returns whether the schema declares a field with this name. */
   boolean names(String key) {
     return struct != null && struct.find(key) != null;
   }
 
-  /** The shape of a list's items. */
+  /** Returns the merge schema of a list's items. */
   Shape item() {
     return schema == null ? UNKNOWN : of(schema.element());
   }
 
-  /** The step that leads to an item of a list. */
+  /** Returns the path element that identifies a list item. */
   String step(@Nullable Object item) {
     if (form() == Form.SET || schema == null || !(item instanceof JsonObject object)) {
       return "v:" + Json.writeText(item);
@@ -100,17 +107,17 @@ record Shape(@Nullable StructType struct, @Nullable Schema schema, boolean root)
     return "k:" + Json.writeText(keys(object));
   }
 
-  /** The keys of a list's items, in alphabetical order. */
+  /** Returns the names of the list's key fields, in alphabetical order. */
   List<String> listKeys() {
     return schema == null ? List.of() : schema.merge().listKeys().stream().sorted().toList();
   }
 
-  /** What tells an item of a list apart from others; null where it does not say. */
+  /** Returns the key fields of a list item. A key that the item omits is null. */
   JsonObject keys(JsonObject item) {
     JsonObject keys = new JsonObject();
     for (String name : listKeys()) {
       Object value = item.get(name);
-      // The only keys that have a default are the protocols of ports.
+      // A port's protocol is the only key field that has a default.
       keys.append(name, value == null && name.equals("protocol") ? "TCP" : value);
     }
     return keys;

@@ -8,11 +8,14 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Lays a configuration over an object, and takes paths out of one. Neither argument is changed. */
+/**
+ * Merges a configuration into an object, and removes paths from an object. Arguments are never
+ * modified.
+ */
 final class StructuredMerge {
   private StructuredMerge() {}
 
-  /** The object with all that the configuration says. */
+  /** Returns the live object merged with the configuration. */
   static JsonObject merged(Shape shape, JsonObject live, JsonObject config) {
     JsonObject result = new JsonObject(live.size() + 2);
     live.forEach((key, value) -> result.append(key, JsonObject.deepCopyOf(value)));
@@ -27,7 +30,7 @@ final class StructuredMerge {
       Shape shape, @Nullable Object live, @Nullable Object config) {
     Shape.Form form = shape.form(config, live);
     if (config == null && form != Shape.Form.LEAF) {
-      // An empty block in a manifest names no field, so the fields of other managers stay.
+      // An empty block in a manifest specifies no fields, so the fields of other managers are kept.
       return JsonObject.deepCopyOf(live);
     }
     return switch (form) {
@@ -43,7 +46,10 @@ final class StructuredMerge {
     };
   }
 
-  /** The configuration's items in its order, with those that only the object has woven in. */
+  /**
+   * Merges two lists. Items of the configuration keep its order, and live-only items are
+   * interleaved.
+   */
   private static JsonArray items(Shape shape, JsonArray live, JsonArray config) {
     Map<String, Integer> places = new LinkedHashMap<>();
     for (int i = 0; i < live.size(); i++) {
@@ -75,7 +81,7 @@ final class StructuredMerge {
     }
   }
 
-  /** The object without the given fields and all that is in them. */
+  /** Returns the object without the given fields and their contents. */
   static JsonObject dropped(JsonObject object, FieldSet paths) {
     JsonObject result = new JsonObject(object.size());
     for (int i = 0; i < object.size(); i++) {
@@ -94,9 +100,9 @@ final class StructuredMerge {
   }
 
   /**
-   * The object without the paths that one set has and the other has not. What lies under a path
-   * goes with it, unless the other set has something of that; a field that the schema names counts
-   * as owned with what is owned in it.
+   * Returns the object without the paths that are in {@code paths} but not in {@code retained}. A
+   * path is removed with everything below it, unless part of that is retained. A field that the
+   * schema declares counts as owned if anything inside it is owned.
    */
   static JsonObject without(Shape shape, JsonObject object, FieldSet paths, FieldSet kept) {
     JsonObject result = new JsonObject(object.size());

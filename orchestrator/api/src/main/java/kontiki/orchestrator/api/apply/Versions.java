@@ -7,17 +7,17 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A kind in its versions. Whoever wrote a field owns it under the name that it has in the version
- * in which it was written, so changes are looked at in each version that an owner used.
+ * The API versions of a kind. A manager owns fields by their paths in the version it wrote, so
+ * changes are compared in every version that a manager has used.
  */
 public interface Versions {
   /**
-   * One version.
+   * One API version.
    *
-   * @param type null for a custom resource without a schema
-   * @param convert gives an object of any version in this one; does not change it. Throws {@link
-   *     UnconvertibleException} where that is not possible now, and the owners of this version are
-   *     to keep their fields until it is
+   * @param type the object's type, or null for a custom resource without a schema
+   * @param convert converts an object of any version to this one without modifying it. Throws
+   *     {@link UnconvertibleException} if conversion is currently impossible; the managers of this
+   *     version then keep their fields until it works again
    */
   record Version(@Nullable StructType type, UnaryOperator<JsonObject> convert) {
     Shape shape() {
@@ -25,7 +25,7 @@ public interface Versions {
     }
   }
 
-  /** Whoever converts the objects of a kind does not. */
+  /** Thrown when version conversion fails, for example because a conversion webhook is down. */
   final class UnconvertibleException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -34,10 +34,10 @@ public interface Versions {
     }
   }
 
-  /** The version of that name; empty where the kind has it no more. */
+  /** Returns the named version, or empty if the kind no longer has it. */
   Optional<Version> find(String apiVersion);
 
-  /** Of a kind that looks the same in every version. */
+  /** Returns the versions of a kind whose schema is the same in every version. */
   static Versions same(@Nullable StructType type) {
     return apiVersion -> Optional.of(new Version(type, UnaryOperator.identity()));
   }

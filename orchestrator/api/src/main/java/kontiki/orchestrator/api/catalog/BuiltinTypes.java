@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads the table of built-in resources, {@code resources.tsv} beside this class. */
+/** Loads the table of built-in resources from the class path resource {@code resources.tsv}. */
 final class BuiltinTypes {
   private static final String STANDARD =
       "create delete deletecollection get list patch update watch";
@@ -40,7 +40,7 @@ final class BuiltinTypes {
   /** Columns: group, version, plural, kind, scope, short names, categories, verbs, subresources. */
   private static ResourceType type(String[] cells) {
     if (cells.length != 9) {
-      throw new IllegalStateException("resources.tsv: 9 cells are expected: " + cells[2]);
+      throw new IllegalStateException("resources.tsv: expected 9 columns for resource " + cells[2]);
     }
     String kind = cells[3];
     List<Subresource> subresources = new ArrayList<>();
@@ -61,7 +61,7 @@ final class BuiltinTypes {
         null);
   }
 
-  /** {@code name}, or {@code name|verbs}, or {@code name|verbs|apiVersion|kind}. */
+  /** Parses {@code name}, {@code name|verbs} or {@code name|verbs|apiVersion|kind}. */
   private static Subresource subresource(
       String[] parts, String group, String version, String ownKind) {
     String verbs = parts.length > 1 && !parts[1].isEmpty() ? parts[1] : OBJECT_PART;

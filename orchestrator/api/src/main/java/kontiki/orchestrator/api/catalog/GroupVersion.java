@@ -1,12 +1,12 @@
 package kontiki.orchestrator.api.catalog;
 
 /**
- * A group and one of its versions.
+ * An API group and version.
  *
- * @param group empty for core
+ * @param group the group name, empty for the core group
  */
 public record GroupVersion(String group, String version) implements Comparable<GroupVersion> {
-  /** Reads {@code apps/v1} or, for core, {@code v1}. */
+  /** Parses an apiVersion such as {@code apps/v1}, or {@code v1} for the core group. */
   public static GroupVersion parse(String apiVersion) {
     int slash = apiVersion.indexOf('/');
     return slash < 0
@@ -14,12 +14,12 @@ public record GroupVersion(String group, String version) implements Comparable<G
         : new GroupVersion(apiVersion.substring(0, slash), apiVersion.substring(slash + 1));
   }
 
-  /** As it stands in objects: {@code apps/v1}, for core {@code v1}. */
+  /** Returns the apiVersion: {@code apps/v1}, or {@code v1} for the core group. */
   public String apiVersion() {
     return group.isEmpty() ? version : group + "/" + version;
   }
 
-  /** Where it is served: {@code /apis/apps/v1}, for core {@code /api/v1}. */
+  /** Returns the URL prefix: {@code /apis/apps/v1}, or {@code /api/v1} for the core group. */
   public String path() {
     return (group.isEmpty() ? "/api/" : "/apis/") + apiVersion();
   }

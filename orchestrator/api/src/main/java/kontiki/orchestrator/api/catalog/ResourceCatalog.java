@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resources that are served, by path and by kind. Immutable: {@link #with} and {@link #without}
- * make a new one, so that readers on any thread keep a consistent view.
+ * The served resources, indexed by path and by kind. Immutable: {@link #with} and {@link #without}
+ * return a new catalog, so readers on any thread have a consistent view.
  */
 public final class ResourceCatalog {
   private record Key(String group, String version, String name) {}
@@ -33,7 +33,7 @@ public final class ResourceCatalog {
     versions.values().forEach(list -> list.sort(VersionOrder.NEWEST_FIRST));
   }
 
-  /** The resources of Kubernetes itself. */
+  /** Returns the catalog of built-in Kubernetes resources. */
   public static ResourceCatalog builtin() {
     return Builtin.CATALOG;
   }
@@ -42,7 +42,10 @@ public final class ResourceCatalog {
     return new ResourceCatalog(List.copyOf(types));
   }
 
-  /** This catalog and more resources, which take the place of those of the same path. */
+  /**
+   * Returns a copy with the given resources added. They replace existing resources with the same
+   * path.
+   */
   public ResourceCatalog with(Collection<ResourceType> added) {
     Map<Key, ResourceType> all = new LinkedHashMap<>(byPlural);
     for (ResourceType type : added) {
@@ -51,7 +54,7 @@ public final class ResourceCatalog {
     return new ResourceCatalog(List.copyOf(all.values()));
   }
 
-  /** This catalog without the resources of one name in all versions of its group. */
+  /** Returns a copy without the given resource, in all versions of its group. */
   public ResourceCatalog without(String group, String plural) {
     return new ResourceCatalog(
         types.stream()
@@ -71,18 +74,24 @@ public final class ResourceCatalog {
     return byKind.get(new Key(group, version, kind));
   }
 
-  /** The resource of a kind as objects name it: {@code apps/v1} and {@code Deployment}. */
+  /**
+   * Looks up a resource by an object's apiVersion and kind, such as {@code apps/v1} and {@code
+   * Deployment}.
+   */
   public @Nullable ResourceType byKind(String apiVersion, String kind) {
     GroupVersion version = GroupVersion.parse(apiVersion);
     return byKind(version.group(), version.version(), kind);
   }
 
-  /** The groups in alphabetical order; core, which is the empty name, comes first. */
+  /** Returns the groups in alphabetical order. The core group, whose name is empty, comes first. */
   public List<String> groups() {
     return List.copyOf(versions.keySet());
   }
 
-  /** The versions of a group, the preferred one first; empty where the group is not served. */
+  /**
+   * Returns the versions of a group, preferred version first, or an empty list if the group is not
+   * served.
+   */
   public List<String> versions(String group) {
     return List.copyOf(versions.getOrDefault(group, List.of()));
   }
@@ -92,7 +101,7 @@ public final class ResourceCatalog {
     return known == null ? null : known.getFirst();
   }
 
-  /** The resources of one version of a group, by plural name. */
+  /** Returns the resources of a group version, sorted by plural name. */
   public List<ResourceType> resources(String group, String version) {
     return types.stream()
         .filter(type -> type.group().equals(group) && type.version().equals(version))

@@ -5,16 +5,16 @@ import kontiki.orchestrator.api.custom.CustomVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One resource in one version: what a path like {@code /apis/apps/v1/namespaces/x/deployments}
- * serves. Built-in kinds and custom resources have the same form.
+ * A resource in one API version, as served at a path like {@code
+ * /apis/apps/v1/namespaces/x/deployments}. Describes both built-in and custom resources.
  *
- * @param group empty for core
- * @param plural the name in the path, lower case
- * @param singular lower case
- * @param namespaced whether its objects live in namespaces
- * @param verbs in alphabetical order
- * @param categories names of sets it belongs to, as {@code all}
- * @param custom what its definition says of it; null for the kinds of Kubernetes itself
+ * @param group the API group, empty for the core group
+ * @param plural the lower-case name used in the path
+ * @param singular the lower-case singular name
+ * @param namespaced whether the resource is namespaced
+ * @param verbs the supported verbs, in alphabetical order
+ * @param categories the categories it belongs to, such as {@code all}
+ * @param custom the CRD version that defines it, or null for a built-in resource
  */
 public record ResourceType(
     String group,
@@ -35,7 +35,7 @@ public record ResourceType(
     subresources = List.copyOf(subresources);
   }
 
-  /** Whether it is a kind of Kubernetes itself, not a custom resource. */
+  /** Returns whether this is a built-in resource rather than a custom resource. */
   public boolean builtin() {
     return custom == null;
   }
@@ -69,12 +69,18 @@ public record ResourceType(
     return null;
   }
 
-  /** As messages name it: {@code deployments.apps}, for core {@code pods}. */
+  /**
+   * Returns the name used in messages: {@code deployments.apps}, or {@code pods} for the core
+   * group.
+   */
   public String groupResource() {
     return group.isEmpty() ? plural : plural + "." + group;
   }
 
-  /** The path of its objects: in a namespace where it has them, without where it has none. */
+  /**
+   * Returns the collection path. It includes the namespace if one is given and the resource is
+   * namespaced.
+   */
   public String path(@Nullable String namespace) {
     String prefix = groupVersion().path();
     return namespaced && namespace != null

@@ -3,13 +3,13 @@ package kontiki.orchestrator.api.catalog;
 import java.util.List;
 
 /**
- * A part of a resource with a path of its own, as {@code pods/log}.
+ * A subresource, such as {@code pods/log}.
  *
- * @param name the last part of the path
- * @param group the group of its kind, empty for core
- * @param version the version of its kind
- * @param kind what a request to it carries
- * @param verbs what can be done with it
+ * @param name the last segment of the path
+ * @param group the API group of its kind, empty for the core group
+ * @param version the API version of its kind
+ * @param kind the kind of the request body
+ * @param verbs the supported verbs
  */
 public record Subresource(
     String name, String group, String version, String kind, List<String> verbs) {

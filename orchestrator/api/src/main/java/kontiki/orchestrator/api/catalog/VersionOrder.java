@@ -5,13 +5,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The order of versions by age and stability: v2, v1, v2beta1, v1beta2, v1alpha1, then others by
- * name (Kubernetes' CRD versioning rules).
+ * Orders API versions by stability and then by number, following Kubernetes' CRD version priority:
+ * v2, v1, v2beta1, v1beta2, v1alpha1, then all other names alphabetically.
  */
 public final class VersionOrder {
   private static final Pattern FORM = Pattern.compile("v([1-9]\\d*)(?:(alpha|beta)([1-9]\\d*))?");
 
-  /** Preferred versions first. */
+  /** Sorts preferred versions first. */
   public static final Comparator<String> NEWEST_FIRST = VersionOrder::compare;
 
   private VersionOrder() {}

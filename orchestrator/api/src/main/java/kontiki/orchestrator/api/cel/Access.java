@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Fields, keys and positions, of values that may be optional themselves. */
+/** Implements CEL field selection and indexing, including on optional values. */
 final class Access {
   private Access() {}
 
-  /** The value of a field, written as an identifier. */
+  /** Selects a field by its CEL identifier, which may be escaped. */
   static Optional<Object> field(Object owner, String identifier) {
     if (owner instanceof Optional<?> optional) {
       return optional.isPresent() ? field(optional.get(), identifier) : Optional.empty();
@@ -20,7 +20,7 @@ final class Access {
     return Optional.ofNullable(value);
   }
 
-  /** What {@code owner[key]} is; empty where there is nothing. */
+  /** Returns {@code operand[key]}, or empty if there is no such entry. */
   static Optional<Object> item(Object owner, Object key) {
     return Optional.ofNullable(at(owner, key));
   }
@@ -42,7 +42,7 @@ final class Access {
     return Values.find(owner, key);
   }
 
-  /** What {@code owner[key]} is; it must be there, unless the owner is optional. */
+  /** Returns {@code operand[key]}. A missing entry is an error unless the operand is optional. */
   static Object index(Object owner, Object key) {
     Optional<Object> value = item(owner, key);
     if (owner instanceof Optional<?>) {
@@ -61,7 +61,9 @@ final class Access {
     throw EvaluationException.noSuchOverload();
   }
 
-  /** {@code or} and {@code orValue}: the other value is looked at only where it is needed. */
+  /**
+   * Implements {@code or} and {@code orValue}. The alternative is evaluated only if it is needed.
+   */
   static Object otherwise(Object value, String function, Program other, Program.Frame frame) {
     Optional<?> optional = optional(value);
     if (optional.isEmpty()) {

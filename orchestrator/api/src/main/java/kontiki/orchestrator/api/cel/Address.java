@@ -9,12 +9,12 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An IP address, or a range where not all bits count.
+ * The value of CEL's IP and CIDR types.
  *
- * @param bits how many bits count; -1 where it is no range
+ * @param bits the prefix length, or -1 for a plain IP address
  */
 record Address(InetAddress address, int bits) {
-  /** An address; one of IPv4 within IPv6 is refused. */
+  /** Parses an IP address. IPv4-mapped IPv6 addresses are rejected. */
   static Address ip(String text) {
     if (!IpAddresses.isAddress(text)) {
       throw new EvaluationException(
@@ -49,14 +49,14 @@ record Address(InetAddress address, int bits) {
     return address instanceof Inet6Address ? 6 : 4;
   }
 
-  /** Whether a range has an address, or all of another range. */
+  /** Returns whether this CIDR contains an address or all of another CIDR. */
   boolean contains(Address other) {
     return family() == other.family()
         && (!other.isRange() || other.bits >= bits)
         && Arrays.equals(masked(other.address, bits), masked(address, bits));
   }
 
-  /** The range without the bits that do not count. */
+  /** Returns this CIDR with its host bits cleared. */
   Address masked() {
     try {
       return new Address(InetAddress.getByAddress(masked(address, bits)), bits);
@@ -74,7 +74,7 @@ record Address(InetAddress address, int bits) {
     return bytes;
   }
 
-  /** The canonical text (RFC 5952). */
+  /** Returns the canonical string form (RFC 5952). */
   @Override
   public String toString() {
     String text = IpAddresses.text(address);

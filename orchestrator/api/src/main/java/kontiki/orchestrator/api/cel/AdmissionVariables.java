@@ -12,15 +12,15 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the expressions of admission know of a request: {@code object}, {@code oldObject}, {@code
- * request}, {@code namespaceObject}, {@code authorizer} and {@code params} (apiserver,
- * pkg/admission/plugin/cel). The trees are not changed while expressions look at them.
+ * The request variables available to admission expressions: {@code object}, {@code oldObject},
+ * {@code request}, {@code namespaceObject}, {@code authorizer} and {@code params} (apiserver,
+ * pkg/admission/plugin/cel). The JSON trees must not be modified during evaluation.
  *
- * @param object as it is to be stored; null for deletions
- * @param oldObject as it is stored; null for creations
- * @param request an AdmissionRequest of admission.k8s.io/v1, without the objects
- * @param namespaceObject null where the object is in no namespace
- * @param authorizer who answers what the expressions ask
+ * @param object the object to be stored, or null on delete
+ * @param oldObject the stored object, or null on create
+ * @param request an admission.k8s.io/v1 AdmissionRequest, without the objects
+ * @param namespaceObject the object's namespace, or null if it is cluster-scoped
+ * @param authorizer handles the authorization checks that expressions make
  */
 public record AdmissionVariables(
     @Nullable JsonObject object,
@@ -44,12 +44,12 @@ public record AdmissionVariables(
     };
   }
 
-  /** What expressions can name whose variables these are. */
+  /** Returns the environment that declares these variables. */
   static Environment environment() {
     return Holder.ENVIRONMENT;
   }
 
-  /** Keeps the types from being loaded before an expression is there. */
+  /** Defers loading the CEL types until the first expression is compiled. */
   private static final class Holder {
     private static final CelType STRING = SimpleType.STRING;
     private static final CelType TEXTS = ListType.create(STRING);

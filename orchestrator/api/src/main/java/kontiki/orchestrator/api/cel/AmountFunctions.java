@@ -9,7 +9,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import kontiki.orchestrator.api.value.Quantity;
 
-/** Functions of quantities and of semantic versions (apiserver, pkg/cel/library). */
+/** The CEL functions for quantities and semantic versions (apiserver, pkg/cel/library). */
 final class AmountFunctions {
   private static final Kind QUANTITY = Kind.own("kubernetes.Quantity", Quantity.class);
   private static final Kind SEMVER = Kind.own("kubernetes.Semver", Semver.class);

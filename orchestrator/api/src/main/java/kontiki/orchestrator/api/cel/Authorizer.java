@@ -2,22 +2,22 @@ package kontiki.orchestrator.api.cel;
 
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Answers an expression that asks whether somebody may do something. */
+/** Performs the authorization checks that CEL expressions request. */
 @FunctionalInterface
 public interface Authorizer {
   /**
-   * An answer.
+   * An authorization decision.
    *
-   * @param reason why, may be empty
-   * @param error what kept the answer from being found, else empty
+   * @param reason the reason for the decision, possibly empty
+   * @param error the error that prevented a decision, or empty
    */
   record Decision(boolean allowed, String reason, String error) {}
 
   /**
-   * Answers a question.
+   * Checks whether an action is allowed.
    *
-   * @param question the {@code spec} of a SubjectAccessReview; without a user it is about who makes
-   *     the request
+   * @param question the {@code spec} of a SubjectAccessReview; if it has no user, the check applies
+   *     to the user who made the request
    */
   Decision check(JsonObject question);
 }

@@ -10,11 +10,11 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 
 /**
- * Questions to the authorizer, as {@code authorizer.group('apps').resource('deployments')
+ * The CEL authorizer library, as in {@code authorizer.group('apps').resource('deployments')
  * .check('delete').allowed()} (apiserver, pkg/cel/library/authz.go).
  */
 final class AuthorizerFunctions {
-  /** A question that is still being asked. */
+  /** An authorization check that is still being built. */
   record Question(Authorizer authorizer, JsonObject spec) {
     private Question with(String part, String key, Object value) {
       JsonObject more = spec.deepCopy();
@@ -26,7 +26,7 @@ final class AuthorizerFunctions {
       return with(RESOURCE, key, value);
     }
 
-    /** Whether it is allowed what a request is about, whatever its verb. */
+    /** Returns a check on the resource of an admission request, with the verb still unset. */
     static Question ofRequest(Authorizer authorizer, JsonObject request) {
       JsonObject resource = new JsonObject();
       JsonObject named = request.object("resource");

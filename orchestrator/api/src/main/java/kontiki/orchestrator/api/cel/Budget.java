@@ -1,11 +1,11 @@
 package kontiki.orchestrator.api.cel;
 
 /**
- * What the expressions of one validation may still cost together. A unit is about a comparison; the
- * limits are Kubernetes' (apiserver, pkg/apis/cel). For one thread.
+ * The remaining cost budget shared by the expressions of one validation. One unit is roughly one
+ * comparison. The limits are the same as in Kubernetes (apiserver, pkg/apis/cel). Not thread-safe.
  */
 public final class Budget {
-  /** Of one expression, once: about a tenth of a second. */
+  /** The cost limit for one evaluation of one expression, roughly 0.1 seconds. */
   static final long PER_CALL = 1_000_000;
 
   private static final long VALIDATION = 10_000_000;
@@ -17,12 +17,14 @@ public final class Budget {
     this.remaining = remaining;
   }
 
-  /** For the rules of a custom resource, or of one binding of a policy. */
+  /**
+   * Creates the budget for the validation rules of a custom resource, or for one policy binding.
+   */
   public static Budget ofValidation() {
     return new Budget(VALIDATION);
   }
 
-  /** For the conditions on which a webhook or a policy is asked at all. */
+  /** Creates the budget for the match conditions of a webhook or policy. */
   public static Budget ofMatchConditions() {
     return new Budget(MATCH_CONDITIONS);
   }

@@ -1,6 +1,8 @@
 package kontiki.orchestrator.api.cel;
 
-/** All that the expressions of one validation may cost together is spent: no other one is run. */
+/**
+ * Thrown when the cost budget of a validation is exhausted. No further expressions are evaluated.
+ */
 public final class BudgetException extends RuntimeException {
   static final String SPENT =
       "validation failed due to running out of cost budget, no further validation rules will be"

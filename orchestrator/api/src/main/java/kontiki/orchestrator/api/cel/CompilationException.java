@@ -1,6 +1,9 @@
 package kontiki.orchestrator.api.cel;
 
-/** An expression is malformed or of a wrong type; the message says where, in Kubernetes' form. */
+/**
+ * Thrown when an expression has a syntax or type error. The message gives the location in
+ * Kubernetes' format.
+ */
 public final class CompilationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -11,7 +14,7 @@ public final class CompilationException extends RuntimeException {
   }
 
   /**
-   * @param issues only what the language itself has to say
+   * @param issues the CEL compiler's diagnostics, without any prefix
    */
   CompilationException(String message, String issues) {
     super(message, null, false, false);

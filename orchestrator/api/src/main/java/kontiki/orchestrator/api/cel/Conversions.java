@@ -13,11 +13,13 @@ import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/** Values of trees in the types that a schema gives them: times are text there, for example. */
+/**
+ * Converts JSON values to the CEL types that their schema declares, such as strings to timestamps.
+ */
 final class Conversions {
   private Conversions() {}
 
-  /** How values become those of a type; null where trees have them as they are. */
+  /** Returns the conversion to a CEL type, or null if JSON values need none. */
   static @Nullable UnaryOperator<Object> to(@Nullable CelType type) {
     if (type == null) {
       return null;

@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What the language itself has, where it is about trees: the library's own functions take no {@code
- * JsonObject}. All of this is declared by the library.
+ * Implements the standard CEL functions that must work on JSON trees, because the cel-java
+ * implementations do not accept a {@code JsonObject}. The library already declares all of them.
  */
 final class CoreFunctions {
   private static final Kind LIST = Kind.listOf(ANY);
@@ -91,7 +91,10 @@ final class CoreFunctions {
     };
   }
 
-  /** Fills the map that a macro makes; nothing else can have a reference to it. */
+  /**
+   * Adds entries to a macro's accumulator map in place, which is safe because nothing else
+   * references it.
+   */
   private static Object insert(Object made, Object more) {
     if (!(made instanceof Values.GrowingMap growing)) {
       throw EvaluationException.noSuchOverload();

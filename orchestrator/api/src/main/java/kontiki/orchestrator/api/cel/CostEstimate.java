@@ -16,9 +16,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an expression about a value of a schema can cost at most (cel-go, checker/cost.go). What
- * cannot be told counts for little, so that this is never more than Kubernetes estimates. For one
- * expression, on one thread.
+ * Statically estimates the worst-case cost of an expression over a schema (cel-go,
+ * checker/cost.go). Unknown sizes count as small, so the result never exceeds Kubernetes' estimate.
+ * An instance handles one expression on one thread.
  */
 final class CostEstimate {
   private static final double TRAVERSAL = 0.1;
@@ -28,11 +28,11 @@ final class CostEstimate {
   private final Map<String, Extent> variables = new HashMap<>();
 
   /**
-   * What is known of a value and of the way to it.
+   * The estimated size and cost of a subexpression.
    *
-   * @param schema null where there is none
-   * @param size characters, items or keys
-   * @param cost of computing it
+   * @param schema the schema of its value, or null if unknown
+   * @param size the maximum number of characters, items or keys
+   * @param cost the cost of computing the value
    */
   private record Extent(@Nullable JsonObject schema, double size, double cost) {
     Extent at(double otherCost) {
@@ -45,7 +45,7 @@ final class CostEstimate {
   }
 
   /**
-   * @param schema of {@code self} and {@code oldSelf}
+   * @param schema the schema of {@code self} and {@code oldSelf}
    */
   static double of(CelAbstractSyntaxTree tree, JsonObject schema) {
     CostEstimate estimate = new CostEstimate(tree);
@@ -110,7 +110,7 @@ final class CostEstimate {
     return known(property, owner.cost() + 1);
   }
 
-  /** The items of a list, or the values of a map. */
+  /** Returns the schema of a list's items or a map's values. */
   private static @Nullable JsonObject inside(Extent container) {
     JsonObject schema = container.schema();
     if (schema == null) {

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What calls cost, as cel-go (interpreter/runtimecost.go) and Kubernetes (pkg/cel/library/cost.go)
- * count it.
+ * The runtime cost of function calls, as counted by cel-go (interpreter/runtimecost.go) and
+ * Kubernetes (pkg/cel/library/cost.go).
  */
 final class Costs {
   static final long LIST = 10;
   static final long MAP = 30;
   static final long STRUCT = 40;
 
-  /** Allows for two questions to the authorizer in one expression. */
+  /** Chosen so that one expression can make two authorization checks. */
   private static final long AUTHORIZATION = 350_000;
 
   private static final double TRAVERSAL = 0.1;
@@ -25,9 +25,9 @@ final class Costs {
   private Costs() {}
 
   /**
-   * What a call costs that is about to be made.
+   * Returns the cost of a call before it is made.
    *
-   * @param arguments the target of a method first
+   * @param arguments the arguments, starting with the receiver for a member function
    */
   static long of(String function, Object[] arguments) {
     return switch (function) {
@@ -76,9 +76,9 @@ final class Costs {
   }
 
   /**
-   * What a text can grow by when a part of it is replaced everywhere. Kubernetes does not count
-   * this; here it counts where it is much, since two texts of an object can make one that fits
-   * nowhere.
+   * Returns the cost of the growth of a string in {@code replace()}. Kubernetes does not charge for
+   * this. Large growth is charged here, because two strings from one object could otherwise produce
+   * a result that exhausts memory.
    */
   private static long growth(Object[] arguments) {
     double part = Values.size(arguments[1]);
@@ -91,7 +91,7 @@ final class Costs {
     return up((1.0 + Values.size(text)) * TRAVERSAL) * up(expression * REGEX);
   }
 
-  /** To go through a value with all that is in it. */
+  /** Returns the cost of traversing a value recursively. */
   private static long through(Object value) {
     if (isText(value)) {
       return (long) (Values.size(value) * TRAVERSAL);

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The variables that expressions know, with their types. Immutable; safe on any thread. Until the
- * first expression is compiled it is only a list of names.
+ * Declares the variables available to expressions, and their types. Immutable and thread-safe. The
+ * compiler is created lazily, when the first expression is compiled.
  */
 public final class Environment {
   private final Map<String, CelType> variables;
@@ -29,14 +29,14 @@ public final class Environment {
     this.types = List.copyOf(types);
   }
 
-  /** The same with one more variable. */
+  /** Returns a copy with an additional variable. */
   Environment with(String name, CelType type, List<StructType> more) {
     Map<String, CelType> all = new LinkedHashMap<>(variables);
     all.put(name, type);
     return new Environment(all, with(more).types);
   }
 
-  /** The same with more types, or other ones of the same names. */
+  /** Returns a copy with additional types, which replace existing types of the same name. */
   Environment with(List<StructType> more) {
     List<StructType> known = new ArrayList<>(types);
     known.removeIf(old -> more.stream().anyMatch(one -> one.name().equals(old.name())));
@@ -47,8 +47,9 @@ public final class Environment {
   /**
    * Compiles an expression.
    *
-   * @param results the types that it may have, as the language names them; any where there are none
-   * @throws CompilationException where it is malformed, or names or compares what it cannot
+   * @param results the CEL names of the allowed result types; if there are none, any type is
+   *     allowed
+   * @throws CompilationException if the expression has a syntax or type error
    */
   public Expression compile(String text, String... results) {
     CelAbstractSyntaxTree tree = check(text);
@@ -63,7 +64,7 @@ public final class Environment {
     return new Expression(text, tree, Language.FUNCTIONS);
   }
 
-  /** The expression with the types of all its parts. */
+  /** Parses and type-checks an expression, and returns the typed AST. */
   CelAbstractSyntaxTree check(String text) {
     CelValidationResult parsed = compiler().parse(text);
     return accepted(compiler().check(accepted(parsed, "Syntax error: ")), "");

@@ -5,7 +5,7 @@ import java.util.Set;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
-/** Names of properties as identifiers of CEL and back (apiserver, pkg/cel/escaping.go). */
+/** Converts property names to CEL identifiers and back (apiserver, pkg/cel/escaping.go). */
 final class Escaping {
   private static final Set<String> RESERVED =
       Set.of(
@@ -34,7 +34,10 @@ final class Escaping {
 
   private Escaping() {}
 
-  /** The identifier of a property; null where it has none and expressions cannot name it. */
+  /**
+   * Returns the identifier for a property, or null if the name cannot be escaped and so is not
+   * accessible from CEL.
+   */
   static @Nullable String escape(String name) {
     if (!NAME.matches(name)) {
       return null;
@@ -48,7 +51,7 @@ final class Escaping {
         .replace("/", "__slash__");
   }
 
-  /** The name of the property that an identifier stands for. */
+  /** Returns the property name for an escaped identifier. */
   static String unescape(String identifier) {
     if (!identifier.contains("__")) {
       return identifier;

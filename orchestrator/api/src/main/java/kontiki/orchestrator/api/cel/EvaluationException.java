@@ -1,6 +1,6 @@
 package kontiki.orchestrator.api.cel;
 
-/** An expression has no value: it went wrong while it ran. The message is cel-go's. */
+/** Thrown when an expression fails at runtime. The message matches cel-go's. */
 public final class EvaluationException extends RuntimeException {
   private final boolean tooCostly;
 
@@ -17,12 +17,12 @@ public final class EvaluationException extends RuntimeException {
     return new EvaluationException(message, true);
   }
 
-  /** Whether it was ended because it costs more than one expression may. */
+  /** Returns whether evaluation was aborted because it exceeded the per-expression cost limit. */
   public boolean isTooCostly() {
     return tooCostly;
   }
 
-  /** A function or operator does not take such values. */
+  /** Creates the error for a function or operator that does not accept the argument types. */
   static EvaluationException noSuchOverload() {
     return new EvaluationException("no such overload");
   }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A compiled expression. Immutable; safe on any thread. */
+/** A compiled CEL expression. Immutable and thread-safe. */
 public final class Expression {
   private final String text;
   private final CelType type;
@@ -28,7 +28,7 @@ public final class Expression {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** As it was written. */
+  /** Returns the source text. */
   public String text() {
     return text;
   }
@@ -37,21 +37,21 @@ public final class Expression {
     return type;
   }
 
-  /** Whether its value is of a type, as the language names it. */
+  /** Returns whether the result type has the given CEL name. */
   boolean isOf(String typeName) {
     return CelTypes.format(type).equals(typeName);
   }
 
-  /** Whether it uses a variable. */
+  /** Returns whether the expression references a variable. */
   boolean mentions(String variable) {
     return names.contains(variable);
   }
 
   /**
-   * Its value for some variables, as expressions see it.
+   * Evaluates the expression and returns the CEL value.
    *
-   * @throws EvaluationException where it has none, or costs more than one expression may
-   * @throws BudgetException where the budget is spent
+   * @throws EvaluationException if evaluation fails or exceeds the per-expression cost limit
+   * @throws BudgetException if the budget is exhausted
    */
   Object evaluate(Variables variables, Budget budget) {
     Program.Frame frame = new Program.Frame(variables, locals);
@@ -64,24 +64,27 @@ public final class Expression {
     }
   }
 
-  /** Its value where it is true or false; see {@link #evaluate}. */
+  /** Evaluates a boolean expression; see {@link #evaluate}. */
   public boolean test(Variables variables, Budget budget) {
     return Boolean.TRUE.equals(evaluate(variables, budget));
   }
 
-  /** Its value as a tree of the caller's own; see {@link #evaluate}. */
+  /**
+   * Evaluates the expression and returns a JSON tree that the caller owns; see {@link #evaluate}.
+   */
   public @Nullable Object tree(Variables variables, Budget budget) {
     return Values.toTree(evaluate(variables, budget));
   }
 
   /**
-   * Its value as a message; null where it goes wrong, or is no text that can be shown in one line.
+   * Evaluates a message expression. Returns null if evaluation fails or the result is not a valid
+   * single-line message.
    */
   public @Nullable String message(Variables variables, Budget budget) {
     return Messages.of(this, variables, budget);
   }
 
-  /** What is said where it has no value. */
+  /** Formats the error message for a failed evaluation. */
   public String failure(EvaluationException failed) {
     return "expression '" + text + "' resulted in error: " + failed.getMessage();
   }

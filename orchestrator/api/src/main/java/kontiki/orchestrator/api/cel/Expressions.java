@@ -4,11 +4,11 @@ import java.util.List;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.FieldError.Type;
 
-/** What the fields have in common that hold expressions. */
+/** Validates API fields that contain a CEL expression. */
 final class Expressions {
   private Expressions() {}
 
-  /** What is wrong with an expression that must be there. */
+  /** Returns the validation errors of a required expression field. */
   static List<FieldError> check(
       String text, String path, Environment environment, String... results) {
     if (text.isBlank()) {

@@ -12,9 +12,12 @@ import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.value.Formats;
 import kontiki.orchestrator.api.value.Names;
 
-/** {@code format.NAME().validate(text)} (apiserver, pkg/cel/library/format.go). */
+/**
+ * The CEL format library: {@code format.NAME().validate(text)} (apiserver,
+ * pkg/cel/library/format.go).
+ */
 final class FormatFunctions {
-  /** What text is to look like: gives what is wrong with it. */
+  /** A named string format, with a function that returns the validation errors of a string. */
   private record Format(String name, Function<String, List<String>> check) {}
 
   private static final Kind FORMAT = Kind.own("kubernetes.NamedFormat", Format.class);
@@ -70,7 +73,7 @@ final class FormatFunctions {
     return text -> test.test(text) ? List.of() : List.of(problem);
   }
 
-  /** The start of a name may end in a dash: something else follows it. */
+  /** Adapts a name check to name prefixes, which may end in a dash because a suffix is appended. */
   private static Function<String, List<String>> prefix(Function<String, List<String>> check) {
     UnaryOperator<String> completed =
         text ->

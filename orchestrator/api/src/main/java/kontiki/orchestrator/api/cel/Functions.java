@@ -25,11 +25,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What expressions can call: Kubernetes' functions, which are declared here, and behind them those
- * of the language itself, which the library has. Filled once, then immutable; safe on any thread.
+ * The functions that expressions can call. Kubernetes' functions are declared here and take
+ * precedence over the standard functions of cel-java. Populated once, then immutable and
+ * thread-safe.
  */
 final class Functions {
-  /** What a function does with its arguments, the target of a method first. */
+  /** The implementation of a function. The receiver of a member function is the first argument. */
   interface Body {
     Object apply(Object[] arguments);
   }
@@ -65,7 +66,10 @@ final class Functions {
     standard.put(binding.getOverloadId(), binding.getDefinition());
   }
 
-  /** Takes what a library would give the library's own runtime. */
+  /**
+   * Collects the function bindings that an extension library would register with the cel-java
+   * runtime.
+   */
   private void include(CelRuntimeLibrary library) {
     InvocationHandler taking =
         (builder, method, arguments) -> {
@@ -82,14 +86,17 @@ final class Functions {
                 taking));
   }
 
-  /** Adds {@code name(parameters)}. */
+  /** Declares and implements the global function {@code name(parameters)}. */
   Functions global(String name, Kind result, Body body, Kind... parameters) {
     List<Kind> kinds = List.of(parameters);
     declare(name, CelOverloadDecl.newGlobalOverload(id(name, kinds), result.type(), types(kinds)));
     return does(name, body, parameters);
   }
 
-  /** Adds {@code target.name(parameters)}, the target first among the parameters. */
+  /**
+   * Declares and implements the member function {@code target.name(parameters)}. The receiver is
+   * the first parameter.
+   */
   Functions member(String name, Kind result, Body body, Kind... parameters) {
     List<Kind> kinds = List.of(parameters);
     declare(
@@ -98,7 +105,7 @@ final class Functions {
     return does(name, body, parameters);
   }
 
-  /** Says what a function does that something else declares. */
+  /** Implements a function that is declared elsewhere. */
   Functions does(String name, Body body, Kind... parameters) {
     overloads
         .computeIfAbsent(name, key -> new ArrayList<>())

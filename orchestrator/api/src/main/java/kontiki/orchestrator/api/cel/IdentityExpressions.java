@@ -11,9 +11,9 @@ import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * What the expressions in the configuration of authentication and authorization know: {@code
- * claims} of a token, the {@code user} that was made of them, or the {@code request} that somebody
- * wants to make (apiserver, pkg/authentication/cel and pkg/authorization/cel). Stateless.
+ * Compiles the expressions of the authentication and authorization configuration and binds their
+ * variables: the {@code claims} of a token, the {@code user} mapped from them, or the {@code
+ * request} to authorize (apiserver, pkg/authentication/cel and pkg/authorization/cel). Stateless.
  */
 public final class IdentityExpressions {
   private static final String CLAIMS = "claims";
@@ -23,17 +23,20 @@ public final class IdentityExpressions {
   private IdentityExpressions() {}
 
   /**
-   * Compiles an expression about the claims of a token, each of which can be anything.
+   * Compiles an expression over the claims of a token, which are dynamically typed.
    *
    * @param results see {@link Environment#compile}
-   * @throws CompilationException where it is malformed
+   * @throws CompilationException if the expression is invalid
    */
   public static Expression ofClaims(String text, String... results) {
     CelType claims = MapType.create(SimpleType.STRING, SimpleType.DYN);
     return new Environment(Map.of(CLAIMS, claims), List.of()).compile(text, results);
   }
 
-  /** The same about a user: {@code username}, {@code uid}, {@code groups} and {@code extra}. */
+  /**
+   * Compiles an expression over a user: {@code username}, {@code uid}, {@code groups} and {@code
+   * extra}.
+   */
   public static Expression ofUser(String text, String... results) {
     CelType texts = ListType.create(SimpleType.STRING);
     StructType user =
@@ -51,7 +54,7 @@ public final class IdentityExpressions {
     return new Environment(Map.of(USER, user), List.of(user)).compile(text, results);
   }
 
-  /** The same about the {@code spec} of a SubjectAccessReview. */
+  /** Compiles an expression over the {@code spec} of a SubjectAccessReview. */
   public static Expression ofRequest(String text, String... results) {
     ObjectTypes types = new ObjectTypes();
     CelType request =

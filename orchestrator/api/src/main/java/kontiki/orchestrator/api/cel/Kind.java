@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A kind of values of functions.
+ * The type of a function's parameter or result.
  *
- * @param type for the type checker
- * @param form of the values themselves
+ * @param type the CEL type, for the type checker
+ * @param form the Java class of its runtime values
  */
 record Kind(CelType type, Class<?> form) {
   static final Kind ANY = new Kind(SimpleType.DYN, Object.class);
@@ -26,10 +26,13 @@ record Kind(CelType type, Class<?> form) {
   static final Kind STRING = new Kind(SimpleType.STRING, String.class);
   static final Kind DURATION = new Kind(SimpleType.DURATION, Duration.class);
 
-  /** Whatever a list has; the same in all places of one function. */
+  /**
+   * The type parameter for list elements. It binds to the same type throughout one function
+   * signature.
+   */
   static final Kind ITEM = new Kind(TypeParamType.create("T"), Object.class);
 
-  /** A kind that only Kubernetes has. */
+  /** Creates an opaque type that is specific to Kubernetes. */
   static Kind own(String name, Class<?> form) {
     return new Kind(OpaqueType.create(name), form);
   }

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The language without variables: its grammar, its functions and those of Kubernetes. Made once,
- * when the first expression is compiled.
+ * The base CEL environment, without variables: the compiler, the standard functions and Kubernetes'
+ * functions. Initialized once, when the first expression is compiled.
  */
 final class Language {
   private static final CelOptions OPTIONS =
@@ -65,13 +65,13 @@ final class Language {
         .build();
   }
 
-  /** An object with known fields. */
+  /** Creates a struct type with the given fields. */
   static StructType struct(String name, Map<String, CelType> fields) {
     ImmutableMap<String, CelType> known = ImmutableMap.copyOf(fields);
     return StructType.create(name, known.keySet(), field -> Optional.ofNullable(known.get(field)));
   }
 
-  /** The types of objects that the variables of an expression have. */
+  /** Provides the struct types of an expression's variables to the type checker. */
   @Immutable
   static final class Types implements CelTypeProvider {
     private final ImmutableMap<String, CelType> byName;

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Functions of lists: Kubernetes' own (apiserver, pkg/cel/library/lists.go), and those that cel-go
- * has for all (ext/lists.go), which the library declares.
+ * The CEL list functions: those of Kubernetes (apiserver, pkg/cel/library/lists.go) and those of
+ * cel-go's list extension (ext/lists.go), which cel-java declares.
  */
 final class ListFunctions {
   private static final Kind TIMESTAMP = new Kind(SimpleType.TIMESTAMP, Instant.class);

@@ -3,8 +3,8 @@ package kontiki.orchestrator.api.cel;
 import java.util.List;
 
 /**
- * Operators that do not need all their arguments, or look at values of any kind. An argument that
- * went wrong does not count where the other one settles the answer.
+ * Implements the short-circuiting, equality and membership operators. An error in one operand of a
+ * logical operator is ignored if the other operand determines the result.
  */
 final class Logic {
   private Logic() {}
@@ -17,9 +17,10 @@ final class Logic {
   }
 
   /**
-   * And, or.
+   * Evaluates a logical AND or OR.
    *
-   * @param settling the value of either argument that is the answer whatever the other one is
+   * @param settling the operand value that determines the result on its own: false for AND, true
+   *     for OR
    */
   static boolean settle(Program first, Program second, Program.Frame frame, boolean settling) {
     EvaluationException failed = null;

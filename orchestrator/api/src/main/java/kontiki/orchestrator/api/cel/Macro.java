@@ -5,14 +5,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code all()}, {@code map()} and their like are made of: a value that grows over the items
- * of a list or the keys of a map.
+ * Evaluates a comprehension, to which macros such as {@code all()} and {@code map()} expand. It
+ * accumulates a value over the items of a list or the keys of a map.
  */
 record Macro(Program range, Slots slots, Steps steps) implements Program {
   /**
-   * Where the variables are.
+   * The frame slots of the comprehension's variables.
    *
-   * @param second -1 where there is one variable
+   * @param second the slot of the second iteration variable, or -1 if there is only one
    */
   record Slots(int first, int second, int result) {}
 

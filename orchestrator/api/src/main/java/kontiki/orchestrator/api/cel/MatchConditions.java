@@ -10,21 +10,21 @@ import kontiki.orchestrator.api.validation.FieldError.Type;
 import kontiki.orchestrator.api.value.Names;
 
 /**
- * The {@code matchConditions} of a webhook or a policy: it is asked only where all of them hold
- * (apiserver, pkg/admission/plugin/webhook/matchconditions). Immutable; safe on any thread.
+ * The compiled {@code matchConditions} of a webhook or policy, which is invoked only if all of them
+ * are true (apiserver, pkg/admission/plugin/webhook/matchconditions). Immutable and thread-safe.
  */
 public final class MatchConditions {
   private static final int MOST = 64;
 
-  /** Whether somebody is to be asked. */
+  /** The result of matching, which decides whether the webhook or policy is invoked. */
   public sealed interface Outcome {
-    /** All conditions hold. */
+    /** All conditions are true. */
     record Matches() implements Outcome {}
 
-    /** One does not hold, whatever became of the others. */
+    /** The named condition is false. Errors in other conditions are ignored. */
     record DiffersIn(String condition) implements Outcome {}
 
-    /** None is false, and some went wrong: the failure policy decides. */
+    /** No condition is false, but some failed to evaluate. The failure policy applies. */
     record Failed(String message) implements Outcome {}
   }
 
@@ -37,10 +37,11 @@ public final class MatchConditions {
   }
 
   /**
-   * Compiles conditions.
+   * Compiles match conditions.
    *
    * @param conditions objects with {@code name} and {@code expression}
-   * @throws CompilationException where one is malformed; {@link #check} tells it before
+   * @throws CompilationException if a condition is invalid; use {@link #check} to validate them
+   *     first
    */
   public static MatchConditions of(List<JsonObject> conditions) {
     return of(conditions, AdmissionVariables.environment());
@@ -58,9 +59,9 @@ public final class MatchConditions {
   }
 
   /**
-   * What is wrong with conditions.
+   * Returns the validation errors of match conditions.
    *
-   * @param path of their list, as {@code webhooks[0].matchConditions}
+   * @param path the field path of the list, such as {@code webhooks[0].matchConditions}
    */
   public static List<FieldError> check(List<JsonObject> conditions, String path) {
     return conditions.isEmpty()

@@ -3,13 +3,16 @@ package kontiki.orchestrator.api.cel;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that expressions make. */
+/** Evaluates a {@code messageExpression} and validates its result. */
 final class Messages {
   private static final int MOST_BYTES = 5 * 1024;
 
   private Messages() {}
 
-  /** The message; null where it goes wrong or is none that can be shown in one line. */
+  /**
+   * Returns the message, or null if evaluation fails or the result is not a non-empty, single-line
+   * string of at most 5 KiB.
+   */
   static @Nullable String of(Expression expression, Variables variables, Budget budget) {
     Object value;
     try {

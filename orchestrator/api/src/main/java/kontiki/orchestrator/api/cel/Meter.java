@@ -1,8 +1,10 @@
 package kontiki.orchestrator.api.cel;
 
-/** Counts what one expression costs while it runs, and ends it at its limit. For one thread. */
+/** Tracks the runtime cost of one evaluation and aborts it at the limit. Not thread-safe. */
 final class Meter {
-  /** Ends an expression: neither a logical operator nor a macro goes on after it. */
+  /**
+   * Aborts the evaluation. Unlike other errors, it is not absorbed by logical operators or macros.
+   */
   static final class LimitException extends RuntimeException {
     LimitException() {
       super("operation cancelled: actual cost limit exceeded", null, false, false);
@@ -14,7 +16,7 @@ final class Meter {
   void charge(long units) {
     cost += units;
     if (cost > Budget.PER_CALL) {
-      // What would have been done then is not done, so it does not count.
+      // The operation is not executed, so do not charge its full cost.
       cost = Budget.PER_CALL + 1;
       throw new LimitException();
     }

@@ -16,9 +16,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.RegularExpressions;
 
 /**
- * One of the {@code mutations} of a MutatingAdmissionPolicy, compiled. Its expression writes
- * objects down, as {@code Object{spec: Object.spec{replicas: 2}}} or {@code JSONPatch{op: "add",
- * ...}} (apiserver, pkg/cel/mutation). Immutable; safe on any thread.
+ * A compiled entry of a MutatingAdmissionPolicy's {@code mutations}. Its expression builds object
+ * literals, such as {@code Object{spec: Object.spec{replicas: 2}}} or {@code JSONPatch{op: "add",
+ * ...}} (apiserver, pkg/cel/mutation). Immutable and thread-safe.
  */
 public final class Mutation {
   private static final String OBJECT = "Object";
@@ -45,8 +45,9 @@ public final class Mutation {
   /**
    * Compiles a mutation.
    *
-   * @param applies whether it gives a configuration to apply, not a list of JSON patch operations
-   * @throws CompilationException where it is malformed
+   * @param applies true if it returns an apply configuration, false if it returns JSON patch
+   *     operations
+   * @throws CompilationException if the expression is invalid
    */
   static Mutation of(Environment environment, String text, boolean applies) {
     List<StructType> types = new ArrayList<>(types(text));
@@ -56,8 +57,8 @@ public final class Mutation {
   }
 
   /**
-   * The types that an expression writes down. There is no schema for them: every name that the
-   * expression has may be one of their fields.
+   * Declares the object types that an expression instantiates. They have no schema, so every
+   * identifier in the expression is accepted as a field.
    */
   private static List<StructType> types(String text) {
     Map<String, CelType> fields = new LinkedHashMap<>();
@@ -71,15 +72,18 @@ public final class Mutation {
     return types.stream().map(name -> Language.struct(name, fields)).toList();
   }
 
-  /** Whether it gives a configuration to apply, not a list of JSON patch operations. */
+  /**
+   * Returns true if the mutation produces an apply configuration, false if it produces a JSON
+   * patch.
+   */
   public boolean applies() {
     return applies;
   }
 
   /**
-   * The configuration to apply, an object; see {@link Expression#tree}.
+   * Evaluates the mutation to an apply configuration; see {@link Expression#tree}.
    *
-   * @throws EvaluationException where an object is written down in another place than its type says
+   * @throws EvaluationException if the type name of an object literal does not match its field path
    */
   public JsonObject configuration(Variables variables, Budget budget) {
     Object value = expression.evaluate(variables, budget);
@@ -90,7 +94,7 @@ public final class Mutation {
     throw new EvaluationException("unsupported return type from ApplyConfiguration expression");
   }
 
-  /** The operations of a JSON patch; see {@link #configuration}. */
+  /** Evaluates the mutation to JSON patch operations; see {@link #configuration}. */
   public JsonArray patch(Variables variables, Budget budget) {
     Object value = expression.evaluate(variables, budget);
     for (Object operation : value instanceof List<?> operations ? operations : List.of()) {
@@ -118,7 +122,7 @@ public final class Mutation {
       case Map<?, ?> map -> map.values().forEach(part -> checkPlace(part, place));
       case List<?> items -> items.forEach(item -> checkPlace(Values.of(item), place));
       default -> {
-        // Nothing else has a place of its own.
+        // Scalars have no type name to check.
       }
     }
   }

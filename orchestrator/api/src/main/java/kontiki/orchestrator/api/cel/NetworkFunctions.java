@@ -7,7 +7,7 @@ import static kontiki.orchestrator.api.cel.Kind.STRING;
 import java.net.InetAddress;
 import java.util.function.Predicate;
 
-/** Functions of IP addresses and ranges (apiserver, pkg/cel/library/ip.go and cidr.go). */
+/** The CEL functions for IP addresses and CIDRs (apiserver, pkg/cel/library/ip.go and cidr.go). */
 final class NetworkFunctions {
   private static final Kind IP = Kind.own("net.IP", Address.class);
   private static final Kind CIDR = Kind.own("net.CIDR", Address.class);

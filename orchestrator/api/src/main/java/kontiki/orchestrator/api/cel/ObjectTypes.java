@@ -15,13 +15,13 @@ import kontiki.orchestrator.api.schema.Field;
 import kontiki.orchestrator.api.schema.Schema;
 
 /**
- * The types that whole objects have in expressions. What can be of several types, or contains
- * itself, is left open: nothing is said against it. For one environment, on one thread.
+ * Derives the CEL types of API objects. Union types and recursive references become {@code dyn}, so
+ * they are not type-checked. An instance serves one environment on one thread.
  */
 final class ObjectTypes {
   private final Map<String, StructType> structs = new LinkedHashMap<>();
 
-  /** The type of the objects of a resource, whether it is built in or made by a definition. */
+  /** Returns the CEL type of a built-in or custom resource. */
   CelType of(ResourceType type) {
     CustomVersion custom = type.custom();
     if (custom == null) {
@@ -34,19 +34,19 @@ final class ObjectTypes {
     return typed.type();
   }
 
-  /** All structs in the types that were asked for. */
+  /** Returns all struct types derived so far. */
   List<StructType> structs() {
     return List.copyOf(structs.values());
   }
 
-  /** The type of a struct of the Kubernetes API. */
+  /** Returns the CEL type of a Kubernetes API struct. */
   CelType struct(kontiki.orchestrator.api.schema.StructType source) {
     String name = source.home().replace('/', '.') + "." + source.name();
     StructType known = structs.get(name);
     if (known != null) {
       return known.fieldNames().isEmpty() ? SimpleType.DYN : known;
     }
-    // Whoever meets it again while its fields are looked at finds nothing known of it.
+    // Register an empty placeholder, so that recursive references resolve to dyn.
     structs.put(name, Language.struct(name, Map.of()));
     Map<String, CelType> fields = new LinkedHashMap<>();
     for (Field field : source.flat().values()) {

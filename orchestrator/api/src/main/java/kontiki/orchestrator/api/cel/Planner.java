@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a program of a checked expression. For one expression, on one thread. */
+/**
+ * Compiles a type-checked AST into a tree of executable nodes. An instance handles one expression
+ * on one thread.
+ */
 final class Planner {
   private final CelAbstractSyntaxTree tree;
   private final Functions functions;
@@ -33,7 +36,7 @@ final class Planner {
     return plan(tree.getExpr());
   }
 
-  /** How many variables the macros of the expression have. */
+  /** Returns the number of frame slots that the expression's macros need. */
   int locals() {
     return locals;
   }
@@ -48,7 +51,7 @@ final class Planner {
       case MAP -> map(part.map());
       case STRUCT -> struct(part);
       case COMPREHENSION -> macro(part.comprehension());
-      case NOT_SET -> throw new IllegalStateException("an expression without a kind");
+      case NOT_SET -> throw new IllegalStateException("expression kind is not set");
     };
   }
 
@@ -63,12 +66,12 @@ final class Planner {
           case BYTES_VALUE -> constant.bytesValue();
           case NULL_VALUE -> NullValue.NULL_VALUE;
           case NOT_SET, TIMESTAMP_VALUE, DURATION_VALUE ->
-              throw new IllegalStateException("a constant of " + constant.getKind());
+              throw new IllegalStateException("unsupported constant kind " + constant.getKind());
         };
     return frame -> value;
   }
 
-  /** Brings what a tree has as text or as a whole number into the type that the schema gives it. */
+  /** Wraps a node to convert JSON strings and integers to the type that the schema declares. */
   private Program typed(CelExpr part, Program program) {
     UnaryOperator<Object> conversion = Conversions.to(tree.getType(part.id()).orElse(null));
     return conversion == null ? program : frame -> conversion.apply(program.run(frame));
@@ -150,7 +153,7 @@ final class Planner {
     return functions.call(name, values);
   }
 
-  /** Whether it is the growing value of a macro, which expressions themselves cannot name. */
+  /** Returns whether the expression is a macro's accumulator, which user code cannot reference. */
   private static boolean isResult(CelExpr part) {
     return part.getKind() == CelExpr.ExprKind.Kind.IDENT && part.ident().name().startsWith("@");
   }
@@ -207,7 +210,9 @@ final class Planner {
     return made;
   }
 
-  /** An object that is written as {@code Type{field: value}}: a map of its fields. */
+  /**
+   * Plans an object literal, {@code Type{field: value}}, which evaluates to a map of its fields.
+   */
   private Program struct(CelExpr part) {
     String type = tree.getTypeOrThrow(part.id()).name();
     List<Entry> entries = new ArrayList<>();

@@ -14,9 +14,10 @@ import kontiki.orchestrator.api.validation.FieldError.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the expressions of one admission policy know: the request, {@code params} where the policy
- * has a {@code paramKind}, and its own {@code variables}, each of which can use those before it
- * (apiserver, pkg/admission/plugin/cel/composition.go). Immutable; safe on any thread.
+ * The variables available to the expressions of one admission policy: the request, {@code params}
+ * if the policy has a {@code paramKind}, and the policy's own {@code variables}, each of which can
+ * reference earlier ones (apiserver, pkg/admission/plugin/cel/composition.go). Immutable and
+ * thread-safe.
  */
 public final class PolicyScope {
   private static final String VARIABLES = "variables";
@@ -32,8 +33,8 @@ public final class PolicyScope {
   /**
    * Compiles the variables of a policy.
    *
-   * @param spec of a ValidatingAdmissionPolicy or a MutatingAdmissionPolicy
-   * @throws CompilationException where one is malformed
+   * @param spec the spec of a ValidatingAdmissionPolicy or MutatingAdmissionPolicy
+   * @throws CompilationException if a variable is invalid
    */
   public static PolicyScope of(JsonObject spec) {
     PolicyScope scope = start(spec);
@@ -53,11 +54,11 @@ public final class PolicyScope {
   }
 
   /**
-   * The same scope for a policy that is written already, where the objects have types. A variable
-   * that does not fit them can be anything.
+   * Creates a scope with typed objects, for type-checking a stored policy. A variable that fails
+   * the type check is declared as {@code dyn}.
    *
-   * @param params null where the policy has none
-   * @param types that objects and params consist of
+   * @param params the type of the params, or null if there is none
+   * @param types the struct types that the object and the params use
    */
   static PolicyScope typed(
       JsonObject spec, CelType object, @Nullable CelType params, ObjectTypes types) {
@@ -81,7 +82,9 @@ public final class PolicyScope {
     return new PolicyScope(declared(known, variables), Map.of());
   }
 
-  /** What is wrong with an expression, as the language tells it; empty where nothing is. */
+  /**
+   * Returns the CEL compiler's diagnostics for an expression, or an empty string if it is valid.
+   */
   String issues(String text) {
     try {
       environment.check(text);
@@ -110,9 +113,9 @@ public final class PolicyScope {
   }
 
   /**
-   * What is wrong with the variables of a policy.
+   * Returns the validation errors of a policy's variables.
    *
-   * @param path of its spec
+   * @param path the field path of the spec
    */
   public static List<FieldError> check(JsonObject spec, String path) {
     List<FieldError> errors = new ArrayList<>();
@@ -149,18 +152,18 @@ public final class PolicyScope {
   }
 
   /**
-   * What is wrong with an expression that must be there.
+   * Returns the validation errors of a required expression field.
    *
-   * @param path of its field
+   * @param path the field path of the expression
    */
   public List<FieldError> check(String text, String path, String... results) {
     return Expressions.check(text, path, environment, results);
   }
 
   /**
-   * Compiles one of the {@code mutations} of a policy.
+   * Compiles an entry of a policy's {@code mutations}.
    *
-   * @throws CompilationException where it is malformed
+   * @throws CompilationException if the expression is invalid
    */
   public Mutation mutation(JsonObject mutation) {
     boolean applies = mutation.string("patchType", "").equals("ApplyConfiguration");
@@ -174,17 +177,17 @@ public final class PolicyScope {
     return MatchConditions.of(conditions, environment);
   }
 
-  /** What is wrong with match conditions; see {@link MatchConditions#check}. */
+  /** Validates match conditions; see {@link MatchConditions#check}. */
   public List<FieldError> checkConditions(List<JsonObject> conditions, String path) {
     return MatchConditions.check(conditions, path, environment);
   }
 
   /**
-   * The variables for one request. Each of the policy's own is computed once, when it is used. For
-   * one thread.
+   * Binds the variables for one request. The policy's own variables are evaluated lazily, at most
+   * once. The result is not thread-safe.
    *
-   * @param params an object of the policy's {@code paramKind}; null where there is none
-   * @param budget that the policy's own variables are charged to
+   * @param params an object of the policy's {@code paramKind}, or null if there is none
+   * @param budget the budget charged for evaluating the policy's own variables
    */
   public Variables bind(AdmissionVariables request, @Nullable JsonObject params, Budget budget) {
     return new Bound(request, params, budget);

@@ -2,16 +2,16 @@ package kontiki.orchestrator.api.cel;
 
 import org.jspecify.annotations.Nullable;
 
-/** A part of an expression, ready to run. Immutable; safe on any thread. */
+/** An executable node of a compiled expression. Immutable and thread-safe. */
 interface Program {
   /**
-   * The value of the part.
+   * Evaluates this node.
    *
-   * @throws EvaluationException where it has none
+   * @throws EvaluationException if evaluation fails
    */
   Object run(Frame frame);
 
-  /** What one run of an expression knows and has used. For one thread. */
+  /** The variables and accumulated cost of one evaluation. Not thread-safe. */
   final class Frame {
     private final Variables variables;
     private final @Nullable Object[] locals;
@@ -26,7 +26,7 @@ interface Program {
       return meter;
     }
 
-    /** A variable that was given to the expression. */
+    /** Returns the value of an input variable. */
     Object variable(String name) {
       Object value = variables.find(name);
       if (value == null) {
@@ -35,14 +35,16 @@ interface Program {
       return value;
     }
 
-    /** The variable of a macro; one that went wrong does so where it is used. */
+    /**
+     * Returns a macro's local variable. If computing it failed, the deferred error is thrown here.
+     */
     Object local(int at) {
       Object value = locals[at];
       if (value instanceof EvaluationException failed) {
         throw failed;
       }
       if (value == null) {
-        throw new IllegalStateException("a variable of a macro is used outside of it");
+        throw new IllegalStateException("macro variable is used outside its scope");
       }
       return value;
     }
@@ -51,7 +53,7 @@ interface Program {
       locals[at] = value;
     }
 
-    /** Binds what a part comes to, even where it goes wrong. */
+    /** Evaluates a node and stores its value, or its error, in a slot. */
     void bindResult(int at, Program part) {
       try {
         locals[at] = part.run(this);

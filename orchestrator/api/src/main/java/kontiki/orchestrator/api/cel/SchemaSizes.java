@@ -6,18 +6,18 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How large values of a schema can be in a request of 3 MiB, and how small (apiserver,
- * pkg/cel/common/schemas.go).
+ * Estimates the minimum and maximum size of a schema's values in a request of at most 3 MiB
+ * (apiserver, pkg/cel/common/schemas.go).
  */
 final class SchemaSizes {
   private static final long REQUEST = 3 << 20;
 
-  /** What stands around the values of a request. */
+  /** The request size limit minus the enclosing pair of quotes or brackets. */
   private static final long ROOM = REQUEST - 2;
 
   private SchemaSizes() {}
 
-  /** How many characters, items or keys a value can have; 0 where it has none of them. */
+  /** Returns the maximum number of characters, items or keys of a value, or 0 for other types. */
   static long most(JsonObject schema) {
     if (schema.bool("x-kubernetes-int-or-string")) {
       return text(schema);
@@ -51,7 +51,7 @@ final class SchemaSizes {
     };
   }
 
-  /** How many bytes a value takes at least. */
+  /** Returns the minimum size of a serialized value, in bytes. */
   static long least(@Nullable JsonObject schema, boolean isResource) {
     if (schema == null || schema.bool("x-kubernetes-int-or-string")) {
       return 1;
@@ -82,7 +82,7 @@ final class SchemaSizes {
     };
   }
 
-  /** How often values of a schema can be in one request, wherever they stand. */
+  /** Returns the maximum number of values of a schema that fit in one request, at any position. */
   static long occurrences(JsonObject schema, boolean isResource) {
     return REQUEST / (least(schema, isResource) + 1);
   }

@@ -15,8 +15,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The types that the values of a schema have in expressions (apiserver, pkg/cel/common/schemas.go).
- * What a schema leaves open cannot be named. For one schema, on one thread.
+ * Derives CEL types from an OpenAPI schema (apiserver, pkg/cel/common/schemas.go). Fields that the
+ * schema leaves untyped are not accessible. An instance handles one schema on one thread.
  */
 final class SchemaTypes {
   private final List<StructType> structs = new ArrayList<>();
@@ -24,16 +24,16 @@ final class SchemaTypes {
   private final @Nullable CelType metadata;
 
   /**
-   * @param metadata what whole objects have; null where only their names are known
+   * @param metadata the type of a resource's metadata, or null to expose only name and generateName
    */
   private SchemaTypes(@Nullable CelType metadata) {
     this.metadata = metadata;
   }
 
-  /** A type, and all structs in it. */
+  /** A CEL type and all struct types that it uses. */
   record Typed(CelType type, List<StructType> structs) {}
 
-  /** The type of whole objects with a schema. */
+  /** Returns the CEL type of a resource with the given root schema. */
   static Typed ofObjects(JsonObject schema, String name, CelType metadata) {
     SchemaTypes types = new SchemaTypes(metadata);
     CelType type = types.of(schema, true, name);
@@ -41,11 +41,12 @@ final class SchemaTypes {
   }
 
   /**
-   * What the rules of a schema know: {@code self} and {@code oldSelf}.
+   * Returns the environment for a schema's validation rules, which declares {@code self} and {@code
+   * oldSelf}.
    *
    * @param schema a JSONSchemaProps
-   * @param isResource whether it is that of whole objects, which have a kind and a name
-   * @param optionalOld whether {@code oldSelf} may be absent
+   * @param isResource whether the schema describes a whole resource, with a kind and a name
+   * @param optionalOld whether {@code oldSelf} is optional
    */
   static Environment environment(JsonObject schema, boolean isResource, boolean optionalOld) {
     SchemaTypes types = new SchemaTypes(null);

@@ -5,9 +5,9 @@ import com.google.re2j.Pattern;
 import kontiki.orchestrator.api.value.RegularExpressions;
 
 /**
- * A semantic version (https://semver.org). What is built does not count for the order.
+ * A semantic version (https://semver.org). Build metadata is ignored for ordering.
  *
- * @param suffix what comes before a release, as {@code alpha.1}; empty for a release
+ * @param suffix the pre-release identifier, such as {@code alpha.1}, or empty for a release
  */
 record Semver(long major, long minor, long patch, String suffix, String build)
     implements Comparable<Semver> {
@@ -19,7 +19,7 @@ record Semver(long major, long minor, long patch, String suffix, String build)
               + "(?:\\+([0-9a-zA-Z-]+(?:\\.[0-9a-zA-Z-]+)*))?");
 
   /**
-   * @param tolerant takes a leading v, missing numbers and leading zeroes
+   * @param tolerant whether to accept a leading v, missing components and leading zeros
    */
   static Semver parse(String text, boolean tolerant) {
     Matcher parts = FORM.matcher(tolerant ? normalized(text) : text);

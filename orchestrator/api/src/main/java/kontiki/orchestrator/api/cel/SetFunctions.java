@@ -3,7 +3,8 @@ package kontiki.orchestrator.api.cel;
 import java.util.List;
 
 /**
- * {@code sets.contains}, {@code sets.equivalent} and {@code sets.intersects} (cel-go, ext/sets.go).
+ * The CEL functions {@code sets.contains}, {@code sets.equivalent} and {@code sets.intersects}
+ * (cel-go, ext/sets.go).
  */
 final class SetFunctions {
   private static final Kind LIST = Kind.listOf(Kind.ANY);

@@ -17,7 +17,9 @@ import java.util.Map;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
-/** Functions of text that Kubernetes adds: regular expressions, URLs, {@code format()}. */
+/**
+ * The CEL string functions that Kubernetes adds: regular expressions, URLs and {@code format()}.
+ */
 final class TextFunctions {
   private static final Kind STRINGS = Kind.listOf(STRING);
   private static final Kind URL = Kind.own("kubernetes.URL", URI.class);
@@ -86,7 +88,7 @@ final class TextFunctions {
     }
   }
 
-  /** A URL with a scheme, or a path that begins with a slash. */
+  /** Parses an absolute URL or an absolute path. */
   private static URI url(String text) {
     String problem = "invalid URI for request";
     try {

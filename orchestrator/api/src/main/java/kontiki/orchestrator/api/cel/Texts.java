@@ -15,13 +15,13 @@ import java.util.Optional;
 import kontiki.orchestrator.api.tree.Json;
 import org.jspecify.annotations.Nullable;
 
-/** Values as text, and {@code format()} (cel-go, ext/formatting.go). */
+/** Converts CEL values to strings and implements {@code format()} (cel-go, ext/formatting.go). */
 final class Texts {
   private static final int LONGEST_PRECISION = 100;
 
   private Texts() {}
 
-  /** A value as {@code %s} shows it. */
+  /** Formats a value as {@code %s} does. */
   static String of(Object value) {
     return switch (value) {
       case String text -> text;
@@ -64,7 +64,7 @@ final class Texts {
     return text.append(close).toString();
   }
 
-  /** Fills the clauses of a text: {@code %s %d %f %e %b %o %x %X %%}. */
+  /** Expands the clauses of a format string: {@code %s %d %f %e %b %o %x %X %%}. */
   static String format(String form, List<?> arguments) {
     StringBuilder text = new StringBuilder();
     Iterator<?> next = arguments.iterator();

@@ -14,21 +14,21 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the validations of a ValidatingAdmissionPolicy against the schemas of the kinds that it
- * names. What it finds are warnings: the policy is in effect all the same (apiserver,
- * pkg/admission/plugin/policy/validating/typechecking.go). Stateless; safe on any thread.
+ * Type-checks the validations of a ValidatingAdmissionPolicy against the schemas of the kinds that
+ * it matches. Findings are only warnings, and the policy stays in effect (apiserver,
+ * pkg/admission/plugin/policy/validating/typechecking.go). Stateless and thread-safe.
  */
 public final class TypeChecking {
-  /** Kinds of one policy that are looked at. */
+  /** The maximum number of kinds checked per policy. */
   private static final int MOST_KINDS = 10;
 
   private TypeChecking() {}
 
   /**
-   * The {@code status.typeChecking} of a policy.
+   * Computes the {@code status.typeChecking} of a policy.
    *
-   * @param spec of the policy, as it is served
-   * @param served all kinds that there are
+   * @param spec the policy's spec, in its served form
+   * @param served all served resources
    */
   public static JsonObject of(JsonObject spec, ResourceCatalog served) {
     JsonObject kind = spec.object("paramKind");
@@ -78,13 +78,13 @@ public final class TypeChecking {
     return String.join("\n", found);
   }
 
-  /** Aggregated API servers keep what their objects look like. */
+  /** Returns false for resources of aggregated API servers, whose schemas are not known here. */
   private static boolean hasSchema(ResourceType type) {
     return type.custom() != null
         || BuiltinSchemas.forKind(type.group(), type.version(), type.kind()) != null;
   }
 
-  /** The kinds that the rules name; rules for all groups or versions, and subresources, do not. */
+  /** Returns the kinds that the rules name explicitly. Wildcards and subresources are skipped. */
   private static Collection<ResourceType> matched(JsonObject spec, ResourceCatalog served) {
     JsonObject constraints = spec.object("matchConstraints");
     List<ResourceType> found = new ArrayList<>();

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A type as a value, as in {@code type(self.port) == string}. */
+/** A CEL type used as a value, as in {@code type(self.port) == string}. */
 record TypeName(String name) {
   static TypeName of(Object value) {
     return new TypeName(

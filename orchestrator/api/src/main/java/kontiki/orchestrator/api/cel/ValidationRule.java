@@ -5,9 +5,7 @@ import java.util.Optional;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One of the {@code x-kubernetes-validations} of a schema, compiled. Immutable; safe on any thread.
- */
+/** A compiled entry of a schema's {@code x-kubernetes-validations}. Immutable and thread-safe. */
 public final class ValidationRule {
   private final JsonObject source;
   private final Expression rule;
@@ -22,7 +20,7 @@ public final class ValidationRule {
     this.message = message;
   }
 
-  /** What the rules of one schema know. They are compiled with it, and kept. */
+  /** Compiles the rules of one schema against its types. Callers cache the compiled rules. */
   public static final class Scope {
     private final JsonObject schema;
     private final boolean isResource;
@@ -30,8 +28,8 @@ public final class ValidationRule {
     private final Environment optional;
 
     /**
-     * @param schema a JSONSchemaProps; not changed any more
-     * @param isResource whether it is that of whole objects, which have a kind and a name
+     * @param schema a JSONSchemaProps, which must not be modified afterwards
+     * @param isResource whether the schema describes a whole resource, with a kind and a name
      */
     public Scope(JsonObject schema, boolean isResource) {
       this.schema = schema;
@@ -43,7 +41,7 @@ public final class ValidationRule {
     /**
      * Compiles a rule.
      *
-     * @throws CompilationException where it is malformed
+     * @throws CompilationException if the rule is invalid
      */
     public ValidationRule rule(JsonObject source) {
       String text = source.string("rule", "");
@@ -56,10 +54,10 @@ public final class ValidationRule {
     }
 
     /**
-     * What a rule can cost at most in one request.
+     * Returns the estimated worst-case cost of a rule for one request.
      *
-     * @param times how many values of the schema an object can have; negative where nothing but the
-     *     size of requests bounds them
+     * @param times the maximum number of values of this schema in one object, or negative if only
+     *     the request size limits it
      */
     public double cost(ValidationRule rule, long times) {
       return rule.cost * (times < 0 ? SchemaSizes.occurrences(schema, isResource) : times);
@@ -70,9 +68,9 @@ public final class ValidationRule {
     }
 
     /**
-     * The rule with its {@code messageExpression}, where it has one.
+     * Returns the rule with its {@code messageExpression} compiled, if it has one.
      *
-     * @throws CompilationException where that is malformed
+     * @throws CompilationException if the message expression is invalid
      */
     public ValidationRule withMessage(ValidationRule rule) {
       String text = rule.source.string("messageExpression", "");
@@ -92,17 +90,20 @@ public final class ValidationRule {
     }
   }
 
-  /** As it was written. */
+  /** Returns the rule as written in the schema. */
   public JsonObject source() {
     return source;
   }
 
-  /** Whether it is about a change: such a rule says nothing of new values. */
+  /**
+   * Returns whether this is a transition rule, which by default does not apply to newly created
+   * values.
+   */
   public boolean usesOldSelf() {
     return rule.mentions("oldSelf");
   }
 
-  /** What a value and what it was before are to the rule. */
+  /** Binds {@code self} and {@code oldSelf}. */
   private Variables variables(Object self, @Nullable Object old) {
     return name ->
         switch (name) {
@@ -114,17 +115,17 @@ public final class ValidationRule {
   }
 
   /**
-   * Whether a value keeps to the rule.
+   * Returns whether a value satisfies the rule.
    *
-   * @param old what it was; null where it is new
-   * @throws EvaluationException where the rule cannot tell
-   * @throws BudgetException where the budget is spent
+   * @param old the previous value, or null if the value is new
+   * @throws EvaluationException if evaluation fails
+   * @throws BudgetException if the budget is exhausted
    */
   public boolean holds(Object self, @Nullable Object old, Budget budget) {
     return rule.test(variables(self, old), budget);
   }
 
-  /** What to say of a value that does not keep to the rule. */
+  /** Returns the error message for a value that violates the rule. */
   public String message(Object self, @Nullable Object old, Budget budget) {
     if (message != null) {
       String made = message.message(variables(self, old), budget);
@@ -136,7 +137,7 @@ public final class ValidationRule {
     return given.isEmpty() ? "failed rule: " + source.string("rule", "").strip() : given;
   }
 
-  /** How errors name the rule. */
+  /** Returns the text that identifies the rule in errors: its message, or else its expression. */
   public String name() {
     String given = source.string("message", "").strip();
     return given.isEmpty() ? source.string("rule", "").strip() : given;

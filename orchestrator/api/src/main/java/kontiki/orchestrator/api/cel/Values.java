@@ -20,20 +20,20 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of expressions. Trees are used as they are: a {@link JsonObject} is a map with keys of
- * text, a {@link JsonArray} a list. What expressions make is a {@link List} or a {@link Map}; null
- * is {@link NullValue}. Nothing here changes a value.
+ * Operations on CEL runtime values. JSON trees are used without conversion: a {@link JsonObject} is
+ * a map with string keys and a {@link JsonArray} is a list. Expressions create {@link List} and
+ * {@link Map} values, and null is {@link NullValue}. No method here modifies its arguments.
  */
 final class Values {
   private Values() {}
 
-  /** Something that is no tree and has fields, which may be computed when they are asked for. */
+  /** A value that is not a JSON tree and whose fields may be computed on demand. */
   interface Fields {
-    /** The value of a field; null where there is none. */
+    /** Returns the value of a field, or null if there is no such field. */
     @Nullable Object field(String name);
   }
 
-  /** Of a tree, as expressions see it. */
+  /** Converts a JSON value to a CEL value. */
   static Object of(@Nullable Object tree) {
     return switch (tree) {
       case null -> NullValue.NULL_VALUE;
@@ -42,7 +42,7 @@ final class Values {
     };
   }
 
-  /** A value as a tree, for a result that is stored or sent. */
+  /** Converts a CEL value to a JSON tree that can be stored or sent. */
   static @Nullable Object toTree(Object value) {
     return switch (value) {
       case NullValue nothing -> null;
@@ -67,7 +67,7 @@ final class Values {
     };
   }
 
-  /** What a map or an object has under a key; null where it has nothing there. */
+  /** Returns the value for a key in a map or object, or null if the key is missing. */
   static @Nullable Object find(Object container, Object key) {
     return switch (container) {
       case JsonObject object when key instanceof String name -> {
@@ -84,7 +84,7 @@ final class Values {
     return number == Math.rint(number) ? (Object) number.longValue() : number;
   }
 
-  /** How much there is of a value: characters, bytes, items, keys; 1 of anything else. */
+  /** Returns the number of characters, bytes, items or keys in a value, or 1 for any other type. */
   static long size(Object value) {
     return switch (value) {
       case String text -> text.codePointCount(0, text.length());
@@ -97,7 +97,7 @@ final class Values {
     };
   }
 
-  /** What a macro goes through: the items of a list or the keys of a map. */
+  /** Iterates over the range of a macro: the items of a list or the keys of a map. */
   static Iterator<?> iterate(Object value) {
     return switch (value) {
       case List<?> items -> items.iterator();
@@ -108,9 +108,9 @@ final class Values {
   }
 
   /**
-   * Whether two values are the same; numbers are compared by what they are worth.
+   * Returns whether two values are equal. Numbers of different types are compared numerically.
    *
-   * @param meter is charged for each part that is compared
+   * @param meter charged for the elements that are compared
    */
   static boolean equal(Object one, Object other, Meter meter) {
     if (one == other) {
@@ -162,7 +162,7 @@ final class Values {
     return true;
   }
 
-  /** The order of two numbers of any kind; what is no number is after all. */
+  /** Compares two numbers of any type. Returns 1 if either is NaN. */
   static int compare(Number one, Number other) {
     if (one instanceof Long a && other instanceof Long b) {
       return Long.compare(a, b);
@@ -185,7 +185,7 @@ final class Values {
     };
   }
 
-  /** The order of two values of one kind that has one. */
+  /** Compares two values of the same ordered type. */
   static int order(Object one, Object other) {
     if (one instanceof Number a && other instanceof Number b) {
       return compare(a, b);
@@ -199,7 +199,7 @@ final class Values {
     };
   }
 
-  /** Two lists as one, without copying them. */
+  /** Returns a view of two lists concatenated, without copying them. */
   static List<Object> joined(List<?> first, List<?> second) {
     return new AbstractList<>() {
       private final int middle = first.size();
@@ -217,14 +217,14 @@ final class Values {
     };
   }
 
-  /** A list that a macro fills: adding to it does not copy it until the macro is done. */
+  /** A list that a macro can append to in place, without a copy for each item. */
   static final class Growing extends ArrayList<Object> {
     Growing() {
       super(8);
     }
   }
 
-  /** A map that an expression writes down or a macro fills. */
+  /** A map built by a map literal or a macro. */
   static class GrowingMap extends LinkedHashMap<Object, Object> {
     void insert(Object key, Object value) {
       if (putIfAbsent(key, value) != null) {
@@ -233,7 +233,7 @@ final class Values {
     }
   }
 
-  /** An object that an expression writes down with its type, as {@code Object.spec{...}}. */
+  /** An object built by a typed literal, such as {@code Object.spec{...}}. */
   static final class Written extends GrowingMap {
     private final String type;
 

@@ -2,8 +2,11 @@ package kontiki.orchestrator.api.cel;
 
 import org.jspecify.annotations.Nullable;
 
-/** What an expression is about, by name; asked only for what the expression uses. */
+/**
+ * Resolves an expression's variables by name. Only the variables that the expression uses are
+ * looked up.
+ */
 public interface Variables {
-  /** The value of a variable; null where it is not there. */
+  /** Returns the value of a variable, or null if it is not defined. */
   @Nullable Object find(String name);
 }

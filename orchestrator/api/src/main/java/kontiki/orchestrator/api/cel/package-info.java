@@ -1,5 +1,5 @@
 /**
- * Expressions in CEL as Kubernetes has them. The parser and the type checker are the library's;
- * they run here, over trees as they are, and what they cost is counted as Kubernetes counts it.
+ * CEL expressions as Kubernetes uses them. Parsing and type checking are done by cel-java.
+ * Evaluation is implemented here, directly on JSON trees and with Kubernetes' cost accounting.
  */
 package kontiki.orchestrator.api.cel;

@@ -8,7 +8,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The columns that a definition gives its objects ({@code additionalPrinterColumns}). */
+/** Builds the table layout of a custom resource from its CRD's {@code additionalPrinterColumns}. */
 final class CustomTables {
   private record Cell(String type, JsonPath path) {}
 
@@ -45,7 +45,9 @@ final class CustomTables {
         });
   }
 
-  /** As the field has it: a value of another type than the column's is no value. */
+  /**
+   * Adds a cell. As in Kubernetes, a value that does not match the column's type is shown as empty.
+   */
   private static void fill(TableLayout.Row row, Cell cell, @Nullable Object value) {
     switch (cell.type()) {
       case "integer" -> row.add(value instanceof Double real ? real.longValue() : number(value));

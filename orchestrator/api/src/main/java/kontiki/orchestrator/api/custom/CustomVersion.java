@@ -14,14 +14,16 @@ import kontiki.orchestrator.api.validation.FieldError.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a CustomResourceDefinition says of one version of its objects. Two are equal when they say
- * the same. Immutable; safe on any thread.
+ * One version of a CustomResourceDefinition. Instances with the same definition and converter are
+ * equal. Immutable and thread-safe.
  */
 public final class CustomVersion {
-  /** Where a custom resource keeps what scales it. */
+  /** The JSON paths of a custom resource's scale subresource. */
   public record ScalePaths(JsonPath spec, JsonPath status, @Nullable JsonPath selector) {}
 
-  /** Errors after which rules could say little that is true. */
+  /**
+   * Schema errors that would make the results of CEL rules unreliable, so the rules are skipped.
+   */
   private static final Set<Type> UNCHECKABLE =
       Set.of(Type.NOT_SUPPORTED, Type.REQUIRED, Type.TOO_LONG, Type.TOO_MANY, Type.TYPE_INVALID);
 
@@ -38,15 +40,16 @@ public final class CustomVersion {
   private final Map<String, JsonPath> selectable = new LinkedHashMap<>();
   private final @Nullable ScalePaths scale;
 
-  /** A version whose objects become those of others by another apiVersion alone. */
+  /** Creates a version with the conversion strategy None, which changes only the apiVersion. */
   public CustomVersion(String kind, JsonObject definition) {
     this(kind, definition, VersionConverter.NONE);
   }
 
   /**
-   * @param definition one of a definition's {@code spec.versions}; not changed any more
-   * @param converter makes its objects of those of other versions
-   * @throws IllegalArgumentException where a path of it is malformed
+   * @param definition an entry of the CRD's {@code spec.versions}, which must not be modified
+   *     afterwards
+   * @param converter converts objects between the CRD's versions
+   * @throws IllegalArgumentException if one of its JSON paths is malformed
    */
   public CustomVersion(String kind, JsonObject definition, VersionConverter converter) {
     this.definition = definition;
@@ -72,12 +75,12 @@ public final class CustomVersion {
         selector.isEmpty() ? null : JsonPath.parse(selector));
   }
 
-  /** Makes its objects of those of other versions. */
+  /** Returns the converter between the CRD's versions. */
   public VersionConverter converter() {
     return converter;
   }
 
-  /** Whether objects are stored in it. */
+  /** Returns whether this is the storage version. */
   public boolean stored() {
     return definition.bool("storage");
   }
@@ -86,27 +89,29 @@ public final class CustomVersion {
     return schema;
   }
 
-  /** How server-side apply takes its objects apart. */
+  /** Returns the type that server-side apply uses to merge objects. */
   public StructType shape() {
     return shape;
   }
 
-  /** Its columns; name and age where it has none of its own. */
+  /** Returns the printer columns, which default to name and age. */
   public TableLayout table() {
     return table;
   }
 
-  /** The fields that selectors may name, as {@code spec.color}, and where they are. */
+  /**
+   * Returns the fields that field selectors may use, such as {@code spec.color}, with their paths.
+   */
   public Map<String, JsonPath> selectableFields() {
     return selectable;
   }
 
-  /** What scales its objects; null where nothing does. */
+  /** Returns the paths of the scale subresource, or null if it is not enabled. */
   public @Nullable ScalePaths scale() {
     return scale;
   }
 
-  /** What clients that use the version are told; null where it is not deprecated. */
+  /** Returns the warning for clients that use this version, or null if it is not deprecated. */
   public @Nullable String deprecationWarning(String apiVersion, String kind) {
     if (!definition.bool("deprecated")) {
       return null;
@@ -116,11 +121,11 @@ public final class CustomVersion {
   }
 
   /**
-   * The object without unknown fields, its metadata in canonical form.
+   * Returns a copy of the object with unknown fields pruned and metadata in canonical form.
    *
-   * @param object is not changed
-   * @param unknownField takes the path of each field that was left out
-   * @throws kontiki.orchestrator.api.schema.TypeMismatchException where metadata are malformed
+   * @param object the object, which is not modified
+   * @param unknownField receives the path of each pruned field
+   * @throws kontiki.orchestrator.api.schema.TypeMismatchException if the metadata is malformed
    */
   public JsonObject read(JsonObject object, Consumer<String> unknownField) {
     JsonObject read = object.deepCopy();
@@ -130,16 +135,16 @@ public final class CustomVersion {
     return read;
   }
 
-  /** Sets the defaults of an object; returns the same one. */
+  /** Applies the schema's defaults to the object in place and returns it. */
   public JsonObject complete(JsonObject object) {
     Pruning.fillDefaults(schema, object);
     return object;
   }
 
   /**
-   * What is wrong with an object by the schema and, where it has the right form, by its rules.
+   * Validates an object against the schema and then, if it is well-formed, against the CEL rules.
    *
-   * @param old what the object was; null where it is created
+   * @param old the previous object, or null on create
    */
   public List<FieldError> validate(JsonObject object, @Nullable JsonObject old) {
     List<FieldError> errors = SchemaValidation.validate(schema, object, old);

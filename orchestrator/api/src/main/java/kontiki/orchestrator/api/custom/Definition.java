@@ -11,19 +11,22 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A CustomResourceDefinition as the resources that it makes. Pure.
+ * The resources that a CustomResourceDefinition defines. Pure.
  *
- * @param stored the version in which objects are stored, served or not
+ * @param stored the storage version, whether or not it is served
  * @param served the versions that clients can use
  */
 public record Definition(ResourceType stored, List<ResourceType> served) {
-  /** Waits until all objects of a definition that is being deleted are gone. */
+  /** The finalizer that blocks deletion of a CRD until all its custom resources are deleted. */
   public static final String CLEANUP_FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 
   private static final List<String> VERBS =
       List.of("create", "delete", "deletecollection", "get", "list", "patch", "update", "watch");
 
-  /** While it is being deleted: the finalizers of objects must still be taken away. */
+  /**
+   * The verbs of a terminating CRD: all but create, because finalizers must still be removable from
+   * its objects.
+   */
   private static final List<String> LAST_VERBS = VERBS.subList(1, VERBS.size());
 
   private static final List<String> PART_VERBS = List.of("get", "patch", "update");
@@ -33,12 +36,12 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
   }
 
   /**
-   * Reads a definition.
+   * Parses a CRD.
    *
-   * @param definition not changed any more
-   * @param names under which its objects are served: those that were accepted
-   * @param converter between its versions
-   * @throws IllegalArgumentException where it has no version to store, or a malformed path
+   * @param definition the CRD, which must not be modified afterwards
+   * @param names the accepted names, under which its objects are served
+   * @param converter converts objects between its versions
+   * @throws IllegalArgumentException if it has no storage version or has a malformed JSON path
    */
   public static Definition of(JsonObject definition, JsonObject names, VersionConverter converter) {
     ResourceType stored = null;
@@ -58,7 +61,7 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
     return new Definition(stored, served);
   }
 
-  /** Whether clients see the same objects by this definition as by another one. */
+  /** Returns whether clients see the same objects through this CRD as through the other one. */
   public boolean showsAs(Definition other) {
     return stored.groupResource().equals(other.stored.groupResource())
         && stored.apiVersion().equals(other.stored.apiVersion())
@@ -82,7 +85,7 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
     return spec == null ? List.of() : spec.objects("versions");
   }
 
-  /** The name of the version in which objects are stored; null where none is marked. */
+  /** Returns the name of the storage version, or null if none is marked. */
   public static @Nullable String storageVersion(JsonObject definition) {
     for (JsonObject version : versions(definition)) {
       if (version.bool("storage")) {

@@ -14,19 +14,20 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Decides which names definitions get, and writes that into their status: of two that want the same
- * name in a group, the one keeps it that has it already, else the older (apiextensions-apiserver,
- * pkg/controller/status). Every API server comes to the same from the same definitions. Pure.
+ * Decides which names a CRD is granted and records them in its status. If two CRDs in a group
+ * request the same name, the one that already holds it wins, and otherwise the older one
+ * (apiextensions-apiserver, pkg/controller/status). Every API server reaches the same result from
+ * the same CRDs. Pure.
  *
- * @param accepted the names under which its objects are served; a plural may be missing
- * @param reason why a name was refused, as {@code PluralConflict}; empty where none was
- * @param message for people
- * @param generation of the definition for which this was decided
+ * @param accepted the names under which the objects are served; the plural may be missing
+ * @param reason why a name was rejected, such as {@code PluralConflict}, or empty if none was
+ * @param message the human-readable explanation
+ * @param generation the CRD generation that this decision applies to
  */
 public record DefinitionNames(JsonObject accepted, String reason, String message, long generation) {
   private static final String[] NAMES = {"plural", "singular", "kind", "listKind"};
 
-  /** What each definition gets, by its own name. */
+  /** Resolves the names of all CRDs. The result is keyed by CRD name. */
   public static Map<String, DefinitionNames> decide(Collection<JsonObject> definitions) {
     List<JsonObject> ordered = new ArrayList<>(definitions);
     ordered.sort(
@@ -59,7 +60,10 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
     return names == null ? new JsonObject() : names;
   }
 
-  /** Names as they are in the set of taken ones: {@code resource/NAME=OWNER}, {@code kind/...}. */
+  /**
+   * Returns the entries for the set of taken names: {@code resource/NAME=OWNER} and {@code
+   * kind/NAME=OWNER}.
+   */
   private static List<String> marks(JsonObject names, String owner) {
     List<String> marks = new ArrayList<>();
     for (String key : NAMES) {
@@ -126,7 +130,7 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
     return reason.isEmpty();
   }
 
-  /** Whether the objects of a definition are served, once it got these names. */
+  /** Returns whether the CRD's objects are served, given these names. */
   public boolean serves(JsonObject definition) {
     return isAccepted() || isEstablished(definition);
   }
@@ -148,11 +152,11 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
   }
 
   /**
-   * Writes the names, the conditions NamesAccepted and Established and the generation that is
-   * served into a definition's status. One that has changed since stays as it is: what was decided
-   * is not about its new state.
+   * Writes the accepted names, the NamesAccepted and Established conditions and the observed
+   * generation to a CRD's status. Does nothing if the CRD has changed since the decision, because
+   * the decision is then stale.
    *
-   * @param now in the form of timestamps, for conditions that change
+   * @param now the formatted timestamp for conditions that change
    */
   public void record(JsonObject definition, String now) {
     if (generation(definition) != generation) {
@@ -177,7 +181,7 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
     }
   }
 
-  /** Sets a condition; its time changes only with its status. */
+  /** Sets a condition. Its lastTransitionTime is updated only if its status changes. */
   public static void set(
       JsonObject definition,
       String type,

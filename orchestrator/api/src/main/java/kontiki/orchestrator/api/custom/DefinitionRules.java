@@ -10,21 +10,25 @@ import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold for the versions of a CustomResourceDefinition, besides what {@link
- * kontiki.orchestrator.api.validation.Validation} says of its names. Pure.
+ * Validates the versions of a CustomResourceDefinition. Its names are validated by {@link
+ * kontiki.orchestrator.api.validation.Validation}. Pure.
  */
 public final class DefinitionRules {
   private static final String APPROVAL = "api-approved.kubernetes.io";
   private static final List<String> COLUMN_TYPES =
       List.of("boolean", "date", "integer", "number", "string");
 
-  /** All patterns of one CRD together; about 100 MB when compiled. */
+  /**
+   * The limit on the total size of a CRD's patterns, in instructions; about 100 MB when compiled.
+   */
   private static final long MAX_PATTERN_SIZE = 2_000_000;
 
   private DefinitionRules() {}
 
   /**
-   * @param definition in canonical form, its status as it will be stored
+   * Returns the validation errors of a CRD.
+   *
+   * @param definition the CRD in canonical form, with the status that will be stored
    */
   public static List<FieldError> check(JsonObject definition) {
     if (patternSize(definition.get("spec")) > MAX_PATTERN_SIZE) {

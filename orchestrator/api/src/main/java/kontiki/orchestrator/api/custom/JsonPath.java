@@ -12,10 +12,10 @@ import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A path into an object as columns, scales and selectable fields have it (client-go,
+ * A JSONPath as used by printer columns, the scale subresource and selectable fields (client-go,
  * util/jsonpath): {@code .spec.replicas}, {@code .status.conditions[?(@.type=="Ready")].status}.
- * Fields, places in lists, {@code [*]} and filters by one comparison with equality are there.
- * Immutable; safe on any thread.
+ * Supports fields, list indexes, {@code [*]} and filters with a single equality or inequality test.
+ * Immutable and thread-safe.
  */
 public final class JsonPath {
   private static final Pattern STEP =
@@ -24,7 +24,7 @@ public final class JsonPath {
               + "|\\[(-?[0-9]{1,9}|\\*)\\]|\\[\\?\\(@((?:\\.[^.\\[\\]=!() ]+)+) *(==|!=)"
               + " *(\"[^\"]*\"|'[^']*'|[^\"') ]+) *\\)\\]");
 
-  /** One step: tells the values that it leads to from a value. */
+  /** One path step, which emits the values that it selects from its input. */
   @FunctionalInterface
   private interface Step {
     void walk(Object from, Consumer<Object> to);
@@ -41,9 +41,9 @@ public final class JsonPath {
   }
 
   /**
-   * Reads a path.
+   * Parses a path.
    *
-   * @throws IllegalArgumentException where it is malformed, or of a form that is not served
+   * @throws IllegalArgumentException if it is malformed or uses unsupported syntax
    */
   public static JsonPath parse(String text) {
     String path = text.startsWith("$") ? text.substring(1) : text;
@@ -53,7 +53,8 @@ public final class JsonPath {
     int at = 0;
     while (at < path.length()) {
       if (!step.find(at) || step.start() != at) {
-        throw new IllegalArgumentException("cannot read '" + path.substring(at) + "' of " + text);
+        throw new IllegalArgumentException(
+            "cannot parse '" + path.substring(at) + "' in JSONPath " + text);
       }
       at = step.end();
       steps.add(step(step, fields));
@@ -110,17 +111,17 @@ public final class JsonPath {
       case JsonArray items -> items.forEach(item -> tell(item, to));
       case JsonObject object -> object.forEach((key, value) -> tell(value, to));
       default -> {
-        // Nothing is in a scalar.
+        // Scalars have no children.
       }
     }
   }
 
-  /** The names of the fields that lead to the value; null where there is more to the path. */
+  /** Returns the field names along the path, or null if the path has steps other than fields. */
   public @Nullable List<String> fields() {
     return fields;
   }
 
-  /** The values that the path leads to, nulls left out. */
+  /** Returns all non-null values that the path selects. */
   public List<Object> find(Object from) {
     List<Object> found = List.of(from);
     for (Step step : steps) {
@@ -131,26 +132,26 @@ public final class JsonPath {
     return found;
   }
 
-  /** The first value that the path leads to; null where there is none. */
+  /** Returns the first selected value, or null if there is none. */
   public @Nullable Object first(Object from) {
     List<Object> found = find(from);
     return found.isEmpty() ? null : found.getFirst();
   }
 
-  /** The first value as text; null where there is none. */
+  /** Returns the first selected value as a string, or null if there is none. */
   public @Nullable String text(Object from) {
     Object value = first(from);
     return value == null || value instanceof String ? (String) value : Json.writeText(value);
   }
 
   /**
-   * Sets the value that a path of nothing but fields leads to, with the objects on the way.
+   * Sets the value at a path that consists only of fields, creating missing parent objects.
    *
-   * @throws IllegalStateException where there is more to the path
+   * @throws IllegalStateException if the path has steps other than fields
    */
   public void put(JsonObject object, Object value) {
     if (fields == null) {
-      throw new IllegalStateException(text + " leads to more than one place");
+      throw new IllegalStateException(text + " is not a simple field path");
     }
     JsonObject here = object;
     for (String name : fields.subList(0, fields.size() - 1)) {

@@ -10,21 +10,24 @@ import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * What the objects of a type look like, whether it is built in or made by a definition: by this all
- * that reads, defaults, merges and stores objects goes. Immutable; safe on any thread.
+ * The schema of a built-in or custom resource, used for decoding, defaulting, merging and storing
+ * its objects. Immutable and thread-safe.
  */
 public sealed interface ObjectSchema {
-  /** The schema of a type. Throws IllegalArgumentException where a built-in type has none. */
+  /**
+   * Returns the schema of a resource. Throws IllegalArgumentException if a built-in resource has
+   * none.
+   */
   static ObjectSchema of(ResourceType type) {
     CustomVersion custom = type.custom();
     return custom == null ? new Builtin(BuiltinSchemas.of(type)) : new Custom(custom);
   }
 
   /**
-   * The schema of what a request carries: an object of the type, or what a subresource takes, as a
-   * Scale.
+   * Returns the schema of a request body: the resource itself, or the kind that a subresource
+   * takes, such as Scale.
    *
-   * @param subresource empty for none
+   * @param subresource the subresource name, or empty for the main resource
    */
   static ObjectSchema of(ResourceType type, String subresource) {
     Subresource part = type.subresource(subresource);
@@ -36,20 +39,23 @@ public sealed interface ObjectSchema {
   }
 
   /**
-   * The object in canonical form; the argument is not changed.
+   * Returns the object in canonical form. The argument is not modified.
    *
-   * @param unknownField takes the path of each field that was left out
-   * @throws kontiki.orchestrator.api.schema.TypeMismatchException where a value does not fit
+   * @param unknownField receives the path of each dropped field
+   * @throws kontiki.orchestrator.api.schema.TypeMismatchException if a value has the wrong type
    */
   JsonObject read(JsonObject object, Consumer<String> unknownField);
 
-  /** An object in canonical form with its defaults; the argument may be changed. */
+  /**
+   * Applies defaults to an object in canonical form and returns the result. The argument may be
+   * modified.
+   */
   JsonObject complete(JsonObject object);
 
-  /** How objects are taken apart for merging and owning. */
+  /** Returns the type used for merging and field ownership. */
   StructType shape();
 
-  /** A kind of Kubernetes itself. */
+  /** The schema of a built-in kind. */
   record Builtin(StructType shape) implements ObjectSchema {
     @Override
     public JsonObject read(JsonObject object, Consumer<String> unknownField) {
@@ -62,7 +68,7 @@ public sealed interface ObjectSchema {
     }
   }
 
-  /** A kind that a CustomResourceDefinition made. */
+  /** The schema of a kind defined by a CustomResourceDefinition. */
   record Custom(CustomVersion version) implements ObjectSchema {
     @Override
     public JsonObject read(JsonObject object, Consumer<String> unknownField) {

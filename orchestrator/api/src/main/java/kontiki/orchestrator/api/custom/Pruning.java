@@ -10,9 +10,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes out of custom objects what their schema does not name, and sets what it has defaults for
- * (apiextensions-apiserver, pkg/apiserver/schema/pruning and defaulting). Both change their
- * argument, and nothing else.
+ * Prunes unknown fields from custom resources and applies schema defaults (apiextensions-apiserver,
+ * pkg/apiserver/schema/pruning and defaulting). Both operations modify the object in place and have
+ * no other side effects.
  */
 final class Pruning {
   private static final Schema METADATA =
@@ -22,10 +22,10 @@ final class Pruning {
   private Pruning() {}
 
   /**
-   * Takes out unknown fields and brings the metadata into canonical form.
+   * Removes unknown fields and converts the metadata to canonical form.
    *
-   * @param unknownField takes the path of each, as {@code spec.items[0].foo}
-   * @throws kontiki.orchestrator.api.schema.TypeMismatchException where metadata are malformed
+   * @param unknownField receives the path of each removed field, such as {@code spec.items[0].foo}
+   * @throws kontiki.orchestrator.api.schema.TypeMismatchException if the metadata is malformed
    */
   static void prune(StructuralSchema schema, JsonObject object, Consumer<String> unknownField) {
     resource(schema, object, "", unknownField);
@@ -92,7 +92,7 @@ final class Pruning {
     return path.isEmpty() ? key : path + "." + key;
   }
 
-  /** Sets defaults; a null where none may be counts as absent. */
+  /** Applies defaults. A null in a field that is not nullable is treated as absent. */
   static void fillDefaults(StructuralSchema schema, @Nullable Object value) {
     switch (value) {
       case JsonObject object -> {
@@ -115,7 +115,7 @@ final class Pruning {
         }
       }
       case null, default -> {
-        // A scalar has no parts with defaults.
+        // A scalar has no fields to default.
       }
     }
   }

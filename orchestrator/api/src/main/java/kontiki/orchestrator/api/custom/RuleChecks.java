@@ -12,7 +12,7 @@ import kontiki.orchestrator.api.validation.FieldError.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold for the rules in CEL of a schema, in the words of the API server of the field
+ * Validates the CEL rules that a CRD schema declares, with the same messages as kube-apiserver
  * (apiextensions-apiserver, pkg/apis/apiextensions/validation). Pure.
  */
 final class RuleChecks {
@@ -20,7 +20,7 @@ final class RuleChecks {
       List.of(
           "FieldValueRequired", "FieldValueForbidden", "FieldValueInvalid", "FieldValueDuplicate");
 
-  /** What one rule may cost, by an estimate, and all of a schema together. */
+  /** The estimated cost limits for one rule and for all rules of a schema. */
   private static final double COST_LIMIT = 10_000_000;
 
   private static final double TOTAL_LIMIT = 100_000_000;
@@ -28,7 +28,10 @@ final class RuleChecks {
   private final List<FieldError> errors = new ArrayList<>();
   private double total;
 
-  /** Compiles only what has the right form. */
+  /**
+   * False in the first pass, which checks the rules' fields. Rules are compiled only if that pass
+   * succeeds.
+   */
   private final boolean compiles;
 
   private RuleChecks(boolean compiles) {
@@ -36,7 +39,7 @@ final class RuleChecks {
   }
 
   /**
-   * @param schema without other errors
+   * @param schema a schema that has passed structural validation
    */
   static List<FieldError> check(JsonObject schema, String path) {
     if (!schema.toString().contains("\"" + RuleTree.KEY + "\"")) {
@@ -58,14 +61,16 @@ final class RuleChecks {
   }
 
   /**
-   * Where a schema stands.
+   * The position of a nested schema.
    *
-   * @param uncorrelated the path of the list above it whose items cannot be told apart, or null
-   * @param times how many of its values an object can have; negative where that is not bounded
+   * @param uncorrelated the path of an enclosing list whose items cannot be correlated with their
+   *     old values, or null
+   * @param times the maximum number of values of this schema in one object, or negative if
+   *     unbounded
    */
   private record Place(String path, boolean isResource, @Nullable String uncorrelated, long times) {
     /**
-     * @param most how many of the part there can be in one value; null where that is not bounded
+     * @param most the maximum number of children in one parent value, or null if unbounded
      */
     Place below(JsonObject schema, String step, @Nullable Long most) {
       boolean embedded = schema.bool("x-kubernetes-embedded-resource");
@@ -83,8 +88,9 @@ final class RuleChecks {
   }
 
   /**
-   * @param said what has the rules: the schema itself, or something in its {@code allOf}
-   * @param schema what describes the value
+   * @param said the schema that declares the rules: {@code schema} itself or an entry of its {@code
+   *     allOf}
+   * @param schema the structural schema of the value
    */
   private void schema(JsonObject said, JsonObject schema, Place place) {
     List<JsonObject> rules = said.objects(RuleTree.KEY);

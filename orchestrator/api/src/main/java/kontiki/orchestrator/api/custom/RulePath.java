@@ -6,7 +6,10 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code fieldPath} of a rule: to which field below its value an error belongs. */
+/**
+ * Resolves the {@code fieldPath} of a validation rule, which names the nested field that an error
+ * is reported on.
+ */
 final class RulePath {
   private static final Pattern STEP =
       RegularExpressions.compile("^(?:\\.([^.\\[\\]]+)|\\['((?:[^'\\\\]|\\\\.)*)'\\])");
@@ -14,10 +17,11 @@ final class RulePath {
   private RulePath() {}
 
   /**
-   * The path as errors have it, as {@code spec.labels[app]}; null where it leads to no field.
+   * Returns the path in the notation of field errors, such as {@code spec.labels[app]}, or null if
+   * the schema has no such field.
    *
-   * @param schema of the value that has the rule
-   * @param written as {@code .spec.labels['app']}
+   * @param schema the schema that declares the rule
+   * @param written the path as written in the rule, such as {@code .spec.labels['app']}
    */
   static @Nullable String resolve(JsonObject schema, String written) {
     StringBuilder path = new StringBuilder();

@@ -11,9 +11,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code x-kubernetes-validations} of a schema: only its parts that have any, at them or below.
- * They are compiled when the first object comes, and kept. Immutable but for that; safe on any
- * thread.
+ * The {@code x-kubernetes-validations} of a schema, as a tree that contains only the nodes with
+ * rules at or below them. Rules are compiled lazily for the first object and then cached. Otherwise
+ * immutable, and thread-safe.
  */
 final class RuleTree {
   static final String KEY = "x-kubernetes-validations";
@@ -27,7 +27,7 @@ final class RuleTree {
   private volatile @Nullable List<ValidationRule> compiled;
 
   /**
-   * @param more what else is said of the same value: by {@code allOf}, here or further up
+   * @param more further schemas for the same value, from an {@code allOf} at this level or above
    */
   private RuleTree(JsonObject schema, List<JsonObject> more, boolean isResource) {
     this.schema = schema;
@@ -51,7 +51,7 @@ final class RuleTree {
     this.items = of(schema.object("items"), parts(all, "items"));
   }
 
-  /** What others than the schema itself say of one of its parts. */
+  /** Returns the schemas that the allOf entries declare for one child. */
   private static List<JsonObject> parts(List<JsonObject> all, String... path) {
     List<JsonObject> parts = new ArrayList<>();
     for (JsonObject each : all.subList(1, all.size())) {
@@ -77,9 +77,9 @@ final class RuleTree {
   }
 
   /**
-   * The rules of a schema of whole objects; null where it has none.
+   * Builds the tree for a resource's root schema, or returns null if the schema has no rules.
    *
-   * @param schema a JSONSchemaProps; not changed any more
+   * @param schema a JSONSchemaProps, which must not be modified afterwards
    */
   static @Nullable RuleTree of(JsonObject schema) {
     return schema.toString().contains("\"" + KEY + "\"")
@@ -88,9 +88,9 @@ final class RuleTree {
   }
 
   /**
-   * The rules of the value itself.
+   * Returns the compiled rules of this node.
    *
-   * @throws CompilationException where one is malformed, which a definition is refused for
+   * @throws CompilationException if a rule is invalid, which CRD validation normally prevents
    */
   List<ValidationRule> rules() {
     List<ValidationRule> known = compiled;
@@ -110,12 +110,12 @@ final class RuleTree {
     return schema;
   }
 
-  /** The rules of the value under a key; null where there are none. */
+  /** Returns the subtree for a key, or null if it has no rules. */
   @Nullable RuleTree part(String key) {
     return properties.getOrDefault(key, additional);
   }
 
-  /** Whether a key is a property, not one of a map. */
+  /** Returns whether a key is a declared property rather than a map key. */
   boolean isProperty(String key) {
     return properties.containsKey(key);
   }

@@ -16,15 +16,15 @@ import kontiki.orchestrator.api.validation.FieldError.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks custom objects by the rules in CEL of their schema, in the words of the API server of the
- * field (apiextensions-apiserver, pkg/apiserver/schema/cel/validation.go). What an update leaves as
- * it was is not checked again, but for rules about changes. Pure.
+ * Validates custom resources against the CEL rules of their schema, with the same messages as
+ * kube-apiserver (apiextensions-apiserver, pkg/apiserver/schema/cel/validation.go). On update, only
+ * transition rules are evaluated for unchanged values (ratcheting). Pure.
  */
 final class RuleValidation {
   private final List<FieldError> errors = new ArrayList<>();
   private final Budget budget = Budget.ofValidation();
 
-  /** Ends the validation: no other rule is run. */
+  /** Aborts the validation, so that no further rules are evaluated. */
   private static final class Ended extends RuntimeException {
     Ended() {
       super("no further validation rules are run", null, false, false);
@@ -34,23 +34,23 @@ final class RuleValidation {
   private RuleValidation() {}
 
   /**
-   * @param old what the object was; null where it is created
+   * @param old the previous object, or null on create
    */
   static List<FieldError> validate(RuleTree rules, JsonObject object, @Nullable JsonObject old) {
     RuleValidation checking = new RuleValidation();
     try {
       checking.value(rules, object, new Before(old, false), "");
     } catch (Ended ended) {
-      // The error that ended it is the last one.
+      // The error that caused the abort is already the last one in the list.
     }
     return checking.errors;
   }
 
   /**
-   * What a value was.
+   * The previous state of a value.
    *
-   * @param value null where it is new, or where it cannot be told which one it was
-   * @param partOfSame whether it is a part of something that has not changed
+   * @param value the old value, or null if the value is new or cannot be correlated
+   * @param partOfSame whether an enclosing value is unchanged
    */
   private record Before(@Nullable Object value, boolean partOfSame) {
     boolean isSame(Object now) {
@@ -73,7 +73,7 @@ final class RuleValidation {
       case JsonObject object -> parts(rules, object, before.value(), same, path);
       case JsonArray items -> items(rules, items, before.value(), same, path);
       default -> {
-        // A scalar has no parts.
+        // A scalar has no children.
       }
     }
   }
@@ -149,7 +149,10 @@ final class RuleValidation {
     }
   }
 
-  /** Items are told apart only where the list is a map: by their keys. */
+  /**
+   * Validates list items. They are correlated with their old values only in lists of type map, by
+   * key.
+   */
   private void items(
       RuleTree rules, JsonArray items, @Nullable Object old, boolean same, String path) {
     RuleTree item = rules.items();

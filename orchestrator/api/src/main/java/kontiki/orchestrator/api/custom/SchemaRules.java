@@ -12,14 +12,14 @@ import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes a schema structural, in the words of the API server of the field
+ * Checks that a CRD schema is structural, with the same messages as kube-apiserver
  * (apiextensions-apiserver, pkg/apiserver/schema/validation.go and pkg/apis/apiextensions). Pure.
  */
 final class SchemaRules {
   private static final List<String> TYPES =
       List.of("array", "boolean", "integer", "number", "object", "string");
 
-  /** What may only stand where the structure of objects is described. */
+  /** Keywords that are not allowed inside allOf, anyOf, oneOf or not. */
   private static final List<String> STRUCTURE =
       List.of("type", "description", "title", "default", "nullable", "additionalProperties");
 
@@ -49,7 +49,8 @@ final class SchemaRules {
   }
 
   /**
-   * @param place what the schema describes, as in {@code specified array items}; empty for the root
+   * @param place what the schema describes, for messages, such as {@code specified array items};
+   *     empty for the root
    */
   private void structure(JsonObject schema, String path, String place) {
     String type = schema.string("type", "");
@@ -138,7 +139,7 @@ final class SchemaRules {
     }
     switch (listType) {
       case "atomic", "set" -> {
-        // Nothing else is needed.
+        // These list types need no further checks.
       }
       case "map" -> {
         String at = path + ".x-kubernetes-list-map-keys";
@@ -164,9 +165,9 @@ final class SchemaRules {
   }
 
   /**
-   * The schemas inside of allOf, anyOf, oneOf and not of a schema.
+   * Checks the schemas inside allOf, anyOf, oneOf and not.
    *
-   * @param owner what describes the structure of the same value
+   * @param owner the structural schema of the same value
    */
   private void restrictions(JsonObject schema, String path, JsonObject owner, String ownerPath) {
     for (String key : CHOICES) {
@@ -178,7 +179,10 @@ final class SchemaRules {
     restriction(schema.object("not"), path + ".not", owner, ownerPath);
   }
 
-  /** It restricts values and describes none: what it speaks of must be described elsewhere. */
+  /**
+   * Checks a schema inside a junctor. It may only constrain values, and every field it mentions
+   * must be declared in the structural schema.
+   */
   private void restriction(
       @Nullable JsonObject schema, String path, @Nullable JsonObject owner, String ownerPath) {
     if (schema == null) {

@@ -16,11 +16,11 @@ import kontiki.orchestrator.api.value.Formats;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks custom objects by their schema, in the words of the API server of the field
+ * Validates custom resources against their OpenAPI schema, with the same messages as kube-apiserver
  * (apiextensions-apiserver, pkg/apiserver/validation; kube-openapi, pkg/validation). Pure.
  */
 final class SchemaValidation {
-  /** Stands for an old value that is not there. */
+  /** Marks a value that has no previous state. */
   private static final Object NEW = new Object();
 
   private final List<FieldError> errors = new ArrayList<>();
@@ -28,10 +28,10 @@ final class SchemaValidation {
   private SchemaValidation() {}
 
   /**
-   * What is wrong with an object. What an update leaves as it was is not checked again, so that a
-   * stricter schema does not stop all updates (KEP-4008).
+   * Returns the validation errors of an object. Values that an update leaves unchanged are not
+   * validated again, so that a stricter schema does not block all updates (ratcheting, KEP-4008).
    *
-   * @param old what the object was; null where it is created
+   * @param old the previous object, or null on create
    */
   static List<FieldError> validate(
       StructuralSchema schema, JsonObject object, @Nullable JsonObject old) {
@@ -40,7 +40,7 @@ final class SchemaValidation {
     return checking.errors;
   }
 
-  /** What is wrong with a value that stands at a path. */
+  /** Returns the validation errors of a value at the given field path. */
   static List<FieldError> validate(StructuralSchema schema, Object value, String path) {
     SchemaValidation checking = new SchemaValidation();
     checking.value(schema, value, NEW, path);
@@ -79,7 +79,7 @@ final class SchemaValidation {
       case JsonArray items -> items(schema, items, old, path);
       case JsonObject object -> object(schema, object, old, path);
       case null, default -> {
-        // Nothing more can be said of the others.
+        // Booleans and nulls have no type-specific constraints.
       }
     }
     choices(schema, value, path);
@@ -108,7 +108,7 @@ final class SchemaValidation {
     };
   }
 
-  /** An error in the form of most: the value, then a sentence that begins with the path. */
+  /** Adds an error in the usual format: the value, then a sentence that starts with the path. */
   private void wrong(String path, @Nullable Object value, String words) {
     add(Type.INVALID, path, value, words);
   }
@@ -191,7 +191,7 @@ final class SchemaValidation {
     }
   }
 
-  /** The items that were there, by their keys; none where the list is no map. */
+  /** Indexes the old items by key. The result is empty unless the list type is map. */
   private static Map<Object, Object> byKeys(StructuralSchema schema, @Nullable Object old) {
     Map<Object, Object> items = new HashMap<>();
     if (schema.listType().equals("map") && old instanceof JsonArray before) {
@@ -210,7 +210,10 @@ final class SchemaValidation {
     errors.add(new FieldError(Type.TOO_MANY, path, count, "must have at most " + most + items));
   }
 
-  /** By what an item of a set or a map is told apart; null where items may be alike. */
+  /**
+   * Returns the identity of an item in a list of type set or map, or null if the list allows
+   * duplicates.
+   */
   private static @Nullable Object identity(StructuralSchema schema, @Nullable Object item) {
     return switch (schema.listType()) {
       case "set" -> item;

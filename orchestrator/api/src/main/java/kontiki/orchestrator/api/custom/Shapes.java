@@ -13,8 +13,8 @@ import kontiki.orchestrator.api.schema.StructType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes of a custom schema the types by which server-side apply merges. What the schema leaves open
- * is no field of them: apply takes that apart by its keys.
+ * Converts a CRD schema to the types that server-side apply merges by. Fields that the schema
+ * leaves untyped are omitted, and apply merges them by key.
  */
 final class Shapes {
   private static final String HOME = "custom/v1";
@@ -41,12 +41,12 @@ final class Shapes {
     return new StructType(HOME, name, root, schema.isAtomicMap(), fields);
   }
 
-  /** A field that is there when it was given, whatever it holds. */
+  /** Creates an optional field that is kept whenever it is set, even to its zero value. */
   private static Field field(String name, int position, Schema schema) {
     return new Field(name, position + 1, position, schema, true, false, false, false);
   }
 
-  /** The form of a value; null where any JSON may be there. */
+  /** Converts the schema of a value. Returns null if it accepts any JSON. */
   private static @Nullable Schema schema(String name, StructuralSchema schema) {
     return switch (schema.type()) {
       case "object" -> object(name, schema);

@@ -12,8 +12,8 @@ import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A schema of custom objects, as {@code spec.versions[].schema.openAPIV3Schema} of a
- * CustomResourceDefinition has it, taken apart once. Immutable; safe on any thread.
+ * The parsed {@code spec.versions[].schema.openAPIV3Schema} of a CustomResourceDefinition.
+ * Immutable and thread-safe.
  */
 public final class StructuralSchema {
   private final JsonObject source;
@@ -45,8 +45,9 @@ public final class StructuralSchema {
   }
 
   /**
-   * An earlier release may have stored a pattern that is over today's limits. Its objects must stay
-   * readable, so the pattern becomes one that no new value matches, and that says why.
+   * Compiles a pattern. An earlier release may have stored a pattern that exceeds the current
+   * limits. Existing objects must stay readable, so it is replaced by a pattern that matches no new
+   * value and whose text explains why.
    */
   private static Pattern compile(String expression) {
     try {
@@ -58,9 +59,9 @@ public final class StructuralSchema {
   }
 
   /**
-   * Takes a schema apart.
+   * Parses a schema.
    *
-   * @param source a JSONSchemaProps; not changed any more
+   * @param source a JSONSchemaProps, which must not be modified afterwards
    */
   public static StructuralSchema of(JsonObject source) {
     return new StructuralSchema(source);
@@ -71,12 +72,12 @@ public final class StructuralSchema {
     return schema == null ? null : new StructuralSchema(schema);
   }
 
-  /** The schema as it was written. */
+  /** Returns the schema as written in the CRD. */
   public JsonObject source() {
     return source;
   }
 
-  /** The type of the value, empty where the schema does not say. */
+  /** Returns the value's type, or an empty string if the schema does not specify one. */
   public String type() {
     return source.string("type", "");
   }
@@ -85,7 +86,7 @@ public final class StructuralSchema {
     return properties;
   }
 
-  /** The schema of the values whose keys are no properties; null where there are none. */
+  /** Returns the {@code additionalProperties} schema, or null if there is none. */
   public @Nullable StructuralSchema additional() {
     return additional;
   }
@@ -98,12 +99,12 @@ public final class StructuralSchema {
     return not;
   }
 
-  /** Where the value is a string, what it must match. */
+  /** Returns the pattern that a string value must match, or null if there is none. */
   public @Nullable Pattern pattern() {
     return pattern;
   }
 
-  /** The schemas under {@code allOf}, {@code anyOf} or {@code oneOf}. */
+  /** Returns the schemas under {@code allOf}, {@code anyOf} or {@code oneOf}. */
   public List<StructuralSchema> all(String key) {
     List<StructuralSchema> schemas = new ArrayList<>();
     for (JsonObject schema : source.objects(key)) {
@@ -112,7 +113,7 @@ public final class StructuralSchema {
     return schemas;
   }
 
-  /** What an absent value becomes; null where it stays absent. */
+  /** Returns the default value, or null if there is none. */
   public @Nullable Object defaultValue() {
     return source.get("default");
   }
@@ -133,7 +134,7 @@ public final class StructuralSchema {
     return source.bool("x-kubernetes-int-or-string");
   }
 
-  /** How a list is merged and checked: atomic, set or map. */
+  /** Returns the list type for merging and validation: atomic, set or map. */
   public String listType() {
     return source.string("x-kubernetes-list-type", "atomic");
   }

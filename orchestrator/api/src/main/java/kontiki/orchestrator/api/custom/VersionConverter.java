@@ -4,20 +4,22 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Brings the objects of one definition from one of its versions to another. Two are equal when they
- * do the same. Thread-safe.
+ * Converts custom resources between the versions of their CRD. Converters that behave the same are
+ * equal. Thread-safe.
  */
 @FunctionalInterface
 public interface VersionConverter {
-  /** The strategy None: nothing but the apiVersion changes. */
+  /** The conversion strategy None, which changes only the apiVersion. */
   VersionConverter NONE =
       (objects, apiVersion) ->
           objects.stream().map(each -> each.deepCopy().put("apiVersion", apiVersion)).toList();
 
   /**
-   * @param objects are not changed
-   * @param apiVersion group and version that they are to have; none of them has it
-   * @return the same objects in the same order
+   * Converts objects to another version.
+   *
+   * @param objects the objects, which are not modified
+   * @param apiVersion the target group and version, which none of the objects already has
+   * @return the converted objects in the same order
    */
   List<JsonObject> convert(List<JsonObject> objects, String apiVersion);
 }

@@ -1,2 +1,2 @@
-/** What custom resources are made of: their schemas, and what goes by these. Pure. */
+/** Custom resource schemas, and the pruning, defaulting and validation based on them. Pure. */
 package kontiki.orchestrator.api.custom;

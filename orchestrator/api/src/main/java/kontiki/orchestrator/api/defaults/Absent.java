@@ -3,7 +3,7 @@ package kontiki.orchestrator.api.defaults;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Sets what is absent. */
+/** Sets default values for unset fields. */
 final class Absent {
   private Absent() {}
 
@@ -22,7 +22,7 @@ final class Absent {
     }
   }
 
-  /** Sets a number that is absent or zero. */
+  /** Sets a numeric field that is absent or zero. */
   static void number(JsonObject object, String key, long value) {
     Object present = object.get(key);
     if (present == null || present.equals(0L)) {
@@ -30,7 +30,7 @@ final class Absent {
     }
   }
 
-  /** Sets a map that is absent or empty to a copy of another, where that has something. */
+  /** Sets a map that is absent or empty to a copy of the given map, unless that is empty too. */
   static void map(JsonObject object, String key, @Nullable JsonObject value) {
     JsonObject present = object.object(key);
     if ((present == null || present.isEmpty()) && value != null && !value.isEmpty()) {

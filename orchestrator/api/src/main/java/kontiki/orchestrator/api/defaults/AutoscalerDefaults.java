@@ -4,7 +4,7 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** The defaults of horizontal pod autoscalers. */
+/** Sets the defaults of HorizontalPodAutoscalers. */
 final class AutoscalerDefaults {
   private AutoscalerDefaults() {}
 

@@ -6,7 +6,10 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The defaults of namespaces, nodes, quotas, limits, role bindings, fairness and tokens. */
+/**
+ * Sets the defaults of Secrets, Namespaces, Nodes, ResourceQuotas, LimitRanges, role bindings, API
+ * Priority and Fairness objects and TokenRequests.
+ */
 final class ClusterDefaults {
   private static final String NAME_LABEL = "kubernetes.io/metadata.name";
   private static final String RBAC = "rbac.authorization.k8s.io";
@@ -16,7 +19,7 @@ final class ClusterDefaults {
 
   private ClusterDefaults() {}
 
-  /** What is given as text in stringData takes its place in data, in base64. */
+  /** Defaults the type, and moves stringData into data, base64-encoded. */
   static void secret(JsonObject secret) {
     Absent.text(secret, "type", "Opaque");
     if (secret.remove("stringData") instanceof JsonObject texts && !texts.isEmpty()) {

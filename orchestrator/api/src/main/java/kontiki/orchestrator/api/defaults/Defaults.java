@@ -8,8 +8,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The defaults of the built-in kinds, as the API server of the field sets them when it reads an
- * object (kubernetes, pkg/apis/GROUP/VERSION/defaults.go). Stateless; safe on any thread.
+ * Sets the defaults of built-in kinds, as kube-apiserver does when it decodes an object
+ * (kubernetes, pkg/apis/GROUP/VERSION/defaults.go). Stateless and thread-safe.
  */
 public final class Defaults {
   private static final Map<String, Consumer<JsonObject>> BY_KIND =
@@ -72,8 +72,9 @@ public final class Defaults {
   /**
    * Sets the defaults of an object of a built-in kind.
    *
-   * @param object in canonical form; it is changed
-   * @return the object with its defaults in canonical form: the same one where its kind has none
+   * @param object the object in canonical form, which is modified
+   * @return the defaulted object in canonical form, or the same instance if its kind has no
+   *     defaults
    */
   public static JsonObject apply(StructType type, JsonObject object) {
     Consumer<JsonObject> defaults = of(type);

@@ -5,7 +5,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The defaults of claims for devices. */
+/** Sets the defaults of ResourceClaims and ResourceClaimTemplates. */
 final class DeviceDefaults {
   private DeviceDefaults() {}
 

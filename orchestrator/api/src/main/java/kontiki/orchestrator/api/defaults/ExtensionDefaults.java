@@ -5,7 +5,7 @@ import java.util.Locale;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The defaults of webhooks, policies, custom resource definitions and aggregated servers. */
+/** Sets the defaults of admission webhooks, admission policies, CRDs and APIServices. */
 final class ExtensionDefaults {
   private static final int HTTPS = 443;
 

@@ -2,7 +2,7 @@ package kontiki.orchestrator.api.defaults;
 
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** The defaults of jobs. */
+/** Sets the defaults of Jobs and CronJobs. */
 final class JobDefaults {
   private JobDefaults() {}
 

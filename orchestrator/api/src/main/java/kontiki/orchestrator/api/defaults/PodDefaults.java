@@ -8,7 +8,7 @@ import kontiki.orchestrator.api.value.ImageName;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
-/** The defaults of pods, pod templates and containers. */
+/** Sets the defaults of pods, pod templates and containers. */
 final class PodDefaults {
   private PodDefaults() {}
 
@@ -32,7 +32,10 @@ final class PodDefaults {
     }
   }
 
-  /** A new pod's AppArmor annotation goes into the field, which cannot be changed afterwards. */
+  /**
+   * Copies a new pod's AppArmor annotation to the appArmorProfile field, which is immutable
+   * afterwards.
+   */
   private static void appArmor(JsonObject pod, JsonObject container) {
     String value =
         pod.stringAt(
@@ -53,8 +56,8 @@ final class PodDefaults {
   }
 
   /**
-   * A pod that has limits of its own requests what its containers do together; of what they don't
-   * request, its limit.
+   * Defaults the pod-level requests of a pod that has pod-level limits: to the total of its
+   * containers' requests, or to the limit for resources that no container requests.
    */
   private static void podRequests(JsonObject spec) {
     Amounts limits = PodAmounts.of(spec, "limits");
@@ -98,7 +101,10 @@ final class PodDefaults {
     }
   }
 
-  /** One field with two names, of which the newer one counts. */
+  /**
+   * Syncs serviceAccountName with its deprecated alias serviceAccount. serviceAccountName takes
+   * precedence.
+   */
   private static void account(JsonObject spec) {
     String account = spec.string("serviceAccountName", "");
     if (account.isEmpty()) {
@@ -140,7 +146,10 @@ final class PodDefaults {
     }
   }
 
-  /** Always for what may move: the tag latest, or neither tag nor digest. */
+  /**
+   * Returns Always if the image has the tag latest, or neither tag nor digest, and otherwise
+   * IfNotPresent.
+   */
   static String pullPolicy(String image) {
     return ImageName.parse(image).latest() ? "Always" : "IfNotPresent";
   }
@@ -195,7 +204,7 @@ final class PodDefaults {
     }
   }
 
-  /** Resources are kept in thousandths at the finest. */
+  /** Rounds resource quantities up to milli-units. */
   static void roundUp(@Nullable JsonObject resources) {
     if (resources == null) {
       return;

@@ -4,7 +4,7 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** The defaults of services and of what stands behind and before them. */
+/** Sets the defaults of Services, Endpoints, EndpointSlices, NetworkPolicies and IngressClasses. */
 final class ServiceDefaults {
   private ServiceDefaults() {}
 
@@ -19,7 +19,7 @@ final class ServiceDefaults {
               "timeoutSeconds",
               10_800);
       default -> {
-        // Validation refuses it.
+        // Validation rejects other values.
       }
     }
     Absent.text(spec, "type", "ClusterIP");

@@ -3,7 +3,7 @@ package kontiki.orchestrator.api.defaults;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** The defaults of volumes and of what provides them. */
+/** Sets the defaults of PVs, PVCs, StorageClasses and CSIDrivers. */
 final class StorageDefaults {
   private StorageDefaults() {}
 

@@ -4,7 +4,7 @@ import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The defaults of a pod's volumes. */
+/** Sets the defaults of a pod's volumes. */
 final class VolumeDefaults {
   /** 0644 in octal. */
   private static final int FILE_MODE = 420;
@@ -65,7 +65,7 @@ final class VolumeDefaults {
     }
   }
 
-  /** The defaults of sources that volumes and persistent volumes share. */
+  /** Sets the defaults of the volume sources that pod volumes and PVs share. */
   static void remote(JsonObject source) {
     JsonObject iscsi = source.object("iscsi");
     if (iscsi != null) {

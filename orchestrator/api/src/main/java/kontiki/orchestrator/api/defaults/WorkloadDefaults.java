@@ -2,7 +2,10 @@ package kontiki.orchestrator.api.defaults;
 
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** The defaults of what keeps pods running. */
+/**
+ * Sets the defaults of ReplicationControllers, ReplicaSets, Deployments, DaemonSets and
+ * StatefulSets.
+ */
 final class WorkloadDefaults {
   private WorkloadDefaults() {}
 

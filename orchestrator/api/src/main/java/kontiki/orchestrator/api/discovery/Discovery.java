@@ -16,11 +16,11 @@ import kontiki.orchestrator.api.value.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents by which clients find out what is served: the legacy ones, and the aggregated ones
- * of {@code apidiscovery.k8s.io} (KEP-3352). Pure functions of a catalog.
+ * Builds the API discovery documents: the legacy ones and the aggregated ones of {@code
+ * apidiscovery.k8s.io} (KEP-3352). Pure functions of a catalog.
  */
 public final class Discovery {
-  /** The groups in the order in which clients prefer them; others follow by name. */
+  /** The groups in priority order. Other groups follow alphabetically. */
   private static final List<String> ORDER =
       List.of(
           "apiregistration.k8s.io",
@@ -48,7 +48,7 @@ public final class Discovery {
 
   private Discovery() {}
 
-  /** {@code /api}: the versions of the core group. */
+  /** Builds {@code /api}, which lists the versions of the core group. */
   public static JsonObject coreVersions(ResourceCatalog catalog, String serverAddress) {
     return JsonObject.of(
         "kind",
@@ -59,7 +59,7 @@ public final class Discovery {
         List.of(JsonObject.of("clientCIDR", "0.0.0.0/0", "serverAddress", serverAddress)));
   }
 
-  /** {@code /apis}: all groups but core. */
+  /** Builds {@code /apis}, which lists all groups except the core group. */
   public static JsonObject groupList(ResourceCatalog catalog) {
     JsonArray groups = new JsonArray();
     for (String name : groups(catalog)) {
@@ -68,7 +68,7 @@ public final class Discovery {
     return JsonObject.of("kind", "APIGroupList", "apiVersion", "v1", "groups", groups);
   }
 
-  /** {@code /apis/GROUP}; null where it is not served. */
+  /** Builds {@code /apis/GROUP}, or returns null if the group is not served. */
   public static @Nullable JsonObject group(ResourceCatalog catalog, String name) {
     if (name.isEmpty() || catalog.versions(name).isEmpty()) {
       return null;
@@ -86,7 +86,10 @@ public final class Discovery {
         .put("preferredVersion", versions.getFirst());
   }
 
-  /** {@code /api/v1} or {@code /apis/GROUP/VERSION}; null where it is not served. */
+  /**
+   * Builds {@code /api/v1} or {@code /apis/GROUP/VERSION}, or returns null if the version is not
+   * served.
+   */
   public static @Nullable JsonObject resourceList(ResourceCatalog catalog, GroupVersion version) {
     if (!catalog.versions(version.group()).contains(version.version())) {
       return null;
@@ -112,8 +115,8 @@ public final class Discovery {
   }
 
   /**
-   * The kind as it is stored, {@code GROUP/VERSION/KIND}; empty where it is not, or in a version
-   * that clients cannot use.
+   * Returns the storage version as {@code GROUP/VERSION/KIND}, or an empty string if the resource
+   * is not persisted or its storage version is not served.
    */
   private static String storageVersion(ResourceCatalog catalog, ResourceType type) {
     if (!type.builtin()) {
@@ -132,7 +135,7 @@ public final class Discovery {
   }
 
   /**
-   * @param stored what clients know a change of the storage version by
+   * @param stored the storage version, which is hashed so that clients can detect when it changes
    */
   private static JsonObject resource(ResourceType type, String stored) {
     JsonObject resource =
@@ -183,10 +186,10 @@ public final class Discovery {
   }
 
   /**
-   * The aggregated document of {@code /api} or {@code /apis}.
+   * Builds the aggregated discovery document for {@code /api} or {@code /apis}.
    *
    * @param version v2 or v2beta1
-   * @param core whether of {@code /api}
+   * @param core true for {@code /api}, false for {@code /apis}
    */
   public static JsonObject aggregated(ResourceCatalog catalog, String version, boolean core) {
     JsonArray items = new JsonArray();

@@ -26,9 +26,9 @@ import kontiki.orchestrator.api.schema.StructType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs in the build: takes what the published Java model says of types and fields (descriptions,
- * and which fields are required) and writes it as resources for {@link Documentation}. The model's
- * classes are read as class files from the class path, never loaded.
+ * A build step that extracts descriptions and required fields from the official Java client's model
+ * classes and writes them as resources for {@link Documentation}. The model classes are parsed as
+ * class files from the class path and never loaded.
  */
 public final class DocumentationGenerator {
   private static final String MODELS = "io/kubernetes/client/openapi/models/";
@@ -38,7 +38,7 @@ public final class DocumentationGenerator {
 
   private DocumentationGenerator() {}
 
-  /** Takes the folder that the resources go to. */
+  /** Generates the resources. The only argument is the output directory. */
   public static void main(String[] args) throws IOException {
     Path folder = Path.of(args[0]).resolve(Documentation.class.getPackageName().replace('.', '/'));
     Files.createDirectories(folder);
@@ -62,7 +62,10 @@ public final class DocumentationGenerator {
     return text.toString();
   }
 
-  /** The model of a type: named with its group where types of several groups share a name. */
+  /**
+   * Finds the model class of a type. Its name includes the group if several groups have a type of
+   * that name.
+   */
   private static @Nullable ClassModel model(String home, String type) throws IOException {
     String group = home.substring(0, home.indexOf('/'));
     String version = capital(home.substring(home.indexOf('/') + 1));

@@ -8,9 +8,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The schemas of custom resources as OpenAPI documents have them: in version 3 as their definition
- * says, in version 2 without what that version cannot say (apiextensions-apiserver,
- * pkg/controller/openapi/v2).
+ * Builds the OpenAPI schemas of custom resources. OpenAPI v3 uses the CRD's schema as is, and v2
+ * omits what it cannot express (apiextensions-apiserver, pkg/controller/openapi/v2).
  */
 final class CustomSchemas {
   private static final String API_VERSION =
@@ -18,7 +17,7 @@ final class CustomSchemas {
   private static final String KIND =
       "Kind is a string value representing the REST resource this object represents.";
 
-  /** What schemas of version 2 keep, besides extensions. */
+  /** The keywords that are kept in v2 schemas, in addition to extensions. */
   private static final Set<String> PLAIN =
       Set.of("description", "type", "format", "required", "$ref");
 
@@ -71,7 +70,7 @@ final class CustomSchemas {
     return document.put("x-kubernetes-group-version-kind", List.of(one));
   }
 
-  /** A schema of version 2, of what any schema says. */
+  /** Converts any schema to an OpenAPI v2 schema. */
   static JsonObject plain(JsonObject schema) {
     JsonObject plain = new JsonObject();
     boolean open = schema.bool("x-kubernetes-preserve-unknown-fields");
@@ -89,7 +88,10 @@ final class CustomSchemas {
     return plain;
   }
 
-  /** Keeps what describes parts; choices and restrictions of values cannot be said there. */
+  /**
+   * Converts nested schemas. Junctors and value constraints cannot be expressed in v2 and are
+   * dropped.
+   */
   private static void part(JsonObject plain, String key, @Nullable Object value) {
     if (!(value instanceof JsonObject part)) {
       return;

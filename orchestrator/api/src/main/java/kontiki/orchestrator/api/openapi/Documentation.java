@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the published API says of the types of a version of a group: descriptions, and which fields
- * are required. Read from a resource that the build makes; empty where there is none.
+ * The descriptions and required fields of the types in a group version, from the published
+ * Kubernetes API. Read from a resource that the build generates, and empty if there is none.
  */
 public final class Documentation {
   private final Map<String, String> types = new HashMap<>();
@@ -20,7 +20,7 @@ public final class Documentation {
 
   private Documentation() {}
 
-  /** Where it lies, beside this class. */
+  /** Returns the name of the resource file, relative to this class. */
   public static String fileName(String home) {
     return home.replace('/', '_') + ".docs";
   }
@@ -70,7 +70,7 @@ public final class Documentation {
     return plain.toString();
   }
 
-  /** What a type is for; empty where nothing is said. */
+  /** Returns the description of a type, or an empty string if there is none. */
   String type(String name) {
     return types.getOrDefault(name, "");
   }

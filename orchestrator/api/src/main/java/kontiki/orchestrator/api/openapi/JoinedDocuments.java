@@ -10,15 +10,18 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins what an aggregated API server says in OpenAPI 2 with the document of this one. Of theirs
- * stays what documents here consist of, so that every client can read it in JSON and in protobuf. A
- * type that both have is the same one of Kubernetes' own: this server's words for it stay.
+ * Merges the OpenAPI v2 document of an aggregated API server into this server's. Only constructs
+ * that this server's documents use are kept, so that every client can read the result as JSON and
+ * as protobuf. A type that both documents define is a shared Kubernetes type, and the local
+ * definition wins.
  */
 public final class JoinedDocuments {
   private static final String DEFINITION = "#/definitions/";
   private static final String PARAMETER = "#/parameters/";
 
-  /** The fields that are kept, by what they are part of; schemas have their own rule. */
+  /**
+   * The fields to keep, by the kind of object that contains them. Schemas are filtered separately.
+   */
   private static final Map<String, Set<String>> KEPT =
       Map.of(
           "path",
@@ -59,10 +62,10 @@ public final class JoinedDocuments {
   }
 
   /**
-   * Adds the paths of one version of a group, and the types that they name.
+   * Adds the paths of a group version and the types that they reference.
    *
-   * @param document of {@link OpenApi#v2}; it is changed
-   * @param other the document of the server that has this version
+   * @param document a document from {@link OpenApi#v2}, which is modified
+   * @param other the document of the aggregated server that serves this version
    */
   public static void join(JsonObject document, JsonObject other, GroupVersion version) {
     new JoinedDocuments(document, other).join(document, part(other, "paths"), version.path() + "/");
@@ -101,7 +104,10 @@ public final class JoinedDocuments {
     return kept;
   }
 
-  /** What a part may have, as far as it is what it should be: others may write anything. */
+  /**
+   * Keeps only the allowed fields that have the expected type, because a remote server may send
+   * anything.
+   */
   private static JsonObject keep(JsonObject object, String what) {
     Set<String> fields = KEPT.getOrDefault(what, Set.of());
     JsonObject kept = new JsonObject(object.size());
@@ -116,7 +122,7 @@ public final class JoinedDocuments {
   }
 
   /**
-   * @param required what {@code required} is there
+   * @param required the expected type of {@code required} in this context
    */
   private static boolean isSound(String key, @Nullable Object value, Class<?> required) {
     return switch (key) {
@@ -142,7 +148,7 @@ public final class JoinedDocuments {
         case "query" -> kept.append(keep(parameter, "query"));
         case "path" -> kept.append(keep(parameter, "path parameter"));
         default -> {
-          // Headers and forms are no part of Kubernetes' APIs.
+          // Kubernetes APIs do not use header or form parameters.
         }
       }
     }
@@ -166,7 +172,9 @@ public final class JoinedDocuments {
     return sound(CustomSchemas.plain(schema));
   }
 
-  /** The same without fields that are not what they should be; notes which types it names. */
+  /**
+   * Returns the schema without fields of the wrong type, and records the types that it references.
+   */
   private JsonObject sound(JsonObject schema) {
     JsonObject sound = new JsonObject(schema.size());
     for (String key : schema.keys()) {

@@ -15,16 +15,17 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * OpenAPI documents of what is served: version 3 for each version of a group, version 2 for all in
- * one. Pure functions of a catalog; large, so that callers keep the bytes.
+ * Builds the OpenAPI documents of the served resources: one v3 document per group version, and a
+ * single v2 document. Pure functions of a catalog. The documents are large, so callers should cache
+ * the bytes.
  */
 public final class OpenApi {
   private OpenApi() {}
 
   /**
-   * {@code /openapi/v3}: which documents there are.
+   * Builds {@code /openapi/v3}, the index of the documents.
    *
-   * @param hash of a version of a group: changes when its document does
+   * @param hash returns a hash for a group version that changes whenever its document does
    */
   public static JsonObject index(ResourceCatalog catalog, Function<GroupVersion, String> hash) {
     JsonObject paths = new JsonObject();
@@ -40,26 +41,26 @@ public final class OpenApi {
     return JsonObject.of("paths", paths);
   }
 
-  /** The hash by which clients keep a document. */
+  /** Returns the hash under which clients cache a document. */
   public static String hash(byte[] document) {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-512").digest(document);
       return HexFormat.of().formatHex(digest).toUpperCase(Locale.ROOT);
     } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every Java has SHA-512", impossible);
+      throw new IllegalStateException("SHA-512 is not available", impossible);
     }
   }
 
-  /** A hash of what a catalog serves of a version: it can be had without making the document. */
+  /** Returns a hash of the resources of a group version, without building its document. */
   public static String hash(ResourceCatalog catalog, GroupVersion version, String release) {
     String content = release + catalog.resources(version.group(), version.version());
     return hash(content.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
-   * {@code /openapi/v3/apis/GROUP/VERSION}: the document of the built-in resources of a version.
+   * Builds {@code /openapi/v3/apis/GROUP/VERSION}, the document for one group version.
    *
-   * @param release the version of Kubernetes that is served, as {@code v1.36.0}
+   * @param release the served Kubernetes version, such as {@code v1.36.0}
    */
   public static JsonObject v3(ResourceCatalog catalog, GroupVersion version, String release) {
     SchemaDocuments schemas = new SchemaDocuments(catalog, true);
@@ -159,7 +160,7 @@ public final class OpenApi {
         .put("x-kubernetes-group-version-kind", operation.kind());
   }
 
-  /** Adds the parameters of the paths themselves: the namespace and the name. */
+  /** Adds the path parameters: namespace and name. */
   private static void names(JsonObject paths, boolean v3) {
     for (String path : paths.keys()) {
       JsonArray parameters = new JsonArray();
@@ -182,7 +183,7 @@ public final class OpenApi {
     }
   }
 
-  /** {@code /openapi/v2}: one document of all built-in resources. */
+  /** Builds {@code /openapi/v2}, a single document for all resources in the catalog. */
   public static JsonObject v2(ResourceCatalog catalog, String release) {
     SchemaDocuments schemas = new SchemaDocuments(catalog, false);
     JsonObject paths = new JsonObject();

@@ -10,35 +10,38 @@ import kontiki.orchestrator.api.wire.ProtoWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * OpenAPI 2 documents in protobuf, {@code
- * application/com.github.proto-openapi.spec.v2@v1.0+protobuf} (package openapi.v2 of gnostic): what
- * kubectl up to 1.30 reads for apply. Covers what documents of {@link OpenApi#v2} consist of;
- * anything else is refused with an IllegalArgumentException.
+ * Encodes OpenAPI v2 documents as protobuf, {@code
+ * application/com.github.proto-openapi.spec.v2@v1.0+protobuf} (gnostic's package openapi.v2), which
+ * kubectl 1.30 and earlier reads for apply. Supports only the constructs that {@link OpenApi#v2}
+ * generates, and throws IllegalArgumentException for anything else.
  */
 public final class OpenApiProtobuf {
-  /** What an answer is of: a media type that MIME parsers read. */
+  /** The Content-Type of responses, which is valid MIME syntax. */
   public static final String MEDIA_TYPE =
       "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
-  /** What clients ask for besides; no answer may carry it, for its form is none of MIME's. */
+  /**
+   * The alternative media type that clients request. It is not valid MIME syntax, so responses must
+   * not use it.
+   */
   public static final String ACCEPTED_MEDIA_TYPE =
       "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
 
-  /** How a value of a message is written. */
+  /** How a field is encoded. */
   private enum Form {
     STRING,
     BOOL,
     STRINGS,
-    /** A message of the given name. */
+    /** A message of the given type. */
     MESSAGE,
     MESSAGES,
-    /** A message that holds named values: pairs of a name and a message. */
+    /** A message that holds pairs of a name and a message. */
     NAMED,
     /** A message that holds strings: gnostic's TypeItem. */
     STRING_ITEM,
     /** A message that holds one schema in a list: gnostic's ItemsItem. */
     ONE_IN_LIST,
-    /** A message that chooses between forms; the given message's form is number one. */
+    /** A oneof wrapper that holds the given message as field 1. */
     FIRST_CHOICE
   }
 
@@ -122,21 +125,21 @@ public final class OpenApiProtobuf {
               "items", new Part(23, Form.ONE_IN_LIST, "Schema"),
               "properties", new Part(25, Form.NAMED, "Schema")));
 
-  /** Where a message keeps the keys that begin with x-. */
+  /** The field number for the x- extensions of each message. */
   private static final Map<String, Integer> EXTENSIONS = Map.of("Operation", 13, "Schema", 31);
 
   private final ProtoWriter out = new ProtoWriter(1 << 16);
 
   private OpenApiProtobuf() {}
 
-  /** Writes a document of {@link OpenApi#v2}. */
+  /** Encodes a document from {@link OpenApi#v2}. */
   public static byte[] encode(JsonObject document) {
     OpenApiProtobuf writing = new OpenApiProtobuf();
     writing.message("Document", document);
     return writing.out.toByteArray();
   }
 
-  /** Writes a message's fields, the last one first. */
+  /** Writes a message's fields in reverse order. */
   private void message(String name, JsonObject value) {
     switch (name) {
       case "Paths" -> named(2, "PathItem", value);
@@ -153,7 +156,8 @@ public final class OpenApiProtobuf {
       case "body" -> chosen(1, () -> plain("BodyParameter", value));
       case "query" -> chosen(2, () -> chosen(3, () -> plain("QueryParameter", value)));
       case "path" -> chosen(2, () -> chosen(4, () -> plain("PathParameter", value)));
-      default -> throw new IllegalArgumentException("a parameter in " + value.get("in"));
+      default ->
+          throw new IllegalArgumentException("unsupported parameter location " + value.get("in"));
     }
   }
 
@@ -166,7 +170,7 @@ public final class OpenApiProtobuf {
   private void plain(String name, JsonObject value) {
     Map<String, Part> parts = MESSAGES.get(name);
     if (parts == null) {
-      throw new IllegalArgumentException("no message " + name);
+      throw new IllegalArgumentException("unknown message type " + name);
     }
     for (int i = value.size() - 1; i >= 0; i--) {
       String key = value.keyAt(i);
@@ -177,7 +181,7 @@ public final class OpenApiProtobuf {
       }
       Part part = parts.get(key);
       if (part == null || content == null) {
-        throw new IllegalArgumentException("no field " + key + " in " + name);
+        throw new IllegalArgumentException("unsupported field " + key + " in " + name);
       }
       part(part, content);
     }
@@ -186,7 +190,7 @@ public final class OpenApiProtobuf {
   private void extension(String message, String key, @Nullable Object value) {
     Integer number = EXTENSIONS.get(message);
     if (number == null) {
-      throw new IllegalArgumentException("no extensions in " + message);
+      throw new IllegalArgumentException("extensions are not supported in " + message);
     }
     int mark = out.mark();
     chosen(

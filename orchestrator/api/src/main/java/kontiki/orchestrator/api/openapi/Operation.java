@@ -5,14 +5,14 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be done with a path.
+ * An OpenAPI operation: one HTTP method on one path.
  *
  * @param method get, put, post, delete or patch
- * @param id a name that no other operation has
- * @param action the verb as authorization knows it
- * @param accepts the media types of what is sent
- * @param body a reference to the schema of what is sent; null for nothing
- * @param answer a reference to the schema of what comes back; null for text
+ * @param id the unique operationId
+ * @param action the verb, published as x-kubernetes-action
+ * @param accepts the media types of the request body
+ * @param body a reference to the request schema, or null if there is no body
+ * @param answer a reference to the response schema, or null for plain text
  */
 record Operation(
     String path,
@@ -25,6 +25,6 @@ record Operation(
     List<String> accepts,
     @Nullable JsonObject body,
     @Nullable JsonObject answer) {
-  /** A parameter of the query. */
+  /** A query parameter. */
   record Parameter(String name, String type, String description) {}
 }

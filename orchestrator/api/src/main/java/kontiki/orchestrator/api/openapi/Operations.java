@@ -12,7 +12,7 @@ import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of the resources of a version of a group. */
+/** Builds the OpenAPI operations for the resources of a group version. */
 final class Operations {
   private static final List<Parameter> PRETTY =
       List.of(new Parameter("pretty", "string", "If 'true', then the output is pretty printed."));
@@ -28,26 +28,48 @@ final class Operations {
   private static final List<Parameter> FORCE =
       List.of(
           new Parameter(
-              "force", "boolean", "Take fields over from other managers; of apply patches only."));
+              "force",
+              "boolean",
+              "Take ownership of conflicting fields from other managers. Only valid for apply"
+                  + " patches."));
   private static final List<Parameter> LIST =
       List.of(
-          new Parameter("allowWatchBookmarks", "boolean", "Ask for bookmarks while watching."),
-          new Parameter("continue", "string", "Go on with a list where a chunk of it ended."),
-          new Parameter("fieldSelector", "string", "Restrict the objects by their fields."),
-          new Parameter("labelSelector", "string", "Restrict the objects by their labels."),
-          new Parameter("limit", "integer", "The most objects to return in one answer."),
-          new Parameter("resourceVersion", "string", "The version that the answer is based on."),
+          new Parameter("allowWatchBookmarks", "boolean", "Request watch events of type BOOKMARK."),
           new Parameter(
-              "resourceVersionMatch", "string", "How resourceVersion is meant for a list."),
+              "continue", "string", "The continue token from the previous page of a list."),
           new Parameter(
-              "sendInitialEvents", "boolean", "Begin a watch with the objects that there are."),
-          new Parameter("timeoutSeconds", "integer", "End the call after this time."),
+              "fieldSelector",
+              "string",
+              "A selector to restrict the returned objects by their fields."),
+          new Parameter(
+              "labelSelector",
+              "string",
+              "A selector to restrict the returned objects by their labels."),
+          new Parameter(
+              "limit", "integer", "The maximum number of objects to return in one response."),
+          new Parameter(
+              "resourceVersion",
+              "string",
+              "Constrains the resource versions that the request may be served from."),
+          new Parameter(
+              "resourceVersionMatch",
+              "string",
+              "Determines how resourceVersion is applied to a list call."),
+          new Parameter(
+              "sendInitialEvents",
+              "boolean",
+              "Start a watch with synthetic events for the existing objects."),
+          new Parameter(
+              "timeoutSeconds", "integer", "Timeout for the list or watch call, in seconds."),
           new Parameter("watch", "boolean", "Watch for changes instead of listing."));
   private static final List<Parameter> DELETE =
       List.of(
           new Parameter(
               "dryRun", "string", "'All' processes the request without persisting anything."),
-          new Parameter("gracePeriodSeconds", "integer", "How long the object may take to end."),
+          new Parameter(
+              "gracePeriodSeconds",
+              "integer",
+              "The duration in seconds before the object is deleted."),
           new Parameter(
               "orphanDependents", "boolean", "Deprecated: use propagationPolicy instead."),
           new Parameter("propagationPolicy", "string", "Orphan, Background or Foreground."));
@@ -61,7 +83,7 @@ final class Operations {
           "application/strategic-merge-patch+json",
           "application/apply-patch+yaml");
 
-  /** By this kubectl knows that it cannot apply in the strategic way. */
+  /** Omitting strategic merge patch signals to kubectl that custom resources do not support it. */
   private static final List<String> CUSTOM_PATCHES =
       List.of(
           "application/json-patch+json",
@@ -178,7 +200,7 @@ final class Operations {
     }
   }
 
-  /** A reference to what a subresource carries; null where it is a connection. */
+  /** Returns a reference to the schema of a subresource, or null for a connect subresource. */
   private @Nullable JsonObject part(ResourceType type, Subresource subresource) {
     if (!type.builtin() && subresource.kind().equals(type.kind())) {
       return schemas.object(type);
@@ -235,7 +257,7 @@ final class Operations {
     return JsonObject.of("group", group, "kind", kind, "version", version);
   }
 
-  /** As in the published documents: {@code createCoreV1NamespacedPodBinding}. */
+  /** Builds an operationId in upstream's format: {@code createCoreV1NamespacedPodBinding}. */
   private static String id(String prefix, ResourceType type, String suffix) {
     boolean everywhere = suffix.equals("ForAllNamespaces");
     return prefix
@@ -261,7 +283,7 @@ final class Operations {
     return word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1);
   }
 
-  /** The tag of a group's operations: {@code core_v1}, {@code apps_v1}. */
+  /** Returns the tag for the operations of a group version: {@code core_v1}, {@code apps_v1}. */
   static String tag(String group, String version) {
     String name = groupName(group);
     return name.substring(0, 1).toLowerCase(Locale.ROOT) + name.substring(1) + "_" + version;

@@ -19,8 +19,8 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Makes JSON schemas of types, in the dialect of OpenAPI 2 or 3, and of all types that they
- * mention. One document at a time, on one thread.
+ * Builds the OpenAPI v2 or v3 schemas of types and of all types that they reference. An instance
+ * builds one document on one thread.
  */
 final class SchemaDocuments {
   private final boolean v3;
@@ -36,7 +36,7 @@ final class SchemaDocuments {
     this.names = new TypeNames(catalog);
   }
 
-  /** Sees to it that a type is among the schemas; returns a reference to it. */
+  /** Registers a type and returns a reference to its schema. */
   JsonObject reference(StructType type) {
     String name = TypeNames.of(type);
     if (!made.containsKey(name)) {
@@ -46,7 +46,7 @@ final class SchemaDocuments {
     return JsonObject.of("$ref", refPrefix + name);
   }
 
-  /** Sees to it that the objects of a resource are among the schemas; returns a reference. */
+  /** Registers the kind of a resource and returns a reference to its schema. */
   JsonObject object(ResourceType type) {
     CustomVersion custom = type.custom();
     if (custom == null) {
@@ -60,7 +60,7 @@ final class SchemaDocuments {
     return JsonObject.of("$ref", refPrefix + name);
   }
 
-  /** The same of its lists. */
+  /** Registers the list kind of a resource and returns a reference to its schema. */
   JsonObject list(ResourceType type) {
     if (type.builtin()) {
       StructType list = BuiltinSchemas.forKind(type.apiVersion(), type.listKind());
@@ -74,13 +74,13 @@ final class SchemaDocuments {
     return JsonObject.of("$ref", refPrefix + name);
   }
 
-  /** Sees to it that a schema without fields is among the schemas; returns a reference to it. */
+  /** Registers a type without fields and returns a reference to its schema. */
   JsonObject reference(String name) {
     made.computeIfAbsent(name, this::simple);
     return JsonObject.of("$ref", refPrefix + name);
   }
 
-  /** All schemas, by name; those that were mentioned and what they mention. */
+  /** Returns the schemas of all registered and transitively referenced types, by name. */
   JsonObject all() {
     for (StructType type = waiting.poll(); type != null; type = waiting.poll()) {
       made.put(TypeNames.of(type), struct(type));
@@ -218,7 +218,7 @@ final class SchemaDocuments {
       case SCHEMA_OR_BOOL, SCHEMA_OR_ARRAY, SCHEMA_OR_STRINGS ->
           JsonObject.of(
               "description",
-              "A JSON schema, or what the JSON schema specification allows instead.");
+              "A JSON schema, or an alternative value that the JSON Schema specification allows.");
     };
   }
 

@@ -8,7 +8,7 @@ import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
 
-/** The names of types in OpenAPI documents: {@code io.k8s.api.apps.v1.Deployment}. */
+/** Maps types to their OpenAPI definition names, such as {@code io.k8s.api.apps.v1.Deployment}. */
 final class TypeNames {
   static final String META = "io.k8s.apimachinery.pkg.apis.meta.v1.";
   static final String TIME = META + "Time";
@@ -34,7 +34,7 @@ final class TypeNames {
     return prefix(type.home()) + type.name();
   }
 
-  /** The name of a custom resource's type: {@code com.example.stable.v1.CronTab}. */
+  /** Returns the definition name of a custom resource: {@code com.example.stable.v1.CronTab}. */
   static String of(ResourceType type) {
     List<String> labels = List.of(type.group().split("\\."));
     return String.join(".", labels.reversed()) + "." + type.version() + "." + type.kind();
@@ -54,7 +54,10 @@ final class TypeNames {
     return "io.k8s.api." + dotted;
   }
 
-  /** The API group of the types at a home; meta's are in core. */
+  /**
+   * Returns the API group of a type package such as {@code apps/v1}. The meta types belong to the
+   * core group.
+   */
   String group(String home) {
     return groups.getOrDefault(home.substring(0, home.indexOf('/')), "");
   }

@@ -10,25 +10,29 @@ import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** JSON patches (RFC 6902). Pure: neither argument is changed. */
+/** Applies JSON patches (RFC 6902). Pure: neither argument is modified. */
 public final class JsonPatch {
-  /** How many operations a patch may have, as in the API server of the field. */
+  /** The maximum number of operations in a patch, the same as in kube-apiserver. */
   public static final int MAX_OPERATIONS = 10_000;
 
-  /** How many bytes of JSON a patch may copy, as there, or move to a deeper level. */
+  /**
+   * The maximum number of bytes of JSON that a patch may copy (as in kube-apiserver) or move to a
+   * deeper level.
+   */
   public static final int MAX_COPIED_BYTES = 3 << 20;
 
   private JsonPatch() {}
 
   /**
-   * The object with all operations applied, in order.
+   * Returns the object with all operations applied in order.
    *
    * @param patch a list of operations
-   * @throws PatchException where it is malformed, does not fit, or a test fails
+   * @throws PatchException if the patch is malformed or does not apply, or if a test operation
+   *     fails
    */
   public static JsonObject apply(JsonObject object, @Nullable Object patch) {
     if (!(patch instanceof JsonArray operations)) {
-      throw PatchException.malformed("a JSON patch is a list of operations");
+      throw PatchException.malformed("a JSON patch must be a list of operations");
     }
     if (operations.size() > MAX_OPERATIONS) {
       throw PatchException.malformed(
@@ -39,7 +43,7 @@ public final class JsonPatch {
     long copied = 0;
     for (Object operation : operations) {
       if (!(operation instanceof JsonObject one)) {
-        throw PatchException.malformed("an operation of a JSON patch is an object");
+        throw PatchException.malformed("each JSON patch operation must be an object");
       }
       copied += operate(holder, one);
       if (copied > MAX_COPIED_BYTES) {
@@ -51,10 +55,10 @@ public final class JsonPatch {
     if (holder.get("") instanceof JsonObject result) {
       return result;
     }
-    throw PatchException.inapplicable("the patch leaves no object");
+    throw PatchException.inapplicable("the result of the patch is not an object");
   }
 
-  /** Does an operation; returns how many bytes it copied. */
+  /** Applies one operation and returns the number of bytes it copied. */
   private static long operate(JsonObject holder, JsonObject operation) {
     List<String> path = pointer(operation, "path");
     switch (operation.string("op", "")) {
@@ -102,12 +106,12 @@ public final class JsonPatch {
     return operation.get("value");
   }
 
-  /** The steps of a JSON pointer (RFC 6901), below the holder. */
+  /** Parses a JSON pointer (RFC 6901) into segments, relative to the root wrapper. */
   private static List<String> pointer(JsonObject operation, String key) {
     String text = operation.string(key);
     if (text == null || !text.isEmpty() && !text.startsWith("/")) {
       throw PatchException.malformed(
-          "%s operation: %s is missing or no JSON pointer"
+          "%s operation: %s is missing or is not a JSON pointer"
               .formatted(operation.string("op", ""), key));
     }
     List<String> steps = new ArrayList<>();
@@ -175,7 +179,7 @@ public final class JsonPatch {
   }
 
   private static void add(JsonObject holder, List<String> path, @Nullable Object value) {
-    // The first step is the holder's.
+    // The first segment belongs to the root wrapper and does not count.
     checkDepth(value, JsonLimits.REQUEST.depth() - path.size() + 1);
     put(holder, path, value);
   }
@@ -192,7 +196,7 @@ public final class JsonPatch {
     }
   }
 
-  /** Refuses a value that is nested deeper than what is stored may be. */
+  /** Rejects a value that exceeds the nesting limit for stored objects. */
   private static void checkDepth(@Nullable Object value, int left) {
     if (left < 0 || left == 0 && (value instanceof JsonObject || value instanceof JsonArray)) {
       throw PatchException.inapplicable(
@@ -207,8 +211,8 @@ public final class JsonPatch {
   }
 
   /**
-   * A member that an object lacks is made, against RFC 6902, as Kubernetes does it: controllers
-   * count on that.
+   * Replaces a value. A missing object member is created: this violates RFC 6902, but Kubernetes
+   * does it and controllers rely on it.
    */
   private static void replace(JsonObject holder, List<String> path, @Nullable Object value) {
     if (parent(holder, path, "replace") instanceof JsonArray) {

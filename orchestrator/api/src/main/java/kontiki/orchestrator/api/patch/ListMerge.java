@@ -11,11 +11,11 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The lists of strategic merge patches. */
+/** Merges and orders lists for strategic merge patches. */
 final class ListMerge {
   private ListMerge() {}
 
-  /** A list that takes the place of another: without the nulls and directives of a patch. */
+  /** Returns a replacement list without the patch's nulls and directives. */
   static JsonArray plain(JsonArray patch) {
     JsonArray plain = new JsonArray(patch.size());
     for (Object item : patch) {
@@ -42,7 +42,10 @@ final class ListMerge {
     return object;
   }
 
-  /** The original with the patch's items merged in: those of a known key changed, others added. */
+  /**
+   * Merges the patch's items into the original. Items with an existing key are updated, and the
+   * others are appended.
+   */
   static JsonArray merged(
       Shape items, @Nullable String mergeKey, JsonArray original, JsonArray patch) {
     boolean objects = patch.stream().anyMatch(JsonObject.class::isInstance);
@@ -54,7 +57,7 @@ final class ListMerge {
     }
     JsonArray left = directed(mergeKey, original, patch);
     if (patch.objects().stream().anyMatch(ListMerge::replaces)) {
-      // As it is: such a list may have a key twice.
+      // Use the list without merging, because a replacement list may contain duplicate keys.
       patch.removeIf(
           one -> one instanceof JsonObject item && item.has(StrategicMergePatch.DIRECTIVE));
       return plain(patch);
@@ -83,7 +86,7 @@ final class ListMerge {
     return "replace".equals(item.get(StrategicMergePatch.DIRECTIVE));
   }
 
-  /** What the patch's deletions leave of the original. */
+  /** Applies the patch's delete directives to the original. */
   private static JsonArray directed(String mergeKey, JsonArray original, JsonArray patch) {
     Set<Object> deleted = new HashSet<>();
     for (JsonObject item : patch.objects()) {
@@ -113,7 +116,7 @@ final class ListMerge {
   }
 
   /**
-   * @param places where the list has which key, kept up to date
+   * @param places the index of each key in the list, which this method keeps up to date
    */
   private static void mergeItem(
       Shape items,
@@ -139,8 +142,8 @@ final class ListMerge {
   }
 
   /**
-   * Brings a merged list into order: what the patch names in the patch's order, the rest in the
-   * order in which it was, woven in as it stood before.
+   * Orders a merged list. Items named in the patch follow the patch's order. The others keep their
+   * original order and are interleaved by their original positions.
    */
   static JsonArray ordered(
       JsonArray merged, JsonArray before, JsonArray order, @Nullable String mergeKey) {
@@ -170,7 +173,7 @@ final class ListMerge {
     return woven;
   }
 
-  /** Where each key first stands. */
+  /** Returns the index of the first occurrence of each key. */
   private static Map<@Nullable Object, Integer> places(JsonArray list, @Nullable String mergeKey) {
     Map<@Nullable Object, Integer> places = new HashMap<>(list.size() * 2);
     for (int i = 0; i < list.size(); i++) {

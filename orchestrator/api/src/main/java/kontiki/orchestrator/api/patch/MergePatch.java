@@ -3,11 +3,11 @@ package kontiki.orchestrator.api.patch;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** JSON merge patches (RFC 7386). Pure: neither argument is changed. */
+/** Applies JSON merge patches (RFC 7386). Pure: neither argument is modified. */
 public final class MergePatch {
   private MergePatch() {}
 
-  /** The object with the patch applied. */
+  /** Returns the object with the patch applied. */
   public static JsonObject apply(JsonObject object, JsonObject patch) {
     JsonObject result = object.deepCopy();
     merge(result, patch);

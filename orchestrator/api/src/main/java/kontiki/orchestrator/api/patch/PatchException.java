@@ -1,12 +1,12 @@
 package kontiki.orchestrator.api.patch;
 
-/** A patch that cannot be applied. */
+/** Thrown when a patch cannot be applied. */
 public final class PatchException extends RuntimeException {
-  /** Whose fault it is. */
+  /** Why the patch failed. */
   public enum Reason {
-    /** The patch itself is no patch: status 400. */
+    /** The patch is malformed: status 400. */
     MALFORMED,
-    /** The patch does not fit the object it is applied to: status 422. */
+    /** The patch does not apply to the target object: status 422. */
     INAPPLICABLE
   }
 
@@ -35,7 +35,7 @@ public final class PatchException extends RuntimeException {
     return new PatchException(Reason.INAPPLICABLE, message, true);
   }
 
-  /** Whether an operation of the patch says that the object is not as it should be for it. */
+  /** Returns whether the patch failed because of a JSON patch {@code test} operation. */
   public boolean isFailedTest() {
     return failedTest;
   }

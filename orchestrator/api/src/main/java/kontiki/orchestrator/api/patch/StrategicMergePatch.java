@@ -12,11 +12,11 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Strategic merge patches (apimachinery, pkg/util/strategicpatch): like merge patches, but lists of
- * a mergeable field are merged item by item, by the field's merge key. The patch can say otherwise:
- * {@code $patch: replace|delete|merge}, {@code $retainKeys}, {@code
- * $deleteFromPrimitiveList/FIELD}, {@code $setElementOrder/FIELD}. Pure: neither argument is
- * changed.
+ * Applies strategic merge patches (apimachinery, pkg/util/strategicpatch). They work like JSON
+ * merge patches, except that lists with the merge strategy are merged item by item, using the
+ * field's merge key. Directives in the patch override this: {@code $patch: replace|delete|merge},
+ * {@code $retainKeys}, {@code $deleteFromPrimitiveList/FIELD}, {@code $setElementOrder/FIELD}.
+ * Pure: neither argument is modified.
  */
 public final class StrategicMergePatch {
   static final String DIRECTIVE = "$patch";
@@ -27,12 +27,15 @@ public final class StrategicMergePatch {
 
   private StrategicMergePatch() {}
 
-  /** The object of a type with the patch applied. */
+  /** Returns an object of the given type with the patch applied. */
   public static JsonObject apply(StructType type, JsonObject object, JsonObject patch) {
     return merged(Shape.of(type), object.deepCopy(), patch.deepCopy());
   }
 
-  /** What is known of an object's fields: a struct's fields, or the one form of a map's values. */
+  /**
+   * The schema of an object's fields: either a struct type or the schema shared by all values of a
+   * map.
+   */
   record Shape(@Nullable StructType struct, @Nullable Schema values) {
     static final Shape UNKNOWN = new Shape(null, null);
 
@@ -60,7 +63,7 @@ public final class StrategicMergePatch {
     }
   }
 
-  /** Merges the patch into the original, both of which may be changed. */
+  /** Merges the patch into the original. Both may be modified. */
   static JsonObject merged(Shape shape, JsonObject original, JsonObject patch) {
     Object directive = patch.remove(DIRECTIVE);
     if (directive != null) {
@@ -108,7 +111,7 @@ public final class StrategicMergePatch {
     }
   }
 
-  /** Merges the lists whose order the patch gives, and takes them out of the patch. */
+  /** Merges the lists that have a $setElementOrder directive, and removes them from the patch. */
   private static void orderLists(Shape shape, JsonObject original, JsonObject patch) {
     for (String key : patch.keys()) {
       if (key.startsWith(ORDER_PREFIX)) {

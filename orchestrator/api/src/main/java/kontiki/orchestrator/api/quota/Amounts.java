@@ -14,8 +14,7 @@ import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Quantities by the name of the resource: a {@code v1.ResourceList}. Immutable, in the order of the
- * names. Pure.
+ * Quantities by resource name, like {@code v1.ResourceList}. Immutable and sorted by name. Pure.
  */
 public record Amounts(SortedMap<String, Quantity> byName) {
   public static final Amounts NONE = new Amounts(new TreeMap<>());
@@ -25,8 +24,8 @@ public record Amounts(SortedMap<String, Quantity> byName) {
   }
 
   /**
-   * The amounts in a tree, none where there is no tree. Throws IllegalArgumentException where a
-   * value is no quantity.
+   * Parses a JSON resource list; null gives an empty result. Throws IllegalArgumentException if a
+   * value is not a quantity.
    */
   public static Amounts of(@Nullable JsonObject list) {
     if (list == null || list.isEmpty()) {
@@ -63,24 +62,24 @@ public record Amounts(SortedMap<String, Quantity> byName) {
     return byName.containsKey(name);
   }
 
-  /** With one more, or another, amount. */
+  /** Returns a copy with one quantity added or replaced. */
   public Amounts with(String name, Quantity quantity) {
     SortedMap<String, Quantity> more = new TreeMap<>(byName);
     more.put(name, quantity);
     return new Amounts(more);
   }
 
-  /** The sum; what only one side has counts as it is. */
+  /** Returns the sum. A resource that only one side has keeps its quantity. */
   public Amounts plus(Amounts other) {
     return combine(other, Quantity::plus);
   }
 
-  /** The greater amount of each resource. */
+  /** Returns the larger quantity of each resource. */
   public Amounts max(Amounts other) {
     return combine(other, (mine, its) -> its.compareTo(mine) > 0 ? its : mine);
   }
 
-  /** These amounts, and what only another has. */
+  /** Returns these quantities, plus those of the resources that only the other list has. */
   public Amounts orElse(Amounts other) {
     return combine(other, (mine, its) -> mine);
   }
@@ -94,7 +93,10 @@ public record Amounts(SortedMap<String, Quantity> byName) {
     return new Amounts(all);
   }
 
-  /** By how much this is more than another, where it is more. */
+  /**
+   * Returns the increase of each resource over an earlier list, omitting resources that did not
+   * grow.
+   */
   public Amounts growthSince(Amounts before) {
     SortedMap<String, Quantity> growth = new TreeMap<>();
     byName.forEach((name, quantity) -> {
@@ -117,7 +119,10 @@ public record Amounts(SortedMap<String, Quantity> byName) {
     return only(names::contains);
   }
 
-  /** The names of which there is more than a limit allows; what has no limit is allowed. */
+  /**
+   * Returns the names of the resources that exceed their limit. Resources without a limit are
+   * ignored.
+   */
   public List<String> beyond(Amounts limits) {
     List<String> beyond = new ArrayList<>();
     byName.forEach((name, quantity) -> {
@@ -135,7 +140,7 @@ public record Amounts(SortedMap<String, Quantity> byName) {
     return tree;
   }
 
-  /** As messages have it: {@code cpu=1,memory=1Gi}. */
+  /** Formats the list for messages: {@code cpu=1,memory=1Gi}. */
   @Override
   public String toString() {
     List<String> parts = new ArrayList<>();

@@ -5,14 +5,14 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
 /**
- * How many devices of each class a ResourceClaim can take, at most
+ * Computes the maximum number of devices of each class that a ResourceClaim can consume
  * (https://kubernetes.io/docs/concepts/policy/resource-quotas/#quota-for-extended-resources). Pure.
  */
 final class DeviceAmounts {
-  /** After the name of a device class. */
+  /** Appended to a device class name to form the quota resource name. */
   static final String OF_CLASS = ".deviceclass.resource.k8s.io/devices";
 
-  /** What a claim for all devices counts as: no allocation has more. */
+  /** The count charged for allocation mode All, which is the maximum size of an allocation. */
   private static final long ALL = 32;
 
   private DeviceAmounts() {}
@@ -24,7 +24,7 @@ final class DeviceAmounts {
         devices == null ? List.<JsonObject>of() : devices.objects("requests")) {
       JsonObject exactly = request.object("exactly");
       Amounts taken = exactly == null ? Amounts.NONE : wanted(exactly);
-      // Of several choices one is taken: nobody knows yet which.
+      // Only one alternative is allocated, but it is not yet known which, so charge the maximum.
       for (JsonObject choice : request.objects("firstAvailable")) {
         taken = taken.max(wanted(choice));
       }

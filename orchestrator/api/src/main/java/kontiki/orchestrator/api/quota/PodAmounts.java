@@ -4,36 +4,36 @@ import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * What a pod needs at most at one time (KEP-753, KEP-2837): its containers and sidecars together,
- * or an init container beside the sidecars that started before it, whichever is more. What the pod
- * itself states counts instead of the sum. Pure.
+ * Computes a pod's effective requests and limits (KEP-753, KEP-2837). This is the larger of the sum
+ * of its containers and sidecars, and any init container plus the sidecars started before it.
+ * Pod-level resources override the computed value. Pure.
  */
 public final class PodAmounts {
   private static final Set<String> OF_POD = Set.of("cpu", "memory");
 
   private PodAmounts() {}
 
-  /** Whether a pod itself can state an amount, besides its containers. */
+  /** Returns whether a resource can be specified at the pod level. */
   public static boolean isOfPods(String name) {
     return OF_POD.contains(name) || name.startsWith("hugepages-");
   }
 
-  /** The requests of a pod's spec, without the overhead. */
+  /** Returns the effective requests of a pod spec, excluding overhead. */
   public static Amounts requests(JsonObject spec) {
     return total(spec, "requests");
   }
 
-  /** The limits of a pod's spec, without the overhead. */
+  /** Returns the effective limits of a pod spec, excluding overhead. */
   public static Amounts limits(JsonObject spec) {
     return total(spec, "limits");
   }
 
-  /** What the runtime takes beside the containers. */
+  /** Returns the pod overhead, which the container runtime uses in addition to the containers. */
   public static Amounts overhead(JsonObject spec) {
     return Amounts.of(spec.object("overhead"));
   }
 
-  /** The {@code requests} or {@code limits} of a container or a pod's spec. */
+  /** Returns the {@code requests} or {@code limits} set directly on a container or pod spec. */
   public static Amounts of(JsonObject container, String which) {
     return Amounts.of(container.objectAt("resources", which));
   }
@@ -42,7 +42,7 @@ public final class PodAmounts {
     return of(spec, which).only(PodAmounts::isOfPods).orElse(ofContainers(spec, which));
   }
 
-  /** What the containers need, whatever the pod itself states. */
+  /** Returns the effective requests or limits of the containers, ignoring pod-level resources. */
   public static Amounts ofContainers(JsonObject spec, String which) {
     Amounts together = Amounts.NONE;
     for (JsonObject container : spec.objects("containers")) {

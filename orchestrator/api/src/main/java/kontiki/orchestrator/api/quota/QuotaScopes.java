@@ -11,17 +11,17 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
 /**
- * Which objects a quota is about, and what it wants them to state
- * (https://kubernetes.io/docs/concepts/policy/resource-quotas/#quota-scopes). Pure.
+ * Matches objects against the scopes of a ResourceQuota, and checks that pods specify the resources
+ * it requires (https://kubernetes.io/docs/concepts/policy/resource-quotas/#quota-scopes). Pure.
  */
 public final class QuotaScopes {
-  /** Under a quota of one of these, each container must state it. */
+  /** If a quota limits one of these resources, every container must specify it. */
   private static final Set<String> MUST_STATE =
       Set.of("cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory");
 
   private QuotaScopes() {}
 
-  /** Whether the scopes of a quota's spec, all together, take in an object. */
+  /** Returns whether an object matches all scopes of a quota spec. */
   public static boolean include(JsonObject quotaSpec, String resource, JsonObject object) {
     List<JsonObject> selectors = new ArrayList<>();
     for (String scope : quotaSpec.strings("scopes")) {
@@ -45,7 +45,7 @@ public final class QuotaScopes {
     };
   }
 
-  /** The classes that a claim asks for, has, or is on its way to. */
+  /** Returns the requested, current and target VolumeAttributesClass names of a PVC. */
   private static Set<String> attributesClasses(JsonObject claim) {
     Set<String> names = new TreeSet<>();
     names.add(text(claim, "spec", "volumeAttributesClassName"));
@@ -128,8 +128,8 @@ public final class QuotaScopes {
   }
 
   /**
-   * What a pod's containers leave out although a quota limits it, as {@code limits.cpu for: a,b;
-   * requests.cpu for: a}; empty where nothing is missing.
+   * Lists the resources that a quota limits but a pod's containers do not specify, such as {@code
+   * limits.cpu for: a,b; requests.cpu for: a}. Returns an empty string if none are missing.
    */
   public static String missing(Set<String> limited, JsonObject podSpec) {
     Map<String, Set<String>> missing = new TreeMap<>();

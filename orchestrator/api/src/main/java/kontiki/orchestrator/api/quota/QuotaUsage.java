@@ -10,9 +10,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
 /**
- * How much of each quota resource an object takes
- * (https://kubernetes.io/docs/concepts/policy/resource-quotas/). Resources are named as {@code
- * pods} or {@code deployments.apps}. Pure.
+ * Computes how much of each quota resource an object consumes
+ * (https://kubernetes.io/docs/concepts/policy/resource-quotas/). API resources are named like
+ * {@code pods} or {@code deployments.apps}. Pure.
  */
 public final class QuotaUsage {
   public static final String PODS = "pods";
@@ -20,7 +20,7 @@ public final class QuotaUsage {
   public static final String CLAIMS = "persistentvolumeclaims";
   public static final String DEVICE_CLAIMS = "resourceclaims.resource.k8s.io";
 
-  /** Resources of which each object takes amounts of its own. */
+  /** The API resources whose usage depends on the content of each object. */
   private static final List<String> MEASURED = List.of(PODS, SERVICES, CLAIMS, DEVICE_CLAIMS);
 
   private static final String COUNT = "count/";
@@ -32,7 +32,7 @@ public final class QuotaUsage {
   private static final String LOAD_BALANCERS = "services.loadbalancers";
   private static final String OF_CLASS = ".storageclass.storage.k8s.io/";
 
-  /** Kinds that have a name of their own beside {@code count/}. */
+  /** The API resources that can also be counted by their plain name, without {@code count/}. */
   private static final Set<String> OLD_NAMES =
       Set.of("configmaps", "secrets", "replicationcontrollers", "resourcequotas");
 
@@ -42,12 +42,12 @@ public final class QuotaUsage {
 
   private QuotaUsage() {}
 
-  /** Whether the amounts depend on the objects themselves, not only on their number. */
+  /** Returns whether usage depends on the content of the objects, not only on their number. */
   public static boolean measures(String resource) {
     return MEASURED.contains(resource);
   }
 
-  /** Whether a quota resource is taken by objects of a resource. */
+  /** Returns whether objects of an API resource consume the named quota resource. */
   public static boolean tracks(String resource, String name) {
     if (name.equals(COUNT + resource)) {
       return true;
@@ -65,7 +65,7 @@ public final class QuotaUsage {
     };
   }
 
-  /** An object below another, an empty one where there is none; nothing is changed. */
+  /** Returns a child object, or an empty one if it is missing. Does not modify the parent. */
   static JsonObject part(JsonObject object, String key) {
     JsonObject found = object.object(key);
     return found == null ? new JsonObject() : found;
@@ -86,7 +86,10 @@ public final class QuotaUsage {
         || (name.startsWith(REQUESTS) && isExtended(base));
   }
 
-  /** The resource whose objects a quota resource counts; empty where its name says nothing. */
+  /**
+   * Returns the API resource whose objects consume a quota resource, or an empty string if the name
+   * is not recognized.
+   */
   public static String resourceOf(String name) {
     if (name.startsWith(COUNT)) {
       return name.substring(COUNT.length());
@@ -99,15 +102,15 @@ public final class QuotaUsage {
     return OLD_NAMES.contains(name) ? name : "";
   }
 
-  /** Whether a resource is one that a device plugin or an operator brings. */
+  /** Returns whether this is an extended resource, advertised by a device plugin or an operator. */
   private static boolean isExtended(String name) {
     return name.contains("/") && !name.contains("kubernetes.io/");
   }
 
   /**
-   * What an object takes.
+   * Returns the quota usage of an object.
    *
-   * @param now decides whether a pod that should be gone still counts
+   * @param now used to decide whether a terminating pod is past its grace period
    */
   public static Amounts of(String resource, JsonObject object, Instant now) {
     Amounts count = Amounts.of(COUNT + resource, ONE);
@@ -120,7 +123,10 @@ public final class QuotaUsage {
     };
   }
 
-  /** A pod that has ended, or that is stuck on its way out, takes nothing but its place. */
+  /**
+   * Returns false for a pod that has finished or is stuck terminating past its grace period. Such a
+   * pod counts only toward {@code count/pods}.
+   */
   private static boolean isLive(JsonObject pod, Instant now) {
     String phase = String.valueOf(pod.stringAt("status", "phase"));
     if (phase.equals("Succeeded") || phase.equals("Failed")) {
@@ -145,7 +151,7 @@ public final class QuotaUsage {
     return compute(requests, limits).with(PODS, ONE);
   }
 
-  /** Requests and limits under the names that quotas have for them. */
+  /** Maps requests and limits to their quota resource names. */
   static Amounts compute(Amounts requests, Amounts limits) {
     Amounts usage = Amounts.NONE;
     for (Map.Entry<String, Quantity> request : requests.byName().entrySet()) {

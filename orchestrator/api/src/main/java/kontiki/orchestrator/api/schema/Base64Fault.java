@@ -1,13 +1,13 @@
 package kontiki.orchestrator.api.schema;
 
-/** Finds where a text stops being base64, as Go counts it. Pure. */
+/** Finds the offset of the error in invalid base64, as Go's decoder reports it. Pure. */
 final class Base64Fault {
   private static final String DIGITS =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
   private Base64Fault() {}
 
-  /** From 0; of a text that is known to be wrong. */
+  /** Returns the zero-based offset of the error. The text must be known to be invalid. */
   static int place(String text) {
     int digits = 0;
     int at = afterBreaks(text, 0);

@@ -7,8 +7,8 @@ import kontiki.orchestrator.api.catalog.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The struct types of the published Kubernetes API, from the fact tables beside this class. A
- * version of a group is read when one of its types is first asked for. Safe on any thread.
+ * The struct types of the published Kubernetes API, loaded from the type tables in this package's
+ * resources. Each group version is loaded on first use. Thread-safe.
  */
 public final class BuiltinSchemas {
   private static final Map<String, String> HOMES =
@@ -20,13 +20,19 @@ public final class BuiltinSchemas {
 
   private BuiltinSchemas() {}
 
-  /** The type of a kind, or null: {@code apps/v1} and {@code Deployment}. */
+  /**
+   * Returns the type for an apiVersion and kind, such as {@code apps/v1} and {@code Deployment}, or
+   * null if it is unknown.
+   */
   public static @Nullable StructType forKind(String apiVersion, String kind) {
     GroupVersion version = GroupVersion.parse(apiVersion);
     return forKind(version.group(), version.version(), kind);
   }
 
-  /** The type of a kind; the kinds of meta.v1 (Status, DeleteOptions...) are in every group. */
+  /**
+   * Returns the type of a kind, or null if it is unknown. The meta/v1 kinds, such as Status and
+   * DeleteOptions, exist in every group.
+   */
   public static @Nullable StructType forKind(String group, String version, String kind) {
     StructType type = find(home(group) + "/" + version, kind);
     if (type == null || !type.typed()) {
@@ -35,7 +41,7 @@ public final class BuiltinSchemas {
     return type != null && type.typed() ? type : null;
   }
 
-  /** The type of a built-in resource's objects. Throws IllegalArgumentException where unknown. */
+  /** Returns the type of a built-in resource. Throws IllegalArgumentException if it is unknown. */
   public static StructType of(ResourceType type) {
     StructType struct = forKind(type.group(), type.version(), type.kind());
     if (struct == null) {
@@ -44,7 +50,7 @@ public final class BuiltinSchemas {
     return struct;
   }
 
-  /** The type of a Go name: {@code core/v1} and {@code PodSpec}. */
+  /** Returns a type by its package and Go name, such as {@code core/v1} and {@code PodSpec}. */
   public static StructType struct(String home, String name) {
     StructType type = find(home, name);
     if (type == null) {
@@ -53,12 +59,17 @@ public final class BuiltinSchemas {
     return type;
   }
 
-  /** All types of a version of a group, by name, in the order of the table; empty where unknown. */
+  /**
+   * Returns all types of a group version by name, in table order, or an empty map if it is unknown.
+   */
   public static Map<String, StructType> all(String home) {
     return LOADED.computeIfAbsent(home, TypeTable::read);
   }
 
-  /** Where the types of a group live: its first label, with the exceptions that there are. */
+  /**
+   * Returns the package name for the types of a group, which with few exceptions is the group's
+   * first DNS label.
+   */
   public static String home(String group) {
     String exception = HOMES.get(group);
     if (exception != null) {

@@ -8,12 +8,13 @@ import kontiki.orchestrator.api.value.CodePointOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes objects in the form in which the API server of the field writes them: fields in Go's order,
- * what Go always writes is there, what Go leaves out when empty is not.
+ * Builds objects in the form that kube-apiserver serializes: fields are in Go's order, fields that
+ * Go always writes are present, and empty {@code omitempty} fields are left out.
  */
 public final class Canonical {
   /**
-   * In a slot: the field was given, and holds its zero. For a pointer that is the same as absent.
+   * A slot value for a field that was explicitly set to its zero value. For a pointer field this is
+   * the same as absent.
    */
   public static final Object ZERO = new Object();
 
@@ -22,7 +23,7 @@ public final class Canonical {
   /**
    * Appends the fields of a struct to an object.
    *
-   * @param slots a value for each position of the type, null where none was given
+   * @param slots the value for each field position, or null if the field was not set
    */
   public static void emit(StructType type, @Nullable Object[] slots, JsonObject into) {
     for (int i = 0; i < slots.length; i++) {
@@ -104,7 +105,7 @@ public final class Canonical {
     }
   }
 
-  /** What Go writes for a value that was never set; null for what it writes as null. */
+  /** Returns the JSON that Go writes for an unset value, which may be null. */
   public static @Nullable Object zero(Schema schema) {
     return switch (schema.kind()) {
       case STRING -> "";
@@ -133,7 +134,7 @@ public final class Canonical {
     };
   }
 
-  /** The map with its keys in the order in which Go writes them, that of their bytes. */
+  /** Returns the map with its keys in byte order, as Go serializes them. */
   public static JsonObject sorted(JsonObject map) {
     boolean inOrder = true;
     for (int i = 1; inOrder && i < map.size(); i++) {

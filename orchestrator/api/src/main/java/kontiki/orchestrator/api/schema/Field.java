@@ -3,13 +3,13 @@ package kontiki.orchestrator.api.schema;
 /**
  * A field of a struct.
  *
- * @param name its key in JSON; empty for an inlined struct, whose fields stand among the parent's
- * @param number its number in protobuf
- * @param position its place among the struct's own fields, in Go's order
- * @param schema the form of its value
- * @param pointer whether absent differs from zero
- * @param always whether it is written even when empty
- * @param omitZero whether a struct value is left out when it is empty
+ * @param name the JSON key; empty for an inlined struct, whose fields are serialized in the parent
+ * @param number the protobuf field number
+ * @param position the index among the struct's own fields, in Go's order
+ * @param schema the schema of its value
+ * @param pointer whether an absent value is distinct from the zero value
+ * @param always whether it is serialized even when empty
+ * @param omitZero whether an empty struct value is omitted
  * @param inline whether it is an inlined struct
  */
 public record Field(

@@ -2,10 +2,10 @@ package kontiki.orchestrator.api.schema;
 
 /** How server-side apply merges a list (KEP-555, {@code x-kubernetes-list-type}). */
 public enum ListType {
-  /** Replaced whole. */
+  /** The list is replaced as a whole. */
   ATOMIC,
-  /** Distinct scalars, each owned by itself. */
+  /** The items are distinct scalars, each owned separately. */
   SET,
-  /** Objects, told apart by their keys. */
+  /** The items are objects, identified by their key fields. */
   MAP
 }

@@ -5,14 +5,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a value is merged.
+ * The merge strategy of a value.
  *
- * @param listType for server-side apply, of a list
- * @param listKeys the keys of a list of type map
- * @param atomic for server-side apply, of a struct or a map: replaced whole
- * @param patchStrategies for strategic merge patch: of {@code merge}, {@code replace}, {@code
- *     retainKeys}
- * @param patchKey the key by which strategic merge patch tells list items apart
+ * @param listType how server-side apply merges a list
+ * @param listKeys the key fields of a list of type map
+ * @param atomic whether server-side apply replaces a struct or map as a whole
+ * @param patchStrategies the strategic merge patch strategies: any of {@code merge}, {@code
+ *     replace} and {@code retainKeys}
+ * @param patchKey the merge key that identifies list items in a strategic merge patch
  */
 public record Merge(
     ListType listType,
@@ -20,10 +20,10 @@ public record Merge(
     boolean atomic,
     Set<String> patchStrategies,
     @Nullable String patchKey) {
-  /** Lists are replaced whole, structs and maps are merged. */
+  /** The default: lists are replaced as a whole, and structs and maps are merged. */
   public static final Merge PLAIN = new Merge(ListType.ATOMIC, List.of(), false, Set.of(), null);
 
-  /** Replaced whole, whatever it is. */
+  /** Atomic: the value is replaced as a whole, regardless of its type. */
   public static final Merge WHOLE = new Merge(ListType.ATOMIC, List.of(), true, Set.of(), null);
 
   public Merge {

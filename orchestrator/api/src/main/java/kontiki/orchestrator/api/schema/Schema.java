@@ -4,37 +4,37 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form of a value. Structs are found on first use, so that types may contain themselves and a
- * group is only read when it is needed. Immutable as seen from outside; safe on any thread.
+ * The schema of a value. Struct types are resolved on first use, so that types can be recursive and
+ * a group is loaded only when it is needed. Effectively immutable and thread-safe.
  */
 public final class Schema {
-  /** What a value is; each says its form in JSON. */
+  /** The kinds of value, each described by its JSON representation. */
   public enum Kind {
     /** An object with known fields. */
     STRUCT,
-    /** An object with any keys, whose values are alike. */
+    /** An object with arbitrary keys and values of one schema. */
     MAP,
     LIST,
     STRING,
-    /** An integer of 32 bits. */
+    /** A 32-bit integer. */
     INT32,
-    /** An integer of 64 bits. */
+    /** A 64-bit integer. */
     INT64,
     DOUBLE,
     BOOLEAN,
-    /** A string in base64. */
+    /** A base64-encoded string. */
     BYTES,
-    /** A string as of RFC 3339, of whole seconds. */
+    /** An RFC 3339 timestamp with second precision. */
     TIME,
-    /** A string as of RFC 3339, of microseconds. */
+    /** An RFC 3339 timestamp with microsecond precision. */
     MICRO_TIME,
-    /** A string as of Go's durations. */
+    /** A string in Go's duration format. */
     DURATION,
     /** A string or a number; see {@link kontiki.orchestrator.api.value.Quantity}. */
     QUANTITY,
     /** A number or a string. */
     INT_OR_STRING,
-    /** Any JSON. */
+    /** Any JSON value. */
     ANY,
     /** A list of strings, which protobuf wraps in a message. */
     STRINGS,
@@ -68,7 +68,7 @@ public final class Schema {
     return new Schema(Kind.STRUCT, Merge.PLAIN, null, reference);
   }
 
-  /** One of the three kinds that are a JSON schema or something else. */
+  /** Creates a schema of one of the three {@code SCHEMA_OR_*} union kinds. */
   public static Schema schemaOr(Kind kind, Supplier<StructType> reference) {
     return new Schema(kind, Merge.PLAIN, null, reference);
   }
@@ -93,7 +93,7 @@ public final class Schema {
     return merge;
   }
 
-  /** The form of a list's items or a map's values. */
+  /** Returns the schema of a list's items or a map's values. */
   public Schema element() {
     if (element == null) {
       throw new IllegalStateException(kind + " has no element");
@@ -101,7 +101,10 @@ public final class Schema {
     return element;
   }
 
-  /** The type of a struct, or of the JSON schema where that is one of two choices. */
+  /**
+   * Returns the struct type or, for a {@code SCHEMA_OR_*} union, the type of its JSON schema
+   * alternative.
+   */
   public StructType struct() {
     StructType known = struct;
     if (known == null) {
@@ -114,12 +117,12 @@ public final class Schema {
     return known;
   }
 
-  /** Whether server-side apply replaces the value whole. */
+  /** Returns whether server-side apply replaces the value as a whole. */
   public boolean atomic() {
     return merge.atomic() || kind == Kind.STRUCT && struct().atomic();
   }
 
-  /** The name of its Go type, as in messages: {@code int32}, {@code []string}, {@code v1.Pod}. */
+  /** Returns the Go type name used in messages: {@code int32}, {@code []string}, {@code v1.Pod}. */
   public String goType() {
     return switch (kind) {
       case STRUCT, SCHEMA_OR_BOOL, SCHEMA_OR_ARRAY, SCHEMA_OR_STRINGS ->

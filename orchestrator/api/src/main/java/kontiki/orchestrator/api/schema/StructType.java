@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object with known fields: a struct of the Kubernetes API. It is the one plan that reading,
- * writing, checking, merging and describing go by. Immutable once made; views over inlined structs
- * are made on first use by whatever thread comes first, all of which make the same.
+ * A struct type of the Kubernetes API. Decoding, encoding, validation, merging and OpenAPI
+ * generation all use this one description. Effectively immutable: the flattened view of inlined
+ * structs is built on first use, and racing threads compute the same result.
  */
 public final class StructType {
   private static final Field[] NONE = {};
@@ -28,10 +28,10 @@ public final class StructType {
   private volatile @Nullable Map<String, Field> flat;
 
   /**
-   * @param home where the type is declared, as in {@code core/v1}
-   * @param typed whether its objects carry kind and apiVersion
-   * @param atomic whether server-side apply replaces it whole
-   * @param fields in Go's order, each at its {@link Field#position}
+   * @param home the package that declares the type, such as {@code core/v1}
+   * @param typed whether its objects have a kind and an apiVersion
+   * @param atomic whether server-side apply replaces it as a whole
+   * @param fields the fields in Go's order, each at its {@link Field#position}
    */
   public StructType(String home, String name, boolean typed, boolean atomic, List<Field> fields) {
     this.home = home;
@@ -48,7 +48,8 @@ public final class StructType {
     for (int i = 0; i < this.fields.length; i++) {
       Field field = this.fields[i];
       if (field.position() != i) {
-        throw new IllegalArgumentException(name + "." + field.name() + " is out of place");
+        throw new IllegalArgumentException(
+            name + "." + field.name() + " is not at its declared position");
       }
       byNumber[field.number()] = field;
       inlined |= field.inline();
@@ -59,12 +60,12 @@ public final class StructType {
     this.inlines = inlined;
   }
 
-  /** Where it is declared: {@code core/v1}. */
+  /** Returns the package that declares the type, such as {@code core/v1}. */
   public String home() {
     return home;
   }
 
-  /** Its Go name: {@code PodSpec}. */
+  /** Returns the Go type name, such as {@code PodSpec}. */
   public String name() {
     return name;
   }
@@ -81,12 +82,12 @@ public final class StructType {
     return fields.length;
   }
 
-  /** The field at a position of Go's order. */
+  /** Returns the field at an index in Go's declaration order. */
   public Field field(int position) {
     return fields[position];
   }
 
-  /** The field at a position of the order of protobuf numbers. */
+  /** Returns the field at an index in protobuf field number order. */
   public Field ascending(int position) {
     return ascending[position];
   }
@@ -95,17 +96,17 @@ public final class StructType {
     return number < byNumber.length ? byNumber[number] : null;
   }
 
-  /** Its own field of a name; those of inlined structs are not its own. */
+  /** Returns a directly declared field by name. Fields of inlined structs are not included. */
   public @Nullable Field own(String name) {
     return own.get(name);
   }
 
-  /** Whether a struct stands inlined in it. */
+  /** Returns whether the type has an inlined struct. */
   public boolean inlines() {
     return inlines;
   }
 
-  /** Its fields as JSON has them, those of inlined structs included, in Go's order. */
+  /** Returns the fields by JSON key, in Go's order, including those of inlined structs. */
   public Map<String, Field> flat() {
     Map<String, Field> known = flat;
     if (known == null) {
@@ -123,7 +124,7 @@ public final class StructType {
     return known;
   }
 
-  /** The field of a JSON key, own or of an inlined struct. */
+  /** Returns the field for a JSON key, whether declared directly or in an inlined struct. */
   public @Nullable Field find(String key) {
     Field field = own.get(key);
     return field != null || !inlines ? field : flat().get(key);

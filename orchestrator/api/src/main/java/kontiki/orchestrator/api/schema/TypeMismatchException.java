@@ -1,6 +1,8 @@
 package kontiki.orchestrator.api.schema;
 
-/** A value that does not fit its field. Its message is the API server's. */
+/**
+ * Thrown when a value does not match the type of its field. The message matches kube-apiserver's.
+ */
 public final class TypeMismatchException extends RuntimeException {
   private final String path;
   private final String conversion;
@@ -10,7 +12,7 @@ public final class TypeMismatchException extends RuntimeException {
   }
 
   /**
-   * @param conversion what the API server says where the value came by a patch
+   * @param conversion the message that kube-apiserver uses if the value came from a patch
    */
   TypeMismatchException(String path, String message, String conversion) {
     super(message);
@@ -18,12 +20,12 @@ public final class TypeMismatchException extends RuntimeException {
     this.conversion = conversion;
   }
 
-  /** The message where the value came by a patch. */
+  /** Returns the message to use if the value came from a patch. */
   public String conversion() {
     return conversion;
   }
 
-  /** Where the value is: {@code spec.containers[0].ports}. */
+  /** Returns the path of the value, such as {@code spec.containers[0].ports}. */
   public String path() {
     return path;
   }

@@ -13,7 +13,10 @@ import java.util.Set;
 import kontiki.orchestrator.api.schema.Schema.Kind;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one fact table: the types of a version of a group. The form stands at its head. */
+/**
+ * Parses a {@code .types} resource, which lists the types of one group version. The format is
+ * described in the file's header.
+ */
 final class TypeTable {
   private static final Map<Character, Schema> SCALARS =
       Map.ofEntries(

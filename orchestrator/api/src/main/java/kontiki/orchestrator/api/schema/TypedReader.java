@@ -13,10 +13,10 @@ import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a JSON tree as an object of a type, as Go reads JSON into a struct and writes it again:
- * checks the type of every value, leaves unknown fields out and tells them, brings quantities,
- * times and durations into canonical form and fields into Go's order. The result shares no object
- * and no list with what was read, except inside of raw JSON.
+ * Decodes a JSON tree as an object of a given type, with the same result as unmarshalling it into a
+ * Go struct and marshalling it again. It checks the type of every value, drops and reports unknown
+ * fields, canonicalizes quantities, times and durations, and puts fields in Go's order. The result
+ * shares no objects or lists with the input, except inside raw JSON fields.
  */
 public final class TypedReader {
   private static final Consumer<String> NOBODY = path -> {};
@@ -24,7 +24,10 @@ public final class TypedReader {
   private final Consumer<String> unknownField;
   private final StringBuilder path = new StringBuilder();
 
-  /** The path as Go's messages have it: fields only, no keys of maps and no places in lists. */
+  /**
+   * The path as it appears in Go's error messages: field names only, without map keys or list
+   * indexes.
+   */
   private final StringBuilder fields = new StringBuilder();
 
   private String struct = "";
@@ -33,22 +36,23 @@ public final class TypedReader {
     this.unknownField = unknownField;
   }
 
-  /** Reads an object; unknown fields are left out silently. */
+  /** Decodes an object, silently dropping unknown fields. */
   public static JsonObject read(StructType type, JsonObject object) {
     return read(type, object, NOBODY);
   }
 
   /**
-   * Reads an object.
+   * Decodes an object.
    *
-   * @param unknownField takes the path of each unknown field, as {@code spec.containers[0].foo}
-   * @throws TypeMismatchException where a value does not fit its field
+   * @param unknownField receives the path of each unknown field, such as {@code
+   *     spec.containers[0].foo}
+   * @throws TypeMismatchException if a value does not match the type of its field
    */
   public static JsonObject read(StructType type, JsonObject object, Consumer<String> unknownField) {
     return new TypedReader(unknownField).struct(type, object);
   }
 
-  /** Reads a value of any schema, which stands at a path. */
+  /** Decodes a value of any schema at the given field path. */
   public static @Nullable Object readValue(
       Schema schema, @Nullable Object value, String at, Consumer<String> unknownField) {
     TypedReader reader = new TypedReader(unknownField);
@@ -269,7 +273,7 @@ public final class TypedReader {
   }
 
   private TypeMismatchException mismatch(Object value, String key, String goType) {
-    // Go shows a number only where another number would have done.
+    // Go includes the number in the message only if the target type is numeric too.
     boolean isShown = value instanceof Number && goType.matches("int(32|64)");
     String what = isShown ? "number " + Json.writeText(value) : Json.kindOf(value);
     int length = key.isEmpty() ? path.length() : enter(key);
@@ -281,7 +285,9 @@ public final class TypedReader {
     return new TypeMismatchException(at, message, conversion(value, goType, message));
   }
 
-  /** What a converter in Go says of a value that is no map or no list. */
+  /**
+   * Returns the message of Go's unstructured converter for a value that should be a map or a list.
+   */
   private static String conversion(Object value, String goType, String otherwise) {
     String kind =
         switch (value) {
@@ -298,7 +304,8 @@ public final class TypedReader {
   }
 
   /**
-   * Writes the message of strict decoding: {@code strict decoding error: unknown field "spec.x"}.
+   * Builds the strict decoding error message: {@code strict decoding error: unknown field
+   * "spec.x"}.
    */
   public static String strictError(Iterable<String> duplicates, Iterable<String> unknown) {
     StringBuilder message = new StringBuilder("strict decoding error: ");

@@ -6,11 +6,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A choice of objects by single fields, as {@code status.phase=Running,spec.nodeName!=n1}. */
+/** A field selector, such as {@code status.phase=Running,spec.nodeName!=n1}. */
 public record FieldSelector(List<Term> terms) {
   public static final FieldSelector EVERYTHING = new FieldSelector(List.of());
 
-  /** One condition: a field equals a value, or does not. */
+  /** One requirement: a field equals, or does not equal, a value. */
   public record Term(String field, boolean equal, String value) {
     @Override
     public String toString() {
@@ -26,7 +26,7 @@ public record FieldSelector(List<Term> terms) {
     terms = List.copyOf(terms);
   }
 
-  /** Reads the form of queries. Throws IllegalArgumentException where it is malformed. */
+  /** Parses the query parameter syntax. Throws IllegalArgumentException if it is malformed. */
   public static FieldSelector parse(String text) {
     List<Term> terms = new ArrayList<>();
     StringBuilder part = new StringBuilder();
@@ -78,7 +78,7 @@ public record FieldSelector(List<Term> terms) {
     return plain.toString();
   }
 
-  /** Whether all terms hold; a field that is not there counts as the empty text. */
+  /** Returns whether all terms match. A missing field is treated as an empty string. */
   public boolean matches(Function<String, @Nullable String> fields) {
     for (Term term : terms) {
       String value = fields.apply(term.field());
@@ -89,7 +89,7 @@ public record FieldSelector(List<Term> terms) {
     return true;
   }
 
-  /** The value that a field has to have, or null where none is asked for. */
+  /** Returns the exact value that the selector requires for a field, or null if there is none. */
   public @Nullable String required(String field) {
     for (Term term : terms) {
       if (term.equal() && term.field().equals(field)) {

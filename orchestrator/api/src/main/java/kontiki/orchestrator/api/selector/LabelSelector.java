@@ -9,9 +9,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A choice of objects by their labels: all requirements have to hold.
+ * A label selector. It matches if all its requirements do.
  *
- * @param nothing whether it chooses no object at all, whatever its requirements
+ * @param nothing whether it matches no object, regardless of its requirements
  */
 public record LabelSelector(List<Requirement> requirements, boolean nothing) {
   public static final LabelSelector EVERYTHING = new LabelSelector(List.of(), false);
@@ -22,8 +22,8 @@ public record LabelSelector(List<Requirement> requirements, boolean nothing) {
   }
 
   /**
-   * Reads the form of queries, {@code a=b,c!=d,e in (f,g),!h}. Throws IllegalArgumentException
-   * where it is malformed.
+   * Parses the query parameter syntax, such as {@code a=b,c!=d,e in (f,g),!h}. Throws
+   * IllegalArgumentException if it is malformed.
    */
   public static LabelSelector parse(String text) {
     return text.isBlank()
@@ -32,9 +32,9 @@ public record LabelSelector(List<Requirement> requirements, boolean nothing) {
   }
 
   /**
-   * The selector of a tree with matchLabels and matchExpressions (meta.v1's LabelSelector). Null
-   * chooses nothing, an empty one everything. Throws IllegalArgumentException on an operator that
-   * there is not.
+   * Converts a meta/v1 LabelSelector with matchLabels and matchExpressions. Null matches nothing,
+   * and an empty selector matches everything. Throws IllegalArgumentException for an unknown
+   * operator.
    */
   public static LabelSelector of(@Nullable JsonObject tree) {
     if (tree == null) {
@@ -51,7 +51,10 @@ public record LabelSelector(List<Requirement> requirements, boolean nothing) {
     return new LabelSelector(requirements, false);
   }
 
-  /** The selector of a plain map, as services and replication controllers have; null is nothing. */
+  /**
+   * Converts a plain label map, as used by Services and ReplicationControllers. A null or empty map
+   * matches nothing.
+   */
   public static LabelSelector ofMap(@Nullable JsonObject map) {
     return map == null || map.isEmpty() ? NOTHING : new LabelSelector(labels(map), false);
   }
@@ -100,7 +103,9 @@ public record LabelSelector(List<Requirement> requirements, boolean nothing) {
     return !nothing && requirements.isEmpty();
   }
 
-  /** The form of queries; equal selectors of the same requirements give the same text. */
+  /**
+   * Returns the query parameter syntax. Selectors with the same requirements give the same string.
+   */
   @Override
   public String toString() {
     return requirements.stream()

@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One condition of a label selector.
+ * One requirement of a label selector.
  *
- * @param values what the operator compares with: sets for IN and NOT_IN, one number for the
- *     comparisons, none for the rest
+ * @param values the operands: a set for IN and NOT_IN, one number for the comparisons, and none for
+ *     the other operators
  */
 public record Requirement(String key, Operator operator, List<String> values) {
   /** How a label is compared. */
@@ -24,7 +24,7 @@ public record Requirement(String key, Operator operator, List<String> values) {
     values = List.copyOf(values);
   }
 
-  /** Whether it holds for the value of its label, null where there is no such label. */
+  /** Returns whether a label value satisfies the requirement. Pass null if the label is missing. */
   public boolean holds(@Nullable String value) {
     return switch (operator) {
       case IN -> value != null && values.contains(value);
@@ -36,7 +36,10 @@ public record Requirement(String key, Operator operator, List<String> values) {
     };
   }
 
-  /** Zero, which no comparison wants, where either is no number. */
+  /**
+   * Compares numerically. Returns zero, which satisfies neither comparison, if either side is not a
+   * number.
+   */
   private int compare(@Nullable String value) {
     try {
       return value == null

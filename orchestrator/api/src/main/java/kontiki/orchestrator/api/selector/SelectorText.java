@@ -5,7 +5,7 @@ import java.util.List;
 import kontiki.orchestrator.api.selector.Requirement.Operator;
 import kontiki.orchestrator.api.value.Names;
 
-/** The text of a label selector being read (apimachinery, pkg/labels). */
+/** Parses the string form of a label selector (apimachinery, pkg/labels). */
 final class SelectorText {
   private final String text;
   private int at;

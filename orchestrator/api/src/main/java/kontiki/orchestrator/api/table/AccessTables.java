@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Who may do what: roles, bindings, certificate requests. */
+/** Table layouts for roles, role bindings, CertificateSigningRequests, CRDs and APIServices. */
 final class AccessTables {
   private AccessTables() {}
 

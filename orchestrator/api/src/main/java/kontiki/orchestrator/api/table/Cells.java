@@ -7,11 +7,11 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** What several tables write alike. */
+/** Cell formatting shared by several table layouts. */
 final class Cells {
   private Cells() {}
 
-  /** Names and images of the containers of a pod template below {@code path}. */
+  /** Adds the container names and images of the pod spec at {@code path}. */
   static void containers(TableLayout.Row row, JsonObject object, String... path) {
     JsonObject spec = object.objectAt(path);
     List<JsonObject> containers = spec == null ? List.of() : spec.objects("containers");
@@ -23,7 +23,10 @@ final class Cells {
     return String.join(",", items.stream().map(text).toList());
   }
 
-  /** A map as {@code key=value,key=value} in the order of the keys; {@code <none>} if empty. */
+  /**
+   * Formats a map as {@code key=value,key=value}, sorted by key, or as {@code <none>} if it is
+   * empty.
+   */
   static String labels(@Nullable JsonObject labels) {
     if (labels == null || labels.isEmpty()) {
       return "<none>";
@@ -34,7 +37,10 @@ final class Cells {
     return String.join(",", pairs);
   }
 
-  /** A LabelSelector in the form that {@code -l} takes; {@code <none>} if it selects all. */
+  /**
+   * Formats a LabelSelector in the syntax of {@code -l}, or as {@code <none>} if it selects
+   * everything.
+   */
   static String selector(@Nullable JsonObject selector) {
     if (selector == null || selector.isEmpty()) {
       return "<none>";
@@ -58,7 +64,7 @@ final class Cells {
     return parts.isEmpty() ? "<none>" : String.join(",", parts);
   }
 
-  /** How many entries a map has. */
+  /** Returns the number of entries in a map, or 0 for null. */
   static long count(@Nullable JsonObject map) {
     return map == null ? 0 : map.size();
   }
@@ -77,7 +83,10 @@ final class Cells {
     return value == null ? "" : String.valueOf(value);
   }
 
-  /** The status of a condition of the given type: True, False, Unknown; empty if it is absent. */
+  /**
+   * Returns the status of the condition of the given type (True, False or Unknown), or an empty
+   * string if it is absent.
+   */
   static String condition(JsonObject object, String type) {
     JsonObject status = object.object("status");
     if (status != null) {

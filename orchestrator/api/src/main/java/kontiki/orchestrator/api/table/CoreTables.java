@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.TreeSet;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Nodes, namespaces, events, configuration, quotas, leases. */
+/**
+ * Table layouts for Nodes, Namespaces, Events, ComponentStatuses, ConfigMaps, Secrets,
+ * ServiceAccounts, ResourceQuotas and Leases.
+ */
 final class CoreTables {
   private static final String ROLE_LABEL = "node-role.kubernetes.io/";
   private static final String OLD_ROLE_LABEL = "kubernetes.io/role";

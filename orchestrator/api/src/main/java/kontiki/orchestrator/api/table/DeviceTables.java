@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Devices: who claims them, and what nodes have. */
+/** Table layouts for ResourceClaims and ResourceSlices. */
 final class DeviceTables {
   private DeviceTables() {}
 
