@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** The golden files of the published API, where the checkout has them beside it. */
+/**
+ * Loads the golden files of the upstream Kubernetes API, if they are present next to the checkout.
+ */
 public final class PublishedObjects {
   private PublishedObjects() {}
 
-  /** One golden object: its file name without ending, and its three forms. */
+  /** A golden object: its file name without the extension, and its three encodings. */
   public record Golden(String name, byte[] json, byte[] yaml, byte[] protobuf) {
     @Override
     public String toString() {
@@ -25,7 +27,7 @@ public final class PublishedObjects {
     return Path.of(root).resolve("../shared/testdata/kubernetes-api-v1.36").normalize();
   }
 
-  /** All of them; skips the calling test, saying so, where there are none. */
+  /** Returns all golden objects. Skips the calling test with a message if there are none. */
   public static List<Golden> all() {
     Path folder = folder();
     Assumptions.assumeTrue(

@@ -6,13 +6,16 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spans of time as people read them in tables: two units at most, the second only while it tells
- * something. The thresholds are those of k8s.io/apimachinery's duration package.
+ * Formats durations for tables, with at most two units. The second unit is dropped for longer
+ * durations, at the thresholds of k8s.io/apimachinery's duration package.
  */
 public final class HumanDuration {
   private HumanDuration() {}
 
-  /** For example {@code 45s}, {@code 5m30s}, {@code 2d4h}; {@code <invalid>} for the future. */
+  /**
+   * Formats a duration, for example as {@code 45s}, {@code 5m30s} or {@code 2d4h}. Returns {@code
+   * <invalid>} if it is less than -1 second.
+   */
   public static String of(Duration span) {
     long seconds = span.toSeconds();
     if (seconds < -1) {
@@ -57,7 +60,10 @@ public final class HumanDuration {
     return second == 0 ? first + unit : first + unit + second + smaller;
   }
 
-  /** How long ago an RFC 3339 time was; {@code <unknown>} for none. */
+  /**
+   * Returns the time elapsed since an RFC 3339 timestamp, or {@code <unknown>} if the timestamp is
+   * missing or malformed.
+   */
   public static String since(@Nullable String time, Instant now) {
     Instant then = parse(time);
     return then == null ? "<unknown>" : of(Duration.between(then, now));

@@ -10,7 +10,7 @@ import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Pods and pod templates. */
+/** Table layouts for Pods and PodTemplates. */
 final class PodTables {
   private PodTables() {}
 
@@ -74,7 +74,7 @@ final class PodTables {
     return met + "/" + gates.size();
   }
 
-  /** What STATUS, READY and RESTARTS say, worked out from the containers' states. */
+  /** Computes the STATUS, READY and RESTARTS columns from the container statuses. */
   private static final class Summary {
     private final JsonObject pod;
     private String reason;

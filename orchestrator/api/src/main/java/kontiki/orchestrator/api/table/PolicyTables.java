@@ -6,7 +6,10 @@ import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Budgets, autoscalers, priorities, admission, fairness. */
+/**
+ * Table layouts for PDBs, HPAs, PriorityClasses, RuntimeClasses, admission configuration and API
+ * Priority and Fairness.
+ */
 final class PolicyTables {
   private static final int SHOWN_TARGETS = 2;
 

@@ -7,7 +7,10 @@ import java.util.TreeSet;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Services and what belongs to them: endpoints, ingresses, network policies, addresses. */
+/**
+ * Table layouts for Services, Endpoints, EndpointSlices, Ingresses, NetworkPolicies, IPAddresses
+ * and ServiceCIDRs.
+ */
 final class ServiceTables {
   private static final int SHOWN_ENDPOINTS = 3;
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Volumes, claims, classes, and what attaches them. */
+/** Table layouts for PVs, PVCs, StorageClasses, VolumeAttachments and CSI objects. */
 final class StorageTables {
   private static final String BETA_CLASS = "volume.beta.kubernetes.io/storage-class";
   private static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
@@ -150,7 +150,9 @@ final class StorageTables {
     return mode.isEmpty() ? "<unset>" : mode;
   }
 
-  /** In one order, whatever the object's is. */
+  /**
+   * Returns the abbreviated access modes in a fixed order, regardless of their order in the object.
+   */
   private static String accessModes(@Nullable JsonObject of) {
     List<String> modes = of == null ? List.of() : of.strings("accessModes");
     List<String> shown = new ArrayList<>();

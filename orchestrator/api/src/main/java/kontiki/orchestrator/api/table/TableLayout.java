@@ -8,18 +8,18 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of one kind: its columns, and how an object fills them.
+ * The table layout of a kind: its columns and the printer that fills a row.
  *
- * @param columns in order; those of priority 1 are shown with {@code -o wide} only
- * @param printer fills as many cells as there are columns
+ * @param columns the columns in order; those with priority 1 are shown only with {@code -o wide}
+ * @param printer adds one cell per column
  */
 public record TableLayout(List<Column> columns, Printer printer) {
   /**
-   * One column.
+   * A column definition.
    *
-   * @param type the OpenAPI type of its cells: string, integer or boolean
-   * @param format {@code name} for the column that names the object; else empty
-   * @param priority 0 shown always, 1 with wide output
+   * @param type the OpenAPI type of the cells: string, integer or boolean
+   * @param format {@code name} for the column that holds the object's name, otherwise empty
+   * @param priority 0 to always show the column, 1 to show it only in wide output
    */
   public record Column(String name, String type, String format, String description, int priority) {
     JsonObject tree() {
@@ -32,13 +32,13 @@ public record TableLayout(List<Column> columns, Printer printer) {
     }
   }
 
-  /** Fills the cells of one object. */
+  /** Fills a row with the cells for one object. */
   @FunctionalInterface
   public interface Printer {
     void print(JsonObject object, Row row);
   }
 
-  /** The cells of one row as they are filled, and the time that ages count to. */
+  /** Collects the cells of one row, and holds the current time for computing ages. */
   public static final class Row {
     private final Instant now;
     private final JsonArray cells = new JsonArray(8);
@@ -47,13 +47,13 @@ public record TableLayout(List<Column> columns, Printer printer) {
       this.now = now;
     }
 
-    /** Adds a cell: text, a whole number, a truth value. */
+    /** Adds a string, integer or boolean cell. */
     public Row add(@Nullable Object cell) {
       cells.append(cell);
       return this;
     }
 
-    /** Adds text, or {@code <none>} where there is none. */
+    /** Adds the text, or {@code <none>} if it is null or empty. */
     Row orNone(@Nullable String text) {
       return add(text == null || text.isEmpty() ? "<none>" : text);
     }
@@ -63,12 +63,12 @@ public record TableLayout(List<Column> columns, Printer printer) {
       return add(object.objectAt("metadata") == null ? "" : object.stringAt("metadata", "name"));
     }
 
-    /** Adds how long ago the object was made. */
+    /** Adds the object's age. */
     Row age(JsonObject object) {
       return add(HumanDuration.since(object.stringAt("metadata", "creationTimestamp"), now));
     }
 
-    /** Adds how long ago a time was. */
+    /** Adds the time elapsed since the given timestamp. */
     public Row since(@Nullable String time) {
       return add(HumanDuration.since(time, now));
     }
@@ -86,8 +86,8 @@ public record TableLayout(List<Column> columns, Printer printer) {
       "CreationTimestamp is a timestamp representing the server time when this object was created.";
 
   /**
-   * A layout from words: a column's name, with {@code #} before the name of an integer column and
-   * {@code -} before one that only wide output has.
+   * Creates a layout from column names. The prefix {@code #} marks an integer column, and {@code -}
+   * marks a column that is shown only in wide output.
    */
   static TableLayout of(Printer printer, String... names) {
     List<Column> columns = new ArrayList<>();
@@ -110,24 +110,28 @@ public record TableLayout(List<Column> columns, Printer printer) {
     return switch (name) {
       case "Name" -> NAME;
       case "Age", "Created At" -> AGE;
-      default -> name + " of the object, as its status or specification says.";
+      default -> name + " of the object, from its spec or status.";
     };
   }
 
-  /** The column definitions as a table's {@code columnDefinitions}. */
+  /** Returns the columns in the format of a Table's {@code columnDefinitions}. */
   public JsonArray columnDefinitions() {
     JsonArray out = new JsonArray(columns.size());
     columns.forEach(column -> out.append(column.tree()));
     return out;
   }
 
-  /** The cells of an object's row. */
+  /** Returns the cells of the object's row. */
   public JsonArray cells(JsonObject object, Instant now) {
     Row row = new Row(now);
     printer.print(object, row);
     if (row.cells.size() != columns.size()) {
       throw new IllegalStateException(
-          "a row of " + row.cells.size() + " cells in a table of " + columns.size() + " columns");
+          "row has "
+              + row.cells.size()
+              + " cells, but the table has "
+              + columns.size()
+              + " columns");
     }
     return row.cells;
   }

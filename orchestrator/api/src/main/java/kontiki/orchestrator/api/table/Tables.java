@@ -3,9 +3,12 @@ package kontiki.orchestrator.api.table;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The layouts of the built-in kinds; a kind without one of its own shows name and age. */
+/**
+ * Registry of the table layouts of built-in kinds. Kinds without a specific layout show name and
+ * age.
+ */
 public final class Tables {
-  /** Name and age. */
+  /** The default layout, with the name and age columns. */
   public static final TableLayout DEFAULT =
       TableLayout.of((object, row) -> row.name(object).age(object), "Name", "Age");
 
@@ -28,7 +31,7 @@ public final class Tables {
   }
 
   /**
-   * The layout of a kind.
+   * Returns the layout of a kind.
    *
    * @param group the API group; empty for the core group
    */

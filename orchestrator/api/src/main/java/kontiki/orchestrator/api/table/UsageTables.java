@@ -6,7 +6,7 @@ import kontiki.orchestrator.api.table.TableLayout.Column;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
-/** What nodes and pods use. */
+/** Table layouts for NodeMetrics and PodMetrics (metrics.k8s.io). */
 final class UsageTables {
   private static final List<Column> COLUMNS =
       List.of(

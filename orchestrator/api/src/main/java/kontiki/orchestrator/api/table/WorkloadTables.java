@@ -10,7 +10,10 @@ import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Controllers of pods: deployments, replica sets, stateful sets, daemon sets, jobs. */
+/**
+ * Table layouts for workload resources such as Deployments, ReplicaSets, StatefulSets, DaemonSets
+ * and Jobs.
+ */
 final class WorkloadTables {
   private WorkloadTables() {}
 

@@ -1,2 +1,5 @@
-/** Server-side tables (meta.k8s.io/v1 Table): the columns and cells that people know per kind. */
+/**
+ * Server-side printing (meta.k8s.io/v1 Table): the columns and cells that kubectl shows for each
+ * kind.
+ */
 package kontiki.orchestrator.api.table;

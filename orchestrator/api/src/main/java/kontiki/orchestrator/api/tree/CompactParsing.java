@@ -5,12 +5,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads documents as this program writes them: compact, each key once, numbers mostly short. That
- * is most of what an API server reads. A general parser keeps a table of all names, and suffers
- * from those of managedFields, which are different in each object. For one document, on one thread.
+ * Fast-path parser for JSON as Kontiki writes it: compact, without duplicate keys, and with mostly
+ * short integers. This covers most of what an API server reads. A general parser keeps a symbol
+ * table of all keys, which performs badly with managedFields because those keys differ in every
+ * object. An instance parses one document on one thread.
  */
 final class CompactParsing {
-  /** Names that came lately, by their hashes: texts are immutable, so threads may share it. */
+  /**
+   * Recently seen keys, indexed by hash. Strings are immutable, so threads can share the array
+   * without locking.
+   */
   private static final @Nullable String[] LATELY = new @Nullable String[1 << 12];
 
   private static final int LONGEST_KEPT = 64;
@@ -24,7 +28,10 @@ final class CompactParsing {
     this.in = document;
   }
 
-  /** What a document was read as; null where it has another form, which says nothing against it. */
+  /**
+   * A parsed document. {@link #read} returns null instead if the fast path cannot handle the
+   * document, which may still be valid JSON.
+   */
   record Read(@Nullable Object value) {}
 
   static @Nullable Read read(byte[] document, int depth) {
@@ -36,7 +43,7 @@ final class CompactParsing {
     return parsing.strange || !ended ? null : new Read(value);
   }
 
-  /** The byte at this place, 0 behind the end. */
+  /** Returns the current byte, or 0 at the end of the input. */
   private byte here() {
     return at < in.length ? in[at] : 0;
   }
@@ -134,7 +141,7 @@ final class CompactParsing {
     return null;
   }
 
-  /** A key: the same text again where it is a usual one. */
+  /** Reads an object key, reusing the cached string if possible. */
   private @Nullable String name() {
     int hash = 0;
     int end = at + 1;
@@ -187,12 +194,12 @@ final class CompactParsing {
 
   private String utf8(byte[] bytes, int from, int length) {
     String text = new String(bytes, from, length, StandardCharsets.UTF_8);
-    // What stands for bytes that are none may also be meant.
+    // U+FFFD may mean invalid UTF-8 or be part of the text, so let the general parser decide.
     strange |= text.indexOf('\ufffd') >= 0;
     return text;
   }
 
-  /** A text with escapes, the first of which is here. */
+  /** Reads a string that contains escapes. The current position is at the first backslash. */
   private @Nullable String escaped(int from) {
     byte[] out = Arrays.copyOfRange(in, from, Math.min(in.length, at + 64));
     int length = at - from;
@@ -213,7 +220,10 @@ final class CompactParsing {
     return utf8(out, 0, length);
   }
 
-  /** What stands behind a backslash; 0 for what is rare. */
+  /**
+   * Decodes the escape after a backslash. Returns 0 for rare escapes that the fast path does not
+   * handle.
+   */
   private byte unescaped() {
     byte escape = here();
     at++;
@@ -223,7 +233,7 @@ final class CompactParsing {
       case 't' -> '\t';
       case 'r' -> '\r';
       case 'u' -> {
-        // Go's own: less than, greater than and ampersand.
+        // Go uses these escapes for less-than, greater-than and ampersand.
         int code = at + 4 <= in.length ? hex() : 0;
         at += 4;
         yield (byte) (code < 128 ? code : 0);

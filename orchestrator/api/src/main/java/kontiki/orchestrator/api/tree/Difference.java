@@ -8,17 +8,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place at which two trees differ.
+ * A difference between two JSON trees.
  *
- * @param path as {@code spec.containers[0].name}
- * @param before null where nothing was
- * @param after null where nothing is
+ * @param path the field path, such as {@code spec.containers[0].name}
+ * @param before the old value, or null if there was none
+ * @param after the new value, or null if there is none
  */
 public record Difference(String path, @Nullable Object before, @Nullable Object after) {
   /**
-   * All such places, by their names. Lists of different lengths differ as a whole.
+   * Returns all differences, sorted by key. Lists of different lengths are reported as a single
+   * difference.
    *
-   * @param path of both trees
+   * @param path the field path of the root of both trees
    */
   public static List<Difference> between(
       String path, @Nullable Object before, @Nullable Object after) {
@@ -39,7 +40,10 @@ public record Difference(String path, @Nullable Object before, @Nullable Object 
     return found;
   }
 
-  /** A line with - for what was and one with + for what is, each after a line break. */
+  /**
+   * Formats the difference as a "-" line for the old value and a "+" line for the new one, each
+   * preceded by a newline.
+   */
   public String lines() {
     return line("-", before) + line("+", after);
   }

@@ -10,19 +10,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON text to trees and back, written as Go's encoding/json writes it: compact, {@code < > &}
- * escaped, numbers in Go's form, so that what is stored is what the API server of the field stores.
- * Stateless; every method may be called from any thread.
+ * Parses and serializes JSON trees. The output matches Go's encoding/json (compact, {@code < > &}
+ * escaped, Go's number format), so stored objects are identical to those that kube-apiserver
+ * stores. Stateless and thread-safe.
  */
 public final class Json {
   private Json() {}
 
-  /** Reads one document within {@link JsonLimits#REQUEST}; of equal keys the last one counts. */
+  /**
+   * Parses one document within {@link JsonLimits#REQUEST}. If a key is duplicated, the last value
+   * wins.
+   */
   public static @Nullable Object parse(byte[] document) {
     return parse(document, JsonLimits.REQUEST);
   }
 
-  /** Reads one document; throws {@link TreeSyntaxException} where it is malformed or too large. */
+  /** Parses one document. Throws {@link TreeSyntaxException} if it is malformed or too large. */
   public static @Nullable Object parse(byte[] document, JsonLimits limits) {
     if (limits.equals(JsonLimits.TRUSTED)) {
       CompactParsing.Read read = CompactParsing.read(document, limits.depth());
@@ -34,8 +37,8 @@ public final class Json {
   }
 
   /**
-   * Reads one document and tells the path of every key that an object has twice, as in {@code
-   * spec.containers[0].name}: that is what strict field validation refuses.
+   * Parses one document and reports the path of every duplicate key, such as {@code
+   * spec.containers[0].name}. Strict field validation rejects such keys.
    */
   public static @Nullable Object parse(
       byte[] document, JsonLimits limits, Consumer<String> duplicateField) {
@@ -58,10 +61,13 @@ public final class Json {
     if (value instanceof JsonObject object) {
       return object;
     }
-    throw new TreeSyntaxException("a JSON object is expected, not " + kindOf(value));
+    throw new TreeSyntaxException("expected a JSON object, got " + kindOf(value));
   }
 
-  /** The name of a value's kind, as in Go's messages: object, array, string, number, bool, null. */
+  /**
+   * Returns the value's JSON type as Go's error messages name it: object, array, string, number,
+   * bool or null.
+   */
   public static String kindOf(@Nullable Object value) {
     return switch (value) {
       case null -> "null";
@@ -75,7 +81,8 @@ public final class Json {
   }
 
   /**
-   * Whether two values are the same JSON. A number equals what it is after being stored: 1.0 is 1.
+   * Returns whether two values are equal as JSON. Numbers are compared in their stored form, so 1.0
+   * equals 1.
    */
   public static boolean equal(@Nullable Object one, @Nullable Object other) {
     return Objects.equals(one, other)
@@ -83,7 +90,7 @@ public final class Json {
             && Objects.equals(asStored(one), asStored(other));
   }
 
-  /** The hash code that goes with {@link #equal}. */
+  /** Returns a hash code that is consistent with {@link #equal}. */
   static int hash(@Nullable Object value) {
     return Objects.hashCode(asStored(value));
   }
@@ -96,7 +103,7 @@ public final class Json {
     return value;
   }
 
-  /** A tree as compact JSON in UTF-8. */
+  /** Serializes a tree as compact JSON in UTF-8. */
   public static byte[] write(@Nullable Object value) {
     JsonWriter writer = new JsonWriter(512);
     writer.value(value);
@@ -107,14 +114,14 @@ public final class Json {
     return new String(write(value), StandardCharsets.UTF_8);
   }
 
-  /** A tree as JSON with one key a line, indented by two spaces a level. */
+  /** Serializes a tree as JSON with one key per line, indented by two spaces per level. */
   public static byte[] writeIndented(@Nullable Object value) {
     JsonWriter writer = new JsonWriter(1024);
     writer.indented(value, 0);
     return writer.toByteArray();
   }
 
-  /** The bytes as a stream, for callers that take one. */
+  /** Serializes a tree and returns the bytes as a stream. */
   public static InputStream stream(@Nullable Object value) {
     return new ByteArrayInputStream(write(value));
   }

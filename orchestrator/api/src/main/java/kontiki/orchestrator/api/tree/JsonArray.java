@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The list of a tree: a list of tree values (see {@link JsonObject}), nulls allowed. Mutable and
- * not thread-safe.
+ * A JSON array of tree values (see {@link JsonObject}), which may include nulls. Mutable and not
+ * thread-safe.
  */
 public final class JsonArray extends ArrayList<Object> {
   public JsonArray() {
@@ -21,7 +21,7 @@ public final class JsonArray extends ArrayList<Object> {
     return copyOf(List.of(items));
   }
 
-  /** A list of the same items, which become tree values as {@link JsonObject#put} makes them. */
+  /** Returns an array of the given items, converted to tree values as in {@link JsonObject#put}. */
   public static JsonArray copyOf(List<?> items) {
     JsonArray array = new JsonArray(items.size());
     for (Object item : items) {
@@ -39,7 +39,7 @@ public final class JsonArray extends ArrayList<Object> {
     list.add(item);
   }
 
-  /** The items that are objects. */
+  /** Returns the items that are objects. */
   public List<JsonObject> objects() {
     List<JsonObject> objects = new ArrayList<>(size());
     for (Object item : this) {
@@ -50,7 +50,7 @@ public final class JsonArray extends ArrayList<Object> {
     return objects;
   }
 
-  /** The items that are strings. */
+  /** Returns the items that are strings. */
   public List<String> strings() {
     List<String> strings = new ArrayList<>(size());
     for (Object item : this) {

@@ -11,17 +11,18 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON object: keys in insertion order, keys and values interleaved in one array.
+ * A JSON object that keeps its keys in insertion order, with keys and values interleaved in one
+ * array.
  *
  * <p>Values are {@code JsonObject}, {@link JsonArray}, {@code String}, {@code Long}, {@code
- * Double}, {@link BigInteger} (an integer beyond 64 bits), {@code Boolean} or null; any other list
- * is copied into a {@code JsonArray}, an {@code Integer} becomes a {@code Long}, anything else is
- * refused with an IllegalArgumentException. Equality is JSON's: the order of keys does not count,
- * the order of list items does.
+ * Double}, {@link BigInteger} (for integers beyond 64 bits), {@code Boolean} or null. Any other
+ * list is copied into a {@code JsonArray}, an {@code Integer} becomes a {@code Long}, and anything
+ * else causes an IllegalArgumentException. Equality ignores the order of keys but not the order of
+ * list items.
  *
- * <p>Mutable and not thread-safe. A tree that more than one thread can see is not changed any more:
- * take a {@link #deepCopy} first. Lookups are linear in small objects; from {@value #INDEX_FROM}
- * keys on an index is kept, so that objects with very many keys stay linear to build.
+ * <p>Mutable and not thread-safe. A tree that is shared between threads must not be modified: take
+ * a {@link #deepCopy} first. Lookups are linear in small objects. Objects with {@value #INDEX_FROM}
+ * or more keys have an index, so building a very large object takes linear time.
  */
 public final class JsonObject {
   private static final int INDEX_FROM = 24;
@@ -32,8 +33,8 @@ public final class JsonObject {
   private @Nullable Index index;
 
   /**
-   * Where keys were put. A removal moves those after it by one: a key is at its place here, or at
-   * most as many before it as were removed.
+   * Maps keys to the positions at which they were inserted. Each removal shifts later keys down by
+   * one, so a key is at most {@code removals} positions before its recorded position.
    */
   private static final class Index {
     static final int MOST_REMOVALS = 256;
@@ -50,15 +51,15 @@ public final class JsonObject {
     entries = NOTHING;
   }
 
-  /** An empty object with room for {@code capacity} keys. */
+  /** Creates an empty object with room for {@code capacity} keys. */
   public JsonObject(int capacity) {
     entries = capacity == 0 ? NOTHING : new @Nullable Object[capacity * 2];
   }
 
-  /** An object of the given keys and values, alternating. */
+  /** Creates an object from alternating keys and values. */
   public static JsonObject of(@Nullable Object... keysAndValues) {
     if (keysAndValues.length % 2 != 0) {
-      throw new IllegalArgumentException("a key without a value");
+      throw new IllegalArgumentException("odd number of arguments: expected key/value pairs");
     }
     JsonObject object = new JsonObject(keysAndValues.length / 2);
     for (int i = 0; i < keysAndValues.length; i += 2) {
@@ -90,7 +91,7 @@ public final class JsonObject {
     entries[2 * position + 1] = treeValue(value);
   }
 
-  /** The position of a key, or -1. */
+  /** Returns the position of a key, or -1 if it is absent. */
   public int indexOf(String key) {
     if (size >= INDEX_FROM) {
       Integer place = indexed().places.get(key);
@@ -134,13 +135,13 @@ public final class JsonObject {
     return indexOf(key) >= 0;
   }
 
-  /** The value of a key; null both where the key is absent and where its value is null. */
+  /** Returns the value of a key, or null if the key is absent or its value is null. */
   public @Nullable Object get(String key) {
     int position = indexOf(key);
     return position < 0 ? null : entries[2 * position + 1];
   }
 
-  /** Sets a key: in its place where it is present, at the end where it is not. */
+  /** Sets a key. An existing key keeps its position, and a new key is appended. */
   public JsonObject put(String key, @Nullable Object value) {
     int position = indexOf(key);
     if (position >= 0) {
@@ -151,7 +152,7 @@ public final class JsonObject {
     return this;
   }
 
-  /** Adds a key that the caller knows to be absent, without looking for it. */
+  /** Appends a key without checking for duplicates. The caller must know that the key is absent. */
   public void append(String key, @Nullable Object value) {
     if (2 * size == entries.length) {
       entries = Arrays.copyOf(entries, Math.max(8, entries.length * 2));
@@ -164,7 +165,7 @@ public final class JsonObject {
     size++;
   }
 
-  /** Removes a key and returns what it held. */
+  /** Removes a key and returns its value. */
   public @Nullable Object remove(String key) {
     int position = indexOf(key);
     if (position < 0) {
@@ -188,7 +189,7 @@ public final class JsonObject {
     entries[2 * size + 1] = null;
   }
 
-  /** The value of a key where it is a string, else null. */
+  /** Returns the value of a key if it is a string, otherwise null. */
   public @Nullable String string(String key) {
     return get(key) instanceof String text ? text : null;
   }
@@ -197,12 +198,12 @@ public final class JsonObject {
     return get(key) instanceof String text ? text : otherwise;
   }
 
-  /** The value of a key where it is an object, else null. */
+  /** Returns the value of a key if it is an object, otherwise null. */
   public @Nullable JsonObject object(String key) {
     return get(key) instanceof JsonObject object ? object : null;
   }
 
-  /** The object under a key; where there is none, an empty one is put there first. */
+  /** Returns the object under a key, first inserting an empty one if there is none. */
   public JsonObject ensureObject(String key) {
     if (get(key) instanceof JsonObject object) {
       return object;
@@ -212,12 +213,12 @@ public final class JsonObject {
     return made;
   }
 
-  /** The value of a key where it is a list, else null. */
+  /** Returns the value of a key if it is a list, otherwise null. */
   public @Nullable JsonArray list(String key) {
     return get(key) instanceof JsonArray list ? list : null;
   }
 
-  /** The list under a key; where there is none, an empty one is put there first. */
+  /** Returns the list under a key, first inserting an empty one if there is none. */
   public JsonArray ensureList(String key) {
     if (get(key) instanceof JsonArray list) {
       return list;
@@ -227,17 +228,17 @@ public final class JsonObject {
     return made;
   }
 
-  /** The objects of the list under a key: items that are no objects are left out. */
+  /** Returns the objects in the list under a key, skipping items of other types. */
   public List<JsonObject> objects(String key) {
     return get(key) instanceof JsonArray items ? items.objects() : List.of();
   }
 
-  /** The strings of the list under a key: items that are no strings are left out. */
+  /** Returns the strings in the list under a key, skipping items of other types. */
   public List<String> strings(String key) {
     return get(key) instanceof JsonArray items ? items.strings() : List.of();
   }
 
-  /** The value of a key where it is an integer of 64 bits, else null. */
+  /** Returns the value of a key if it is a 64-bit integer, otherwise null. */
   public @Nullable Long integer(String key) {
     return get(key) instanceof Long number ? number : null;
   }
@@ -246,12 +247,12 @@ public final class JsonObject {
     return get(key) instanceof Long number ? number : otherwise;
   }
 
-  /** Whether the value of a key is true. */
+  /** Returns whether the value of a key is {@code true}. */
   public boolean bool(String key) {
     return Boolean.TRUE.equals(get(key));
   }
 
-  /** What lies at the end of a path of keys, or null. */
+  /** Returns the value at a path of keys, or null if there is none. */
   public @Nullable Object at(String... path) {
     Object here = this;
     for (String key : path) {
@@ -293,7 +294,7 @@ public final class JsonObject {
     return keys;
   }
 
-  /** A copy that shares no object and no list with this one. */
+  /** Returns a copy that shares no objects or lists with this one. */
   public JsonObject deepCopy() {
     JsonObject copy = new JsonObject(size);
     for (int i = 0; i < size; i++) {
@@ -302,7 +303,7 @@ public final class JsonObject {
     return copy;
   }
 
-  /** A copy of any value of a tree. */
+  /** Returns a deep copy of any tree value. */
   public static @Nullable Object deepCopyOf(@Nullable Object value) {
     if (value instanceof JsonObject object) {
       return object.deepCopy();
@@ -310,7 +311,7 @@ public final class JsonObject {
     return value instanceof JsonArray items ? items.deepCopy() : value;
   }
 
-  /** The value as it is held in a tree. */
+  /** Converts a value to the type that represents it in a tree. */
   static @Nullable Object treeValue(@Nullable Object value) {
     return switch (value) {
       case null -> null;
@@ -323,7 +324,9 @@ public final class JsonObject {
       case BigInteger number -> number;
       case Integer number -> number.longValue();
       case List<?> items -> JsonArray.copyOf(items);
-      default -> throw new IllegalArgumentException("no value of a JSON tree: " + value.getClass());
+      default ->
+          throw new IllegalArgumentException(
+              "unsupported type for a JSON value: " + value.getClass());
     };
   }
 
@@ -354,7 +357,7 @@ public final class JsonObject {
     return hash;
   }
 
-  /** This object as compact JSON. */
+  /** Returns this object as compact JSON. */
   @Override
   public String toString() {
     return Json.writeText(this);

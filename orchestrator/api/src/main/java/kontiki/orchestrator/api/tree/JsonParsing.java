@@ -9,7 +9,10 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
-/** One document being read. Holds the path of where it is, to name a key that comes twice. */
+/**
+ * Parses one JSON document into a tree with Jackson. Tracks the current field path to report
+ * duplicate keys.
+ */
 final class JsonParsing {
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
@@ -82,7 +85,7 @@ final class JsonParsing {
   private Double real() {
     double number = parser.getDoubleValue();
     if (Double.isInfinite(number)) {
-      throw new TreeSyntaxException("a number is beyond the range of float64");
+      throw new TreeSyntaxException("number is out of range for float64");
     }
     return number;
   }

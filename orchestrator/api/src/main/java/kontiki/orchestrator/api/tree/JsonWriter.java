@@ -8,13 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes JSON in Go's form into a growing array of bytes. For one thread at a time; usable for
- * splicing: raw pieces and trees can be written one after the other.
+ * Writes JSON in Go's format to a growable byte array. Raw fragments and trees can be written in
+ * sequence to splice a document together. Not thread-safe.
  */
 public final class JsonWriter {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
-  /** For each ASCII character: 0 written as it is, 1 escaped with its number, else its letter. */
+  /**
+   * Escape for each ASCII character: 0 for none, 1 for a numeric escape, otherwise the character to
+   * write after the backslash.
+   */
   private static final byte[] ESCAPES = escapes();
 
   private byte[] bytes;
@@ -48,7 +51,7 @@ public final class JsonWriter {
     return length;
   }
 
-  /** Writes bytes that are JSON already. */
+  /** Writes bytes that are already JSON. */
   public JsonWriter raw(byte[] piece) {
     ensure(piece.length);
     System.arraycopy(piece, 0, bytes, length, piece.length);
@@ -219,12 +222,12 @@ public final class JsonWriter {
   }
 
   /**
-   * A number of 64 bits as Go's encoding/json writes it: plain between 1e-6 and 1e21, else with an
-   * exponent without leading zero. JSON has no form for NaN and the infinities: they are refused.
+   * Formats a float64 like Go's encoding/json: plain notation between 1e-6 and 1e21, otherwise with
+   * an exponent that has no leading zero. Rejects NaN and infinities, which JSON cannot represent.
    */
   static String number(double value) {
     if (Double.isNaN(value) || Double.isInfinite(value)) {
-      throw new IllegalArgumentException("JSON has no form for " + value);
+      throw new IllegalArgumentException("JSON cannot represent " + value);
     }
     if (value == 0) {
       return 1 / value < 0 ? "-0" : "0";

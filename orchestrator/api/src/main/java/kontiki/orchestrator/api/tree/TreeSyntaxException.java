@@ -1,6 +1,6 @@
 package kontiki.orchestrator.api.tree;
 
-/** A document that cannot be read: its message says what is wrong and where. */
+/** Thrown when a document cannot be parsed. The message gives the problem and its location. */
 public final class TreeSyntaxException extends RuntimeException {
   public TreeSyntaxException(String message) {
     super(message);

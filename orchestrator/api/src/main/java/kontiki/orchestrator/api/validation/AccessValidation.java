@@ -5,7 +5,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Roles, their bindings, and certificate signing requests. Pure. */
+/** Validates RBAC roles, role bindings and CertificateSigningRequests. Stateless. */
 final class AccessValidation {
   private static final String RBAC = "rbac.authorization.k8s.io";
 
@@ -77,7 +77,10 @@ final class AccessValidation {
     }
   }
 
-  /** One of some; nothing is not. */
+  /**
+   * Checks that a field has one of the supported values. A missing field is treated as an empty
+   * string.
+   */
   private static void only(Part part, String name, List<String> supported) {
     if (!supported.contains(part.text(name))) {
       part.unsupported(name, part.text(name), supported);

@@ -10,8 +10,8 @@ import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admission policies in CEL and their bindings (kubernetes, pkg/apis/admissionregistration/
- * validation). Pure.
+ * Validates CEL admission policies and their bindings (kubernetes,
+ * pkg/apis/admissionregistration/validation). Stateless.
  */
 final class AdmissionPolicyValidation {
   private static final List<String> REASONS =
@@ -57,7 +57,10 @@ final class AdmissionPolicyValidation {
     part.errors().addAll(scope.check(part.text(name), part.path(name), types));
   }
 
-  /** What all policies have; null where their variables are wrong and nothing can use them. */
+  /**
+   * Validates the fields common to all policies and returns their CEL scope, or null if the
+   * variables are invalid.
+   */
   private static @Nullable PolicyScope scope(Part spec) {
     spec.oneOf("failurePolicy", List.of("Fail", "Ignore"));
     if (spec.has("paramKind")) {

@@ -6,7 +6,7 @@ import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
-/** Horizontal pod autoscalers, in all their versions. Pure. */
+/** Validates HorizontalPodAutoscalers of all API versions. Stateless. */
 final class AutoscalerValidation {
   private static final long WINDOW_MAX = 3_600;
   private static final long PERIOD_MAX = 1_800;
@@ -111,7 +111,7 @@ final class AutoscalerValidation {
     }
   }
 
-  /** Each sort of source needs one of two fields of its target. */
+  /** Checks that the target sets the fields that its metric source type requires. */
   private static void wanted(Part target, String kind) {
     boolean average = target.has("averageValue");
     switch (kind) {

@@ -10,15 +10,15 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Config maps and secrets. Pure. */
+/** Validates ConfigMaps and Secrets. Stateless. */
 final class ConfigValidation {
-  /** Keys and values of a config map or a secret together, in bytes. */
+  /** Maximum total size of the data in a ConfigMap or Secret, in bytes. */
   private static final int MAX_BYTES = 1 << 20;
 
   private static final String SEALED = "field is immutable when `immutable` is set";
   private static final String ACCOUNT = "kubernetes.io/service-account.name";
 
-  /** What secrets of a type must hold. */
+  /** The data keys that each Secret type requires. */
   private static final Map<String, List<String>> REQUIRED_DATA =
       Map.of(
           "kubernetes.io/tls", List.of("tls.crt", "tls.key"),
@@ -49,7 +49,9 @@ final class ConfigValidation {
     }
   }
 
-  /** Checks the keys of what is encoded, and counts its bytes. */
+  /**
+   * Validates the keys of a base64-encoded map and returns the decoded size of its values in bytes.
+   */
   private static long bytes(Part object, String name) {
     JsonObject data = object.part(name).fields();
     long size = 0;

@@ -7,7 +7,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold for the containers of a pod, of all three sorts. Pure. */
+/** Validates the regular, init and ephemeral containers of a pod. Stateless. */
 final class ContainerValidation {
   static final List<String> PROTOCOLS = List.of("SCTP", "TCP", "UDP");
   private static final String SIDECAR_ONLY =
@@ -24,7 +24,10 @@ final class ContainerValidation {
     ephemeral(pod, names);
   }
 
-  /** Their names; those of the other sorts must differ from them. */
+  /**
+   * Validates the regular containers and returns their names, which init and ephemeral containers
+   * must not reuse.
+   */
   private static Set<String> regular(PodContext pod) {
     Set<String> names = new HashSet<>();
     List<Part> containers = pod.spec().parts("containers");
@@ -69,7 +72,10 @@ final class ContainerValidation {
     }
   }
 
-  /** Whether an init container runs on beside the others. */
+  /**
+   * Returns whether an init container is a sidecar, which keeps running alongside the regular
+   * containers.
+   */
   static boolean isSidecar(JsonObject container) {
     return "Always".equals(container.string("restartPolicy"));
   }
@@ -116,7 +122,7 @@ final class ContainerValidation {
         || value instanceof List<?> list && list.isEmpty();
   }
 
-  /** What only pods are held to, not templates of pods. */
+  /** Rejects whitespace around the image name. Applies to pods but not to pod templates. */
   static void image(Part container) {
     String image = container.text("image");
     if (!image.strip().equals(image)) {
@@ -167,7 +173,7 @@ final class ContainerValidation {
     }
   }
 
-  /** No two containers that run at once can have one port of the host. */
+  /** Checks that containers that run at the same time do not use the same host port. */
   private static void hostPorts(List<Part> containers) {
     Set<String> taken = new HashSet<>();
     for (Part container : containers) {
@@ -202,7 +208,7 @@ final class ContainerValidation {
     }
   }
 
-  /** Kubernetes names the whole list where one item is wrong. */
+  /** Kubernetes reports an invalid item at the path of the whole list. */
   private static void choice(Part container, String value, List<String> supported) {
     if (value.isEmpty()) {
       container.required("resizePolicy", "");

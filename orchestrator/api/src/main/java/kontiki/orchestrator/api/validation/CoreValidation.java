@@ -6,7 +6,10 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Kinds with few rules. Pure. */
+/**
+ * Validates kinds that have only a few rules: PodTemplate, ControllerRevision, IPAddress and
+ * ServiceCIDR. Stateless.
+ */
 final class CoreValidation {
   private CoreValidation() {}
 
@@ -63,7 +66,7 @@ final class CoreValidation {
     }
   }
 
-  /** One range, or one of each family. */
+  /** Checks that there is one CIDR, or one per IP family. */
   private static void ranges(Part spec) {
     List<String> ranges = spec.texts("cidrs");
     if (ranges.isEmpty()) {

@@ -5,7 +5,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Claims for devices and what they are made from (pkg/apis/resource/validation). Pure. */
+/**
+ * Validates ResourceClaims and ResourceClaimTemplates (pkg/apis/resource/validation). Stateless.
+ */
 final class DeviceValidation {
   private static final int REQUESTS_MAX = 32;
   private static final int ALTERNATIVES_MAX = 8;

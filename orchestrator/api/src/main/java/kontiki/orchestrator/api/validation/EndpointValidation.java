@@ -7,7 +7,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Endpoints and endpoint slices. Pure. */
+/** Validates Endpoints and EndpointSlices. Stateless. */
 final class EndpointValidation {
   private static final int ENDPOINTS_MAX = 1_000;
   private static final int ADDRESSES_MAX = 100;
@@ -44,12 +44,12 @@ final class EndpointValidation {
     }
   }
 
-  /** Not every address can be that of a server in the cluster. */
+  /** Rejects unspecified, loopback and link-local addresses, which cannot be endpoints. */
   static void reachable(Part part, String at, String ip) {
     if (!IpAddresses.isAddress(ip)) {
       return;
     }
-    // Parsed, because an IPv6 address has many spellings and can contain an IPv4 address.
+    // Parse the address: IPv6 has many notations and can embed an IPv4 address.
     InetAddress address = InetAddress.ofLiteral(ip);
     if (address.isAnyLocalAddress()) {
       part.invalid(at, ip, "may not be unspecified (" + ip + ")");
@@ -111,7 +111,7 @@ final class EndpointValidation {
       case "FQDN" ->
           endpoint.named("addresses[" + index + "]", address, Names.dnsSubdomain(address));
       default -> {
-        // The type itself is what is wrong.
+        // The invalid address type has already been reported.
       }
     }
   }

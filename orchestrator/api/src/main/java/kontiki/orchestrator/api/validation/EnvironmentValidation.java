@@ -7,9 +7,9 @@ import java.util.Set;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
 
-/** What must hold for the environment of a container, and for references to fields. Pure. */
+/** Validates a container's environment variables and downward API references. Stateless. */
 final class EnvironmentValidation {
-  /** Fields of a pod that a variable can have. */
+  /** Pod fields that can be exposed as environment variables. */
   private static final List<String> VARIABLE_FIELDS =
       List.of(
           "metadata.name",
@@ -22,7 +22,7 @@ final class EnvironmentValidation {
           "status.podIP",
           "status.podIPs");
 
-  /** Fields of a pod that a file can have. */
+  /** Pod fields that can be exposed as files in a downward API volume. */
   static final List<String> FILE_FIELDS =
       List.of(
           "metadata.annotations",
@@ -31,7 +31,10 @@ final class EnvironmentValidation {
           "metadata.namespace",
           "metadata.uid");
 
-  /** Fields that the API server knows by name, whether or not they can be had here. */
+  /**
+   * All field paths that the API server recognizes, whether or not they are supported in a given
+   * context.
+   */
   private static final Set<String> KNOWN_FIELDS =
       Set.of(
           "metadata.annotations",
@@ -128,7 +131,7 @@ final class EnvironmentValidation {
     }
   }
 
-  /** A reference to a field of the pod, perhaps to one label or annotation. */
+  /** Validates a {@code fieldRef}, which may select a single label or annotation. */
   static void field(Part reference, List<String> supported) {
     if (!reference.present("apiVersion") || !reference.present("fieldPath")) {
       return;
@@ -161,9 +164,9 @@ final class EnvironmentValidation {
   }
 
   /**
-   * A reference to a resource of a container.
+   * Validates a {@code resourceFieldRef}.
    *
-   * @param named whether it must say of which
+   * @param named whether {@code containerName} is required
    */
   static void resource(Part reference, boolean named) {
     String resource = reference.text("resource");

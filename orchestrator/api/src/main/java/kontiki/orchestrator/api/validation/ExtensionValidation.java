@@ -5,7 +5,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Custom resource definitions. Pure. */
+/** Validates the group, names, scope, versions and conversion settings of a CRD. Stateless. */
 final class ExtensionValidation {
   private ExtensionValidation() {}
 

@@ -5,18 +5,18 @@ import kontiki.orchestrator.api.tree.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is wrong with one field, in the words of the API server (apimachinery,
+ * A validation error for one field, formatted as in Kubernetes (apimachinery,
  * pkg/util/validation/field).
  *
- * @param field the path, as {@code spec.containers[0].name}
- * @param value the wrong value; null where it is absent or not to be shown
- * @param detail more words; may be empty
+ * @param field the field path, such as {@code spec.containers[0].name}
+ * @param value the invalid value; null if it is absent or must not be shown
+ * @param detail an explanation; may be empty
  */
 public record FieldError(Type type, String field, @Nullable Object value, String detail) {
-  /** Stands for a value that is there and too large to be shown. */
+  /** Placeholder for a value that is set but too large to include in the message. */
   public static final Object OMITTED = new Object();
 
-  /** Kinds of errors, with the reason of a cause and the words of the message. */
+  /** The error types, each with its StatusCause reason and message prefix. */
   public enum Type {
     REQUIRED("FieldValueRequired", "Required value", false),
     INVALID("FieldValueInvalid", "Invalid value", true),
@@ -38,7 +38,7 @@ public record FieldError(Type type, String field, @Nullable Object value, String
       this.showsValue = showsValue;
     }
 
-    /** The reason of a Status' cause. */
+    /** Returns the reason to use in a StatusCause. */
     public String reason() {
       return reason;
     }
@@ -56,13 +56,16 @@ public record FieldError(Type type, String field, @Nullable Object value, String
     return new FieldError(Type.FORBIDDEN, field, null, detail);
   }
 
-  /** The message of a Status' cause: without the field. */
+  /** Returns the message to use in a StatusCause, which omits the field path. */
   public String message() {
     String shown = type.showsValue && value != OMITTED ? ": " + shown() : "";
     return type.words + shown + (detail.isEmpty() ? "" : ": " + detail);
   }
 
-  /** Text stands in quotes as it is; only what is within other values is escaped for HTML. */
+  /**
+   * Formats the value as JSON. Plain strings are not HTML-escaped, but strings nested in other
+   * values are.
+   */
   private String shown() {
     String json = Json.writeText(value);
     return value instanceof String text && text.indexOf('\\') < 0
@@ -70,12 +73,12 @@ public record FieldError(Type type, String field, @Nullable Object value, String
         : json;
   }
 
-  /** The whole message: {@code spec.containers[0].name: Required value}. */
+  /** Returns the full message, such as {@code spec.containers[0].name: Required value}. */
   public String text() {
     return field + ": " + message();
   }
 
-  /** All messages as they stand behind {@code Pod "a" is invalid: }. */
+  /** Joins the errors into the text that follows {@code Pod "a" is invalid: }. */
   public static String all(List<FieldError> errors) {
     List<String> texts = errors.stream().map(FieldError::text).distinct().toList();
     return texts.size() == 1 ? texts.getFirst() : "[" + String.join(", ", texts) + "]";

@@ -4,7 +4,7 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Flow schemas and priority levels. Pure. */
+/** Validates FlowSchemas and PriorityLevelConfigurations. Stateless. */
 final class FlowValidation {
   private static final long LAST_PRECEDENCE = 10_000;
   private static final long QUEUES_MAX = 10_000_000;

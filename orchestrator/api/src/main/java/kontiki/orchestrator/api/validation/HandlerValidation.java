@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold for the hooks and probes of a container. Pure. */
+/** Validates the lifecycle hooks and probes of a container. Stateless. */
 final class HandlerValidation {
   private static final List<String> HANDLERS =
       List.of("exec", "httpGet", "tcpSocket", "grpc", "sleep");
@@ -43,7 +43,7 @@ final class HandlerValidation {
           FieldError.Type.NOT_SUPPORTED,
           "stopSignal",
           lifecycle.text("stopSignal"),
-          "supported values: the names of Linux' signals, as \"SIGTERM\" or \"SIGRTMIN+1\"");
+          "supported values: Linux signal names such as \"SIGTERM\" or \"SIGRTMIN+1\"");
     }
   }
 
@@ -122,7 +122,7 @@ final class HandlerValidation {
     }
   }
 
-  /** A port by its number or its name. */
+  /** Validates a port given as a number or a name. */
   static void port(Part part, String name) {
     if (part.value(name) instanceof String text) {
       part.named(name, text, Names.portName(text));

@@ -6,21 +6,21 @@ import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.Json;
 import org.jspecify.annotations.Nullable;
 
-/** The indexes of a job's pods, as {@code 1,3-5,7}. Pure. */
+/** Parses lists of Job completion indexes, such as {@code 1,3-5,7}. Stateless. */
 final class JobIndexes {
-  /** As many digits as surely fit. */
+  /** At most 18 digits, which always fit in a long. */
   private static final Pattern NUMBER = Pattern.compile("[+]?[0-9]{1,18}");
 
   /**
-   * Some that follow each other, both ends included.
+   * An inclusive range of indexes.
    *
-   * @param problem why they are none; null where they are
+   * @param problem the parse error, or null if the range is valid
    */
   private record Interval(long first, long last, @Nullable String problem) {}
 
   private JobIndexes() {}
 
-  /** What is wrong with a list of indexes, in Kubernetes' words; null where nothing is. */
+  /** Returns Kubernetes' error message for an invalid index list, or null if the list is valid. */
   static @Nullable String problem(String text, long completions) {
     long last = -1;
     for (Interval each : intervals(text, completions)) {
@@ -35,14 +35,14 @@ final class JobIndexes {
     return null;
   }
 
-  /** How many indexes a list has in which nothing is wrong. */
+  /** Returns the number of indexes in a valid list. */
   static long count(String text, long completions) {
     return intervals(text, completions).stream()
         .mapToLong(each -> each.last() - each.first() + 1)
         .sum();
   }
 
-  /** The first index that two lists have in common, or -1; what is no index is passed over. */
+  /** Returns the first index that is in both lists, or -1. Invalid intervals are skipped. */
   static long common(String one, String other, long completions) {
     for (Interval each : intervals(one, completions)) {
       for (Interval its : intervals(other, completions)) {

@@ -8,9 +8,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 
 /**
- * What the status of a Job may become (kubernetes, pkg/apis/batch/validation). Most rules count
- * only where what they are about changes: a job that breaks one already can still be written. Pure;
- * for one write, on one thread.
+ * Validates updates to a Job's status (kubernetes, pkg/apis/batch/validation). Most rules apply
+ * only when the fields they cover change, so a Job that already violates a rule can still be
+ * updated. Has no side effects. An instance validates one update on one thread.
  */
 final class JobStatusValidation {
   private static final String FAILURE_TARGET = "FailureTarget";
@@ -74,7 +74,7 @@ final class JobStatusValidation {
     status.invalid("conditions", FieldError.OMITTED, words);
   }
 
-  /** Pods that have ended and are in no count yet. */
+  /** Validates the UIDs of terminated pods that are not yet included in the counters. */
   private void uncounted() {
     Part uncounted = status.part("uncountedTerminatedPods");
     Set<String> seen = new HashSet<>();
@@ -121,7 +121,7 @@ final class JobStatusValidation {
     }
   }
 
-  /** What holds for a job that has ended. */
+  /** Validates the terminal conditions and the status of a finished Job. */
   private void end() {
     boolean metChanged = is(now, CRITERIA_MET) != is(before, CRITERIA_MET);
     if ((failedChanged || changed("failedIndexes")) && failed && !is(now, FAILURE_TARGET)) {
@@ -222,7 +222,10 @@ final class JobStatusValidation {
     }
   }
 
-  /** What cannot be taken back. */
+  /**
+   * Rejects updates that revert a terminal condition, decrease a counter or change an immutable
+   * timestamp.
+   */
   private void steps() {
     for (String end : List.of("Failed", "Complete", FAILURE_TARGET)) {
       if (is(before, end) && !is(now, end)) {

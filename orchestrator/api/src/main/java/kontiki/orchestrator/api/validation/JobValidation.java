@@ -10,11 +10,11 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.CronSchedule;
 import org.jspecify.annotations.Nullable;
 
-/** Jobs, and jobs that come again (kubernetes, pkg/apis/batch/validation). Pure. */
+/** Validates Jobs and CronJobs (kubernetes, pkg/apis/batch/validation). Stateless. */
 final class JobValidation {
   private static final int NAME_MAX = 63;
 
-  /** A cron job's name gets a time of 11 characters behind it for each of its jobs. */
+  /** Leaves room for the 11-character timestamp suffix in the names of a CronJob's Jobs. */
   private static final int CRON_NAME_MAX = 52;
 
   private static final long INDEXED_MAX = 100_000;
@@ -36,7 +36,7 @@ final class JobValidation {
     try {
       WorkloadValidation.fits(spec, LabelSelector.of(spec.fields().object("selector")));
     } catch (IllegalArgumentException e) {
-      return; // What is wrong with the selector is said above.
+      return; // The invalid selector was reported above.
     }
     if (old != null) {
       update(spec, old);
@@ -72,7 +72,10 @@ final class JobValidation {
     }
   }
 
-  /** A template without what may change before the job starts: where its pods go. */
+  /**
+   * Returns a copy of the template without the scheduling directives, which may change until the
+   * Job starts.
+   */
   private static JsonObject steady(JsonObject template) {
     JsonObject steady = template.deepCopy();
     JsonObject metadata = steady.ensureObject("metadata");

@@ -5,11 +5,11 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold for labels and for what selects by them. Pure. */
+/** Validates labels and label selectors. Stateless. */
 final class LabelRules {
   private LabelRules() {}
 
-  /** Labels in a field of a part. */
+  /** Validates the label map in the given field. */
   static void labels(Part part, String name) {
     JsonObject labels = part.fields().object(name);
     for (int i = 0; labels != null && i < labels.size(); i++) {
@@ -20,7 +20,7 @@ final class LabelRules {
     }
   }
 
-  /** A selector with matchLabels and matchExpressions, where it is there. */
+  /** Validates a label selector (matchLabels and matchExpressions) if the field is set. */
   static void selector(Part part, String name) {
     if (part.has(name)) {
       selector(part.part(name));
@@ -36,7 +36,7 @@ final class LabelRules {
     }
   }
 
-  /** The operators that selectors of labels have. */
+  /** Validates the operator of a selector requirement, and whether it has values to match. */
   static void operator(Part expression) {
     List<String> values = expression.texts("values");
     switch (expression.text("operator")) {
@@ -57,12 +57,12 @@ final class LabelRules {
     }
   }
 
-  /** A label's key in a field; an empty one is wrong too. */
+  /** Validates a label key. An empty key is invalid. */
   static void key(Part part, String name) {
     part.named(name, part.text(name), Names.qualifiedName(part.text(name)));
   }
 
-  /** The values of an expression, each of which must be one that a label can have. */
+  /** Checks that each value of a selector requirement is a valid label value. */
   static void values(Part expression) {
     List<String> values = expression.texts("values");
     for (int i = 0; i < values.size(); i++) {

@@ -8,7 +8,7 @@ import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
-/** Quotas and limits of a namespace. Pure. */
+/** Validates ResourceQuotas and LimitRanges. Stateless. */
 final class LimitValidation {
   private static final List<String> SCOPES =
       List.of(
@@ -63,7 +63,7 @@ final class LimitValidation {
     }
   }
 
-  /** Kubernetes names the expressions here without their numbers. */
+  /** Kubernetes omits the expression index from these field paths. */
   private static void scopeSelector(Part spec) {
     Part selector = spec.part("scopeSelector");
     Set<String> scopes = new HashSet<>();
@@ -184,7 +184,9 @@ final class LimitValidation {
   }
 
   /**
-   * @param named which of the two lists is wrong then
+   * Checks that no quantity in {@code low} exceeds its counterpart in {@code high}.
+   *
+   * @param named the field on which to report the error
    */
   private static void less(Part item, String low, String high, String named, String words) {
     JsonObject more = item.part(high).fields();
@@ -195,7 +197,7 @@ final class LimitValidation {
           if (least != null
               && most != null
               && Quantity.ofTree(least).compareTo(Quantity.ofTree(most)) > 0) {
-            // Of a default, Kubernetes shows the other value.
+            // For an invalid default, Kubernetes reports the other value.
             boolean first = named.equals(low) != named.equals("default");
             item.invalid(
                 named + "[" + name + "]", first ? least : most, words.formatted(least, most));

@@ -14,19 +14,19 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
 
-/** What holds for the metadata of every kind. Pure. */
+/** Validates the ObjectMeta of any kind. Stateless. */
 final class MetadataValidation {
-  /** Keys and values of all annotations together, in bytes. */
+  /** Maximum total size of all annotation keys and values, in bytes. */
   private static final int ANNOTATIONS_MAX = 256 * 1024;
 
   private static final Set<String> FINALIZERS =
       Set.of("kubernetes", "orphan", "foregroundDeletion");
 
-  /** Groups of servers that ask no more of finalizers than custom resources do. */
+  /** API groups whose finalizer names need no domain, as with custom resources. */
   private static final Set<String> EXTENSION_GROUPS =
       Set.of("apiextensions.k8s.io", "apiregistration.k8s.io", "admissionregistration.k8s.io");
 
-  /** The forms of names, by resource; others are DNS subdomains. */
+  /** Name validators by resource. Names of other resources must be DNS subdomains. */
   private static final Map<String, Function<String, List<String>>> FORMS =
       Map.ofEntries(
           Map.entry("namespaces", Names::dnsLabel),
@@ -61,7 +61,7 @@ final class MetadataValidation {
     finalizers(type, metadata);
   }
 
-  /** A prefix may end with a dash, for more comes behind it. */
+  /** Masks a trailing dash, which is valid in {@code generateName} because a suffix is appended. */
   private static String asName(String prefix) {
     return prefix.length() > 1 && prefix.endsWith("-")
         ? prefix.substring(0, prefix.length() - 2) + "a"

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What must hold for the places where a container finds its volumes. Pure. */
+/** Validates the volumeMounts and volumeDevices of a container. Stateless. */
 final class MountValidation {
   private static final List<String> PROPAGATIONS =
       List.of("Bidirectional", "HostToContainer", "None");
@@ -55,7 +55,7 @@ final class MountValidation {
     }
   }
 
-  /** Kubernetes names these fields without the item's number. */
+  /** Kubernetes omits the mount's index from these field paths. */
   private static void below(Part container, Part mount) {
     String fixed = mount.text("subPath");
     String expanded = mount.text("subPathExpr");
@@ -82,7 +82,7 @@ final class MountValidation {
     String field = "volumeMounts.recursiveReadOnly";
     switch (mount.text("recursiveReadOnly")) {
       case "", "Disabled" -> {
-        // Nothing depends on it.
+        // No further constraints.
       }
       case "Enabled", "IfPossible" -> {
         if (!mount.flag("readOnly")) {

@@ -6,7 +6,10 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Ingresses, their classes and network policies (pkg/apis/networking/validation). Pure. */
+/**
+ * Validates Ingresses, IngressClasses and NetworkPolicies (pkg/apis/networking/validation).
+ * Stateless.
+ */
 final class NetworkValidation {
   private static final String CLASS = "kubernetes.io/ingress.class";
   private static final int CONTROLLER_MAX = 250;

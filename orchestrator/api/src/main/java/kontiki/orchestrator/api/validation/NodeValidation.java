@@ -8,7 +8,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes, namespaces, runtime classes, priorities and leases. Pure. */
+/** Validates Nodes, RuntimeClasses, PriorityClasses and Leases. Stateless. */
 final class NodeValidation {
   static final String CIDR = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
   private static final long HIGHEST_USER_PRIORITY = 1_000_000_000;
@@ -38,7 +38,6 @@ final class NodeValidation {
     }
   }
 
-  /** What keeps pods off the node. */
   private static void taints(Part spec) {
     Set<String> seen = new HashSet<>();
     for (Part taint : spec.parts("taints")) {

@@ -2,13 +2,11 @@ package kontiki.orchestrator.api.validation;
 
 import java.util.List;
 
-/** What pods may not say that are for one operating system only. Pure. */
+/** Rejects pod fields that do not apply to the operating system in {@code spec.os}. Stateless. */
 final class OperatingSystemValidation {
-  /** Of the pod's spec. */
   private static final List<String> LINUX_ONLY =
       List.of("hostUsers", "hostPID", "hostIPC", "shareProcessNamespace");
 
-  /** Of a pod's security context. */
   private static final List<String> LINUX_CONTEXT =
       List.of(
           "appArmorProfile",
@@ -23,7 +21,6 @@ final class OperatingSystemValidation {
           "supplementalGroupsPolicy",
           "seLinuxChangePolicy");
 
-  /** Of a container's security context. */
   private static final List<String> LINUX_CONTAINER =
       List.of(
           "appArmorProfile",

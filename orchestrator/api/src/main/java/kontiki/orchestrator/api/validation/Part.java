@@ -13,11 +13,11 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object within the object that is checked: its fields, where it stands, and a place to say what
- * is wrong with it. Paths are put together only for errors: what is right costs next to nothing.
+ * A view of one nested object during validation, with its fields, its field path and the shared
+ * error list. Paths are built only when there is an error, so validating a valid object is cheap.
  *
- * <p>Fields are named by a key, or by a path below this part. An empty key names the part itself.
- * For one object, on one thread.
+ * <p>Fields are addressed by key or by a path relative to this object. An empty key refers to the
+ * object itself. Not thread-safe; use one root validator per object.
  */
 final class Part {
   static final String IMMUTABLE = "field is immutable";
@@ -39,7 +39,7 @@ final class Part {
     this.errors = errors;
   }
 
-  /** The whole object. */
+  /** Returns a validator for the top-level object. */
   static Part root(JsonObject object) {
     return new Part(object, null, "", -1, new ArrayList<>());
   }
@@ -52,7 +52,7 @@ final class Part {
     return fields;
   }
 
-  /** Where a field stands: {@code spec.containers[0].name}. */
+  /** Returns the full path of a field, such as {@code spec.containers[0].name}. */
   String path(String below) {
     StringBuilder path = new StringBuilder();
     write(path);
@@ -72,9 +72,9 @@ final class Part {
     }
   }
 
-  // Reading.
+  // Field accessors.
 
-  /** Whether there is something in a field; null is nothing. */
+  /** Returns whether a field is set and not null. */
   boolean has(String name) {
     return fields.get(name) != null;
   }
@@ -107,23 +107,26 @@ final class Part {
     return has(name) ? fields.strings(name) : List.of();
   }
 
-  /** The object under a key; an empty one where there is none. */
+  /** Returns a validator for the object under a key, or for an empty object if there is none. */
   Part part(String name) {
     return part(name, name);
   }
 
-  /** The object under a key that Kubernetes calls otherwise when something is wrong with it. */
+  /**
+   * Returns a validator for the object under a key that Kubernetes names differently in error
+   * paths.
+   */
   Part part(String name, String called) {
     JsonObject object = fields.object(name);
     return new Part(object == null ? NOTHING : object, this, called, -1, errors);
   }
 
-  /** This part with other fields than it has. */
+  /** Returns a validator with the same path but different fields. */
   Part with(JsonObject others) {
     return new Part(others, parent, key, index, errors);
   }
 
-  /** The objects of a list. */
+  /** Returns a validator for each object in a list. */
   List<Part> parts(String name) {
     JsonArray list = fields.list(name);
     if (list == null || list.isEmpty()) {
@@ -138,7 +141,7 @@ final class Part {
     return parts;
   }
 
-  // Saying what is wrong.
+  // Error reporting.
 
   void error(FieldError.Type type, String name, @Nullable Object value, String detail) {
     errors.add(new FieldError(type, path(name), value, detail));
@@ -168,7 +171,7 @@ final class Part {
     error(FieldError.Type.TOO_LONG, name, null, "may not be more than " + most + " bytes");
   }
 
-  /** A list that may have so many items. */
+  /** Reports an error if a list has more than the maximum number of items. */
   void tooMany(String name, int size, int most) {
     if (size > most) {
       error(FieldError.Type.TOO_MANY, name, (long) size, "must have at most " + most + " items");
@@ -180,9 +183,9 @@ final class Part {
     error(FieldError.Type.NOT_SUPPORTED, name, value, "supported values: " + names);
   }
 
-  // Rules that many fields have.
+  // Common rules.
 
-  /** A text that must be there. */
+  /** Checks that a string field is not empty, and returns whether it passed. */
   boolean present(String name) {
     boolean present = !text(name).isEmpty();
     if (!present) {
@@ -191,7 +194,7 @@ final class Part {
     return present;
   }
 
-  /** A text that is one of some, where it is there. */
+  /** Checks that a field, if set, has one of the supported values. */
   void oneOf(String name, List<String> supported) {
     Object value = fields.get(name);
     if (value != null && !supported.contains(value)) {
@@ -199,21 +202,21 @@ final class Part {
     }
   }
 
-  /** A text that must be there and one of some. */
+  /** Checks that a field is set and has one of the supported values. */
   void chosen(String name, List<String> supported) {
     if (present(name)) {
       oneOf(name, supported);
     }
   }
 
-  /** What a check of {@code Names} finds wrong with a text, as errors of a field. */
+  /** Reports each message from a {@code Names} check as an invalid-value error on the field. */
   void named(String name, String value, List<String> wrong) {
     for (String words : wrong) {
       invalid(name, value, words);
     }
   }
 
-  /** A name that must have a form, where it is there. */
+  /** Checks the format of a string field if it is not empty. */
   void formed(String name, Function<String, List<String>> form) {
     String value = text(name);
     if (!value.isEmpty()) {
@@ -221,7 +224,7 @@ final class Part {
     }
   }
 
-  /** A name that must be there and have a form. */
+  /** Checks that a string field is set and has the given format. */
   void presentAndFormed(String name, Function<String, List<String>> form) {
     if (present(name)) {
       formed(name, form);
@@ -251,14 +254,14 @@ final class Part {
     }
   }
 
-  /** A field that stays as it was. */
+  /** Checks that a field has the same value as in the old object. */
   void same(String name, JsonObject old) {
     if (!Objects.equals(fields.get(name), old.get(name))) {
       invalid(name, fields.get(name), IMMUTABLE);
     }
   }
 
-  /** Of the items of a list no two may have one value of a key. */
+  /** Checks that no two list items have the same value for a key. */
   static void distinct(List<Part> items, String name) {
     if (items.size() > 1) {
       Set<String> seen = new HashSet<>();

@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What the checks of a container need to know of its pod.
+ * The pod-level information that container validation needs.
  *
- * @param spec the pod's
- * @param volumes the sound ones, by name
- * @param claims names of the pod's resource claims
+ * @param spec the pod spec
+ * @param volumes the valid volumes, by name
+ * @param claims the names of the pod's resource claims
  */
 record PodContext(Part spec, Map<String, Part> volumes, Set<String> claims) {
   static PodContext of(Part spec, Map<String, Part> volumes) {
@@ -20,7 +20,7 @@ record PodContext(Part spec, Map<String, Part> volumes, Set<String> claims) {
     return new PodContext(spec, volumes, claims);
   }
 
-  /** Whether the containers' users are the host's, as they are unless the pod says otherwise. */
+  /** Returns whether the pod uses the host's user namespace, which is the default. */
   boolean hostUsers() {
     return !Objects.equals(spec.value("hostUsers"), false);
   }

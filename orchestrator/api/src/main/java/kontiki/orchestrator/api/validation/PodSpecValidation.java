@@ -7,8 +7,8 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
 
 /**
- * What must hold for the spec of a pod, in a pod and in a template (kubernetes,
- * pkg/apis/core/validation): {@link #check} lists it in the order in which errors are told. Pure.
+ * Validates the spec of a pod or pod template (kubernetes, pkg/apis/core/validation). {@link
+ * #check} runs the rules in the order in which errors are reported. Stateless.
  */
 final class PodSpecValidation {
   private static final int NAMESERVERS_MAX = 3;
@@ -17,7 +17,7 @@ final class PodSpecValidation {
   private static final int HOSTNAME_MAX = 64;
   private static final String WITH_HOST_USERS = "when `hostUsers` is false";
 
-  /** Names of other objects and of hosts, which need not be there. */
+  /** Validators for the optional fields that hold an object name or a hostname. */
   private static final Map<String, Function<String, List<String>>> NAMES =
       Map.of(
           "serviceAccountName", Names::dnsSubdomain,
@@ -30,7 +30,7 @@ final class PodSpecValidation {
   private PodSpecValidation() {}
 
   /**
-   * @param podName empty where the spec is a template's
+   * @param podName empty for a pod template
    */
   static void check(Part spec, String podName) {
     PodContext pod = PodContext.of(spec, VolumeValidation.check(spec, podName));
@@ -92,7 +92,7 @@ final class PodSpecValidation {
     Part.distinct(claims, "name");
   }
 
-  /** On the host's network a container's port is the host's. */
+  /** Checks that hostPort equals containerPort if the pod uses the host network. */
   private static void hostNetworkPorts(Part spec, boolean isPod) {
     if (!spec.flag("hostNetwork")) {
       return;

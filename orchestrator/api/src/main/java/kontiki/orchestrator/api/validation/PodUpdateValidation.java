@@ -11,7 +11,7 @@ import kontiki.orchestrator.api.tree.Difference;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** What of a pod that exists may change. Pure. */
+/** Validates updates to an existing pod. Stateless. */
 final class PodUpdateValidation {
   private static final String CHANGEABLE =
       "pod updates may not change fields other than"
@@ -53,7 +53,10 @@ final class PodUpdateValidation {
     }
   }
 
-  /** Whether the deadline is one with which the rest is worth a look. */
+  /**
+   * Validates a change of activeDeadlineSeconds. Returns false if the remaining checks should be
+   * skipped.
+   */
   private static boolean deadline(Part spec, @Nullable Long before) {
     String key = "activeDeadlineSeconds";
     Long after = spec.number(key);
@@ -68,7 +71,7 @@ final class PodUpdateValidation {
     return true;
   }
 
-  /** Tolerations may be added, and get another time. */
+  /** Existing tolerations may change only their tolerationSeconds. New ones may be added. */
   private static void tolerations(Part spec, JsonObject old) {
     Set<JsonObject> after = new HashSet<>();
     spec.parts("tolerations").forEach(each -> after.add(timeless(each.fields())));
@@ -116,7 +119,7 @@ final class PodUpdateValidation {
     }
   }
 
-  /** A pod that may not be scheduled yet can get narrower about its node. */
+  /** A pod with scheduling gates may tighten its node selector and node affinity. */
   private static void whereGated(Part spec, JsonObject same, JsonObject old) {
     JsonObject selector = Validation.part(old, "nodeSelector");
     for (String key : selector.keys()) {
@@ -192,7 +195,7 @@ final class PodUpdateValidation {
     }
   }
 
-  /** Containers for looking into a pod can be added, and stay as they are. */
+  /** Ephemeral containers can be added, but not changed or removed. */
   static void ephemeral(Part pod, JsonObject old) {
     if (PodValidation.isMirror(old)) {
       pod.forbidden("<nil>", "static pods do not support ephemeral containers");
@@ -214,7 +217,7 @@ final class PodUpdateValidation {
     }
   }
 
-  /** The amounts of processor and memory of a running pod's containers can change. */
+  /** Validates an in-place resize, which may change only the CPU and memory of containers. */
   static void resize(Part pod, JsonObject old) {
     PodValidation.whole(pod);
     Part spec = pod.part("spec");

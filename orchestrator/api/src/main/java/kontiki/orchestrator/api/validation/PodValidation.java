@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold for pods and for templates of pods. Pure; safe on any thread. */
+/** Validates pods and pod templates. Stateless and thread-safe. */
 final class PodValidation {
   private static final String MIRROR = "kubernetes.io/config.mirror";
   private static final String DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
@@ -28,7 +28,7 @@ final class PodValidation {
     }
   }
 
-  /** What holds for a pod at any time. */
+  /** Runs the checks that apply on both create and update. */
   static void whole(Part pod) {
     Part spec = pod.part("spec");
     annotations(pod.part("metadata"), spec);
@@ -48,7 +48,7 @@ final class PodValidation {
     spec.parts("initContainers").forEach(ContainerValidation::image);
   }
 
-  /** A template of pods in a field of a workload's spec. */
+  /** Validates the pod template in a workload's spec. */
   static void template(Part template) {
     LabelRules.labels(template.part("metadata", ""), "labels");
     MetadataValidation.annotations(template.part("metadata", ""), "annotations");
@@ -60,7 +60,7 @@ final class PodValidation {
     }
   }
 
-  /** Annotations that mean something to pods. */
+  /** Validates the well-known pod annotations. */
   private static void annotations(Part metadata, Part spec) {
     JsonObject annotations = metadata.fields().object("annotations");
     if (annotations == null) {
@@ -78,12 +78,15 @@ final class PodValidation {
     }
   }
 
-  /** Whether a pod stands for one that a node runs by itself. */
+  /** Returns whether the pod is the mirror pod of a static pod. */
   static boolean isMirror(JsonObject pod) {
     return pod.stringAt("metadata", "annotations", MIRROR) != null;
   }
 
-  /** Why pods of a workload that runs for ever cannot do what its template says. */
+  /**
+   * Checks that the template of a long-running workload has restartPolicy Always and no
+   * activeDeadlineSeconds.
+   */
   static void runsForEver(Part template, String kind) {
     Part spec = template.part("spec");
     if (!spec.text("restartPolicy").equals("Always")) {

@@ -11,8 +11,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.AppArmorAnnotation;
 
 /**
- * What is allowed in a pod, or in a template of pods, and will hardly do what is meant (kubernetes,
- * pkg/api/pod). For one, on one thread.
+ * Generates warnings for settings in a pod or pod template that are valid but probably unintended
+ * (kubernetes, pkg/api/pod). An instance checks one pod on one thread.
  */
 final class PodWarnings {
   private static final List<String> CONTAINERS =
@@ -22,7 +22,7 @@ final class PodWarnings {
   private static final String REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
   private static final String PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 
-  /** With how many ports of one number another is compared. */
+  /** The maximum number of ports with the same number and protocol that a port is compared with. */
   private static final int PORTS_COMPARED = 16;
 
   private static final String NO_POD = "a null labelSelector results in matching no pod";
@@ -74,7 +74,7 @@ final class PodWarnings {
   }
 
   /**
-   * @param pod or a template
+   * @param pod a pod or a pod template
    */
   static void add(Part pod, List<String> warnings) {
     PodWarnings all = new PodWarnings(pod, warnings);
@@ -141,7 +141,10 @@ final class PodWarnings {
     }
   }
 
-  /** Annotations for seccomp do nothing: what they are about has a field for it. */
+  /**
+   * Warns about a seccomp annotation, which has no effect, unless the {@code seccompProfile} field
+   * is also set.
+   */
   private void profile(String annotation, Part about) {
     if (pod.part("metadata").part("annotations").has(annotation)
         && !about.part("securityContext").has("seccompProfile")) {
@@ -193,7 +196,7 @@ final class PodWarnings {
     }
   }
 
-  /** A variable may be built on an earlier one of its name; otherwise that one is lost. */
+  /** Warns about a duplicate variable that hides an earlier definition instead of extending it. */
   private void environment(Part container) {
     List<JsonObject> variables = container.fields().objects("env");
     Set<String> seen = new HashSet<>();
@@ -250,7 +253,7 @@ final class PodWarnings {
     }
   }
 
-  /** As Go prints the struct. */
+  /** Formats the port as Go prints the struct. */
   private static String shown(Part port) {
     return "{Name:%s HostPort:0 ContainerPort:%d Protocol:%s HostIP:%s}"
         .formatted(

@@ -4,7 +4,7 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Disruption budgets. Pure. */
+/** Validates PodDisruptionBudgets. Stateless. */
 final class PolicyValidation {
   private PolicyValidation() {}
 

@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What must hold for volumes that are put together from several sources. Pure. */
+/** Validates a projected volume and its sources. Has no side effects. */
 final class ProjectionValidation {
   private static final long TOKEN_MIN = 600;
   private static final long TOKEN_MAX = 1L << 32;

@@ -11,11 +11,11 @@ import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold for the resources that containers, pods and quotas name. Pure. */
+/** Validates resource names and quantities in containers, pods and quotas. Stateless. */
 final class ResourceValidation {
   private static final String PAGES = "hugepages-";
 
-  /** Names without a domain that Kubernetes knows, besides those that are counted. */
+  /** The standard resource names that have no domain, excluding object counts. */
   private static final Set<String> STANDARD =
       Set.of(
           "cpu",
@@ -46,7 +46,9 @@ final class ResourceValidation {
 
   private ResourceValidation() {}
 
-  /** The resources of a container; {@code claims} are the names of the pod's claims. */
+  /**
+   * Validates a container's resources. {@code claims} holds the names of the pod's resource claims.
+   */
   static void container(Part resources, Set<String> claims) {
     if (resources.isEmpty()) {
       return;
@@ -58,7 +60,7 @@ final class ResourceValidation {
     claims(resources, claims);
   }
 
-  /** The resources of a whole pod, which bound those of its containers. */
+  /** Validates pod-level resources, which bound those of the containers. */
   static void pod(Part spec) {
     Part resources = spec.part("resources");
     if (resources.isEmpty()) {
@@ -92,7 +94,7 @@ final class ResourceValidation {
     }
   }
 
-  /** What a pod states is at least what its containers do together. */
+  /** Checks that each pod-level quantity is at least the aggregate of the containers. */
   private static void covers(Part spec, String which, Predicate<String> names) {
     Amounts ofPod = PodAmounts.of(spec.fields(), which);
     PodAmounts.ofContainers(spec.fields(), which)
@@ -130,7 +132,7 @@ final class ResourceValidation {
     }
   }
 
-  /** Whether an amount of memory consists of whole pages of the size that its name has. */
+  /** Returns whether a quantity is a multiple of the page size in the resource name. */
   private static boolean isDivisible(String name, @Nullable Object amount) {
     try {
       long size = Quantity.parse(name.substring(PAGES.length())).units();
@@ -140,7 +142,7 @@ final class ResourceValidation {
     }
   }
 
-  /** What a container can ask for. */
+  /** Checks that a container can request the named resource. */
   static void containerResource(Part part, String at, String name) {
     if (OF_CONTAINERS.contains(name)) {
       return;
@@ -164,7 +166,7 @@ final class ResourceValidation {
     }
   }
 
-  /** Whether a name has a domain, or is one that Kubernetes knows. */
+  /** Checks that a resource name is standard or has a domain, and returns whether it passed. */
   static boolean standard(Part part, String at, String name) {
     List<String> wrong = Names.qualifiedName(name);
     part.named(at, name, wrong);
@@ -183,7 +185,10 @@ final class ResourceValidation {
     return known;
   }
 
-  /** An amount of a resource: not negative, and whole where the resource is counted. */
+  /**
+   * Checks that a quantity is not negative, and is an integer for object counts and extended
+   * resources.
+   */
   static void amount(Part part, String at, String name, @Nullable Object amount) {
     if (amount == null) {
       return;
@@ -208,7 +213,10 @@ final class ResourceValidation {
         && Names.qualifiedName("requests." + name).isEmpty();
   }
 
-  /** Requests within limits; what cannot be given to two at once has both alike. */
+  /**
+   * Checks that requests do not exceed limits, and equal them for resources that cannot be
+   * overcommitted.
+   */
   private static void bounds(Part resources) {
     JsonObject requests = resources.fields().object("requests");
     if (requests == null) {

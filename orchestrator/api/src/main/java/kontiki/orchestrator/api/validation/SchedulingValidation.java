@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.api.value.Names;
 
-/** What must hold for the fields of a pod that say where it may run. Pure. */
+/**
+ * Validates a pod's affinity, tolerations, topology spread constraints and scheduling gates.
+ * Stateless.
+ */
 final class SchedulingValidation {
   static final List<String> EFFECTS = List.of("NoSchedule", "PreferNoSchedule", "NoExecute");
   private static final int WEIGHT_MAX = 100;
@@ -46,7 +49,7 @@ final class SchedulingValidation {
     }
   }
 
-  /** A selector of nodes that has at least one term. */
+  /** Validates a node selector, which must have at least one term. */
   static void nodeSelector(Part selector) {
     List<Part> terms = selector.parts("nodeSelectorTerms");
     if (terms.isEmpty()) {
@@ -56,7 +59,7 @@ final class SchedulingValidation {
   }
 
   /**
-   * @param strict whether values must be such as labels can have
+   * @param strict whether the values must be valid label values
    */
   private static void term(Part term, boolean strict) {
     for (Part expression : term.parts("matchExpressions")) {
@@ -108,7 +111,9 @@ final class SchedulingValidation {
     LabelRules.key(term, "topologyKey");
   }
 
-  /** Keys whose values are taken from the pod itself. */
+  /**
+   * Validates matchLabelKeys and mismatchLabelKeys, whose values come from the pod's own labels.
+   */
   private static void labelKeys(Part term) {
     List<String> same = term.texts("matchLabelKeys");
     List<String> other = term.texts("mismatchLabelKeys");

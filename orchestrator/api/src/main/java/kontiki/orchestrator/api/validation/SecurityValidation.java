@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonArray;
 
-/** What must hold for the security contexts of pods and containers. Pure. */
+/** Validates the security contexts of pods and containers. Stateless. */
 final class SecurityValidation {
   private static final long ID_MAX = Integer.MAX_VALUE;
   private static final int SYSCTL_MAX = 253;

@@ -6,7 +6,7 @@ import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 
-/** What must hold for the cluster addresses of a service and their families. Pure. */
+/** Validates the cluster IPs and IP families of a Service. Stateless. */
 final class ServiceAddressValidation {
   private static final String ONCE = "may not change once set";
 
@@ -57,7 +57,7 @@ final class ServiceAddressValidation {
     spec.oneOf("ipFamilyPolicy", List.of("PreferDualStack", "RequireDualStack", "SingleStack"));
   }
 
-  /** Whether all addresses are such. */
+  /** Validates the cluster IPs and returns whether all of them are well-formed. */
   private static boolean addresses(Part spec, List<String> all) {
     int before = spec.errors().size();
     for (int i = 0; i < all.size(); i++) {
@@ -74,7 +74,7 @@ final class ServiceAddressValidation {
     return sound;
   }
 
-  /** An address stays, unless the service becomes or was a name for something else. */
+  /** Cluster IPs are immutable unless the Service changes to or from type ExternalName. */
   static void update(Part spec, JsonObject old) {
     boolean named =
         spec.text("type").equals("ExternalName") || old.string("type", "").equals("ExternalName");

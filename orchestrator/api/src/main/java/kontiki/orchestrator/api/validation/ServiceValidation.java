@@ -10,8 +10,8 @@ import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold for services (kubernetes, pkg/apis/core/validation). What the cluster has left of
- * addresses and ports, the registry knows. Pure.
+ * Validates Services (kubernetes, pkg/apis/core/validation). The registry checks whether IPs and
+ * node ports are available. Stateless.
  */
 final class ServiceValidation {
   private static final long AFFINITY_MAX = 86_400;
@@ -104,7 +104,7 @@ final class ServiceValidation {
     }
   }
 
-  /** No two ports of a protocol have one number, inside or on the nodes. */
+  /** Checks that ports and node ports are unique per protocol. */
   private static void samePorts(Part spec, String type) {
     Set<String> nodePorts = new HashSet<>();
     Set<String> ports = new HashSet<>();

@@ -5,7 +5,7 @@ import java.util.function.Function;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.value.Names;
 
-/** The names of those who sign certificates: a domain, a slash, and a path. Pure. */
+/** Validates certificate signer names, which consist of a domain, a slash and a path. Stateless. */
 final class SignerNames {
   private SignerNames() {}
 
@@ -31,7 +31,7 @@ final class SignerNames {
     segment(part, name, segments[1], Names::dnsSubdomain);
   }
 
-  /** Tells what is wrong with the first wrong label only. */
+  /** Reports errors only for the first invalid label. */
   private static void segment(
       Part part, String name, String segment, Function<String, List<String>> form) {
     for (String label : segment.split("\\.", -1)) {

@@ -7,7 +7,10 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Classes and drivers of storage (kubernetes, pkg/apis/storage/validation). Pure. */
+/**
+ * Validates StorageClasses, CSIDrivers, VolumeAttachments and VolumeAttributesClasses (kubernetes,
+ * pkg/apis/storage/validation). Stateless.
+ */
 final class StorageClassValidation {
   private static final int PARAMETERS_MAX = 512;
 

@@ -9,12 +9,12 @@ import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
-/** Persistent volumes and claims. Pure. */
+/** Validates PVs and PVCs. Stateless. */
 final class StorageValidation {
   private static final List<String> MODES =
       List.of("ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod");
 
-  /** In the order in which Kubernetes looks at them. */
+  /** The volume source types, in the order in which Kubernetes checks them. */
   private static final List<String> KINDS =
       List.of(
           "hostPath",
@@ -94,7 +94,10 @@ final class StorageValidation {
     }
   }
 
-  /** The fields of a volume's spec that say where it is; a secret for growing may come later. */
+  /**
+   * Returns the volume source fields of a PV spec, without {@code controllerExpandSecretRef}, which
+   * may be added later.
+   */
   private static JsonObject source(JsonObject spec) {
     JsonObject source = new JsonObject();
     for (String kind : KINDS) {
@@ -165,7 +168,7 @@ final class StorageValidation {
     }
   }
 
-  /** The spec of a claim, or of one that a pod makes for itself. */
+  /** Validates the spec of a PVC, or of the PVC template of an ephemeral volume. */
   static void claimSpec(Part spec) {
     if (spec.texts("accessModes").isEmpty()) {
       spec.required("accessModes", "at least 1 access mode is required");

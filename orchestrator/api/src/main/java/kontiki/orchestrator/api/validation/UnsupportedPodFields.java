@@ -5,12 +5,12 @@ import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Warns of valid fields of a pod's spec that Kontiki does not implement. */
+/** Warns about valid pod spec fields that Kontiki does not implement. */
 final class UnsupportedPodFields {
   private static final String IGNORED = "not supported, and ignored";
   private static final String NO_START = "not supported; the pod will not start";
 
-  /** {@link PodWarnings} has the types that Kubernetes itself has removed. */
+  /** Volume types that Kubernetes has removed are handled by {@link PodWarnings}. */
   private static final Set<String> VOLUME_TYPES =
       Set.of(
           "awsElasticBlockStore",
@@ -41,15 +41,14 @@ final class UnsupportedPodFields {
       if (!ContainerValidation.isSidecar(init.fields()) && !spec.flag("hostNetwork")) {
         init.parts("ports")
             .forEach(port ->
-                fields.ifSet(
-                    port, "hostPort", "not forwarded to an init container that is no sidecar"));
+                fields.ifSet(port, "hostPort", "not forwarded to a non-sidecar init container"));
       }
     }
   }
 
   private void pod(Part spec) {
     ifSet(spec, "resourceClaims", NO_START);
-    ifSet(spec, "schedulingGroup", IGNORED + "; each pod is scheduled by itself");
+    ifSet(spec, "schedulingGroup", IGNORED + "; each pod is scheduled individually");
     if (Boolean.FALSE.equals(spec.value("hostUsers"))) {
       ifSet(spec, "hostUsers", "user namespaces are " + NO_START);
     }
@@ -80,7 +79,9 @@ final class UnsupportedPodFields {
         .forEach(
             field -> ifSet(metadata, field, "ignored; only labels and annotations are copied"));
     ifSet(
-        template.part("spec").part("resources"), "limits", "ignored; the request decides the size");
+        template.part("spec").part("resources"),
+        "limits",
+        "ignored; the size is taken from the request");
   }
 
   private void container(Part container) {

@@ -9,15 +9,15 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold for objects besides their types, in Kubernetes' words and in its order
- * (kubernetes, pkg/apis/GROUP/validation). The table says where a kind's rules are; a kind without
- * a row has none but those for metadata. Pure; safe on any thread.
+ * Entry point for validating objects beyond their schema types, with the same messages and error
+ * order as Kubernetes (kubernetes, pkg/apis/GROUP/validation). A table maps each kind to its rules.
+ * Kinds without an entry get only metadata validation. Stateless and thread-safe.
  */
 public final class Validation {
-  /** The rules of a kind. */
+  /** The validation rules of a kind. */
   interface Rules {
     /**
-     * @param old what the object was; null where it is created
+     * @param old the existing object, or null on create
      */
     void check(Part object, @Nullable JsonObject old);
   }
@@ -88,7 +88,7 @@ public final class Validation {
           Map.entry("apiregistration/v1.APIService", WebhookValidation::apiService),
           Map.entry("apiextensions/v1.CustomResourceDefinition", ExtensionValidation::definition));
 
-  /** The rules for the status of a kind, where it has any. */
+  /** Status validation rules, for the kinds that have any. */
   private static final Map<String, Rules> STATUS_RULES =
       Map.of(
           "batch/v1.Job",
@@ -97,9 +97,9 @@ public final class Validation {
   private Validation() {}
 
   /**
-   * What is wrong with the metadata of an object of any kind.
+   * Validates the metadata of an object of any kind.
    *
-   * @param old what the object was; null where it is created
+   * @param old the existing object, or null on create
    */
   public static List<FieldError> metadata(
       ResourceType type, JsonObject object, @Nullable JsonObject old) {
@@ -112,17 +112,17 @@ public final class Validation {
     return whole.errors();
   }
 
-  /** What is wrong with a new object, in canonical form and with its defaults. */
+  /** Validates a new object, which must be in canonical form with defaults applied. */
   public static List<FieldError> create(StructType type, JsonObject object) {
     return check(type, object, null);
   }
 
-  /** What is wrong with an object as it is to be, fields that may not change among it. */
+  /** Validates an updated object, including its immutable fields. */
   public static List<FieldError> update(StructType type, JsonObject object, JsonObject old) {
     return check(type, object, old);
   }
 
-  /** What is wrong with the status of an object as it is to be. */
+  /** Validates a status update. */
   public static List<FieldError> status(StructType type, JsonObject object, JsonObject old) {
     Rules rules = STATUS_RULES.get(type.home() + "." + type.name());
     return rules == null ? List.of() : errors(rules, object, old);
@@ -140,17 +140,17 @@ public final class Validation {
     return whole.errors();
   }
 
-  /** What is wrong with a pod whose ephemeral containers are written. */
+  /** Validates an update of a pod's {@code ephemeralcontainers} subresource. */
   public static List<FieldError> ephemeralContainers(JsonObject pod, JsonObject old) {
     return errors((whole, before) -> PodUpdateValidation.ephemeral(whole, old), pod, old);
   }
 
-  /** What is wrong with a pod that gets other amounts of resources while it runs. */
+  /** Validates an in-place resize of a pod. */
   public static List<FieldError> resize(JsonObject pod, JsonObject old) {
     return errors((whole, before) -> PodUpdateValidation.resize(whole, old), pod, old);
   }
 
-  /** The object under a key, or an empty one that belongs to nothing. */
+  /** Returns the object under a key, or a detached empty object if there is none. */
   static JsonObject part(JsonObject object, String key) {
     JsonObject part = object.object(key);
     return part == null ? new JsonObject(0) : part;

@@ -10,8 +10,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 
 /**
- * The kinds of volumes that pods and persistent volumes have alike, and what each must say. Most
- * need only some fields; their rows name them. Pure.
+ * Validates the volume sources that pods and PVs have in common. Most sources only have required
+ * fields, which the rules table lists. Stateless.
  */
 final class VolumeSources {
   private static final String MORE = "may not specify more than 1 volume type";
@@ -22,7 +22,7 @@ final class VolumeSources {
   private static final String HOSTS =
       "must be a host:port pair or multiple pairs separated by commas";
 
-  /** What Kubernetes calls a source in paths, where that is not the field's name. */
+  /** The names that Kubernetes uses in error paths when they differ from the field name. */
   private static final Map<String, String> CALLED = Map.of("gcePersistentDisk", "persistentDisk");
 
   private static final Map<String, Consumer<Part>> RULES =
@@ -51,10 +51,10 @@ final class VolumeSources {
   private VolumeSources() {}
 
   /**
-   * Checks that a volume has one source, and that source.
+   * Checks that a volume has exactly one source, and validates that source.
    *
-   * @param kinds the fields that are sources, in the order in which they are looked at
-   * @param own rules of sources that only this sort of volume has
+   * @param kinds the source fields, in the order in which they are checked
+   * @param own rules for the sources that are specific to pod volumes or to PVs
    */
   static void check(Part volume, List<String> kinds, Map<String, Consumer<Part>> own) {
     boolean found = false;
@@ -237,7 +237,7 @@ final class VolumeSources {
     secret(source);
   }
 
-  /** The name of a driver for storage. */
+  /** Validates a CSI driver name. */
   static void driver(Part source, String name) {
     String driver = source.text(name);
     if (driver.isEmpty()) {

@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
 
-/** What must hold for the volumes of a pod. Pure. */
+/** Validates the volumes of a pod. Stateless. */
 final class VolumeValidation {
   private static final long MODE_MAX = 0777;
 
-  /** In the order in which Kubernetes looks at them. */
+  /** The volume source types, in the order in which Kubernetes checks them. */
   private static final List<String> KINDS =
       List.of(
           "emptyDir",
@@ -64,9 +64,9 @@ final class VolumeValidation {
   private VolumeValidation() {}
 
   /**
-   * The volumes that are sound, by name.
+   * Validates the volumes and returns the valid ones by name.
    *
-   * @param podName empty where the spec is a template's
+   * @param podName empty for a pod template
    */
   static Map<String, Part> check(Part spec, String podName) {
     List<Part> volumes = spec.parts("volumes");
@@ -120,7 +120,7 @@ final class VolumeValidation {
     source.parts("items").forEach(VolumeValidation::item);
   }
 
-  /** A key that becomes a file. */
+  /** Validates a mapping from a ConfigMap or Secret key to a file. */
   static void item(Part item) {
     item.present("key");
     item.present("path");
@@ -133,7 +133,10 @@ final class VolumeValidation {
     source.parts("items").forEach(item -> fieldFile(source, item));
   }
 
-  /** A field that becomes a file; Kubernetes finds its mistakes in the source, not in the item. */
+  /**
+   * Validates a downward API file. Kubernetes reports its errors at the path of the source, not of
+   * the item.
+   */
   static void fieldFile(Part source, Part item) {
     Part file = source.with(item.fields());
     file.present("path");
@@ -178,7 +181,7 @@ final class VolumeValidation {
     }
   }
 
-  /** A path below another: relative, and never out of it. */
+  /** Checks that a path is relative and has no ".." element. */
   static void localPath(Part part, String name, String path) {
     if (path.startsWith("/")) {
       part.invalid(name, path, "must be a relative path");
@@ -188,7 +191,10 @@ final class VolumeValidation {
     }
   }
 
-  /** A local path that does not begin as the kubelet's own files do. */
+  /**
+   * Validates a local path and rejects the ".." prefix, which is reserved for the kubelet's own
+   * files.
+   */
   static void ownPath(Part part, String name, String path) {
     localPath(part, name, path);
     if (path.startsWith("..") && !path.startsWith("../")) {

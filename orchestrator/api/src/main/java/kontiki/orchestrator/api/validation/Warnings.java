@@ -13,15 +13,15 @@ import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients are told of objects that are allowed and will hardly do what is meant, in
- * Kubernetes' words. The table says where a kind's warnings are. Pure; safe on any thread.
+ * Generates API warnings for objects that are valid but probably will not work as intended, with
+ * the same messages as Kubernetes. A table maps each kind to its checks. Stateless and thread-safe.
  */
 public final class Warnings {
   private static final String CLASS = "kubernetes.io/ingress.class";
   private static final String STORAGE_CLASS = "volume.beta.kubernetes.io/storage-class";
   private static final String HINTS = "service.kubernetes.io/topology-aware-hints";
 
-  /** With more of both, a job's status may grow too large. */
+  /** If a Job exceeds both limits, its status may grow too large. */
   private static final int MOST_COMPLETIONS = 100_000;
 
   private static final int MOST_PARALLELISM = 10_000;
@@ -42,7 +42,7 @@ public final class Warnings {
           Map.entry("core/v1.PersistentVolume", Warnings::volume),
           Map.entry("core/v1.PersistentVolumeClaim", Warnings::claim));
 
-  /** What is made from an object's name. */
+  /** Describes what an object's name is used in, by kind. */
   private static final Map<String, String> NAMED_AFTER =
       Map.of(
           "core/v1.Pod", "the Pod's hostname",
@@ -55,9 +55,9 @@ public final class Warnings {
   private Warnings() {}
 
   /**
-   * Warnings of an object that is written.
+   * Returns the warnings for a create or update.
    *
-   * @param old what the object was; null where it is created
+   * @param old the existing object, or null on create
    */
   public static List<String> of(StructType type, JsonObject object, @Nullable JsonObject old) {
     String kind = type.home() + "." + type.name();
@@ -194,7 +194,7 @@ public final class Warnings {
     fraction(spec.part("resources").part("limits"), "storage", found);
   }
 
-  /** There are no parts of bytes. */
+  /** Warns about a byte quantity that is not an integer. */
   static void fraction(Part amounts, String name, List<String> found) {
     String amount = amounts.text(name);
     if (amount.endsWith("m") && Quantity.parse(amount).milli() % 1_000 != 0) {

@@ -7,7 +7,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Where the API server calls the servers of others: for admission and for conversion. Pure. */
+/** Validates admission webhooks, CRD conversion webhooks and APIServices. Stateless. */
 final class WebhookValidation {
   private static final List<String> REVIEWS = List.of("v1", "v1beta1");
   private static final String FORM = "; desired format: https://host[/path]";
@@ -53,7 +53,7 @@ final class WebhookValidation {
                 webhook.fields().objects("matchConditions"), webhook.path("matchConditions")));
   }
 
-  /** What a webhook or a policy looks at. */
+  /** Validates a rule that selects the requests for a webhook or an admission policy. */
   static void rule(Part rule) {
     for (String name : List.of("operations", "apiGroups", "apiVersions", "resources")) {
       List<String> values = rule.texts(name);
@@ -121,7 +121,7 @@ final class WebhookValidation {
     }
   }
 
-  /** A version of a group that another API server serves, or this one. */
+  /** Validates an APIService, which may be local or served by an extension API server. */
   static void apiService(Part api, @Nullable JsonObject old) {
     Part spec = api.part("spec");
     String expected = spec.text("version") + "." + spec.text("group");
@@ -147,7 +147,7 @@ final class WebhookValidation {
     }
   }
 
-  /** A service that is called. */
+  /** Validates a Service reference. */
   private static void service(Part service) {
     for (String name : List.of("name", "namespace")) {
       if (service.text(name).isEmpty()) {
@@ -164,7 +164,7 @@ final class WebhookValidation {
     }
   }
 
-  /** How the objects of a definition change their version. */
+  /** Validates the conversion settings of a CRD. */
   static void conversion(Part conversion) {
     conversion.oneOf("strategy", List.of("None", "Webhook"));
     Part webhook = conversion.part("webhook");

@@ -10,8 +10,8 @@ import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kinds that keep pods of a template running (kubernetes, pkg/apis/apps/validation): their selector
- * fits the template and stays. Pure.
+ * Validates long-running workloads (kubernetes, pkg/apis/apps/validation). The selector must match
+ * the pod template and, except in a ReplicationController, is immutable. Stateless.
  */
 final class WorkloadValidation {
   private static final Set<String> STATEFUL_CHANGEABLE =
@@ -109,7 +109,7 @@ final class WorkloadValidation {
     Part strategy = spec.part("updateStrategy");
     switch (strategy.text("type")) {
       case "OnDelete" -> {
-        // Nothing to say about how.
+        // OnDelete has no parameters.
       }
       case "RollingUpdate" -> rollingDaemons(strategy);
       default ->
@@ -170,7 +170,10 @@ final class WorkloadValidation {
     }
   }
 
-  /** The template as its pods will be: each claim is one more volume. */
+  /**
+   * Returns the pod template with a volume added for each volume claim template, as in the actual
+   * pods.
+   */
   private static JsonObject withClaims(JsonObject template, Part spec) {
     List<Part> claims = spec.parts("volumeClaimTemplates");
     if (claims.isEmpty()) {
@@ -229,7 +232,7 @@ final class WorkloadValidation {
     return fixed;
   }
 
-  /** Checks the selector; whether it can be understood. */
+  /** Validates the selector and returns whether it can be parsed. */
   private static boolean selector(Part spec, String kind, String unclear) {
     JsonObject tree = spec.fields().object("selector");
     if (tree == null) {
@@ -251,7 +254,10 @@ final class WorkloadValidation {
     return true;
   }
 
-  /** The selector; one for nothing where there is none, null where it cannot be understood. */
+  /**
+   * Returns the parsed selector, one that matches nothing if it is absent, or null if it is
+   * invalid.
+   */
   private static @Nullable LabelSelector parsed(Part spec) {
     JsonObject tree = spec.fields().object("selector");
     try {
@@ -275,7 +281,7 @@ final class WorkloadValidation {
     }
   }
 
-  /** A number or a percentage, neither negative. */
+  /** Checks that a field is a non-negative integer or percentage. */
   static void share(Part part, String name) {
     if (part.value(name) instanceof String text) {
       part.named(name, text, Names.percent(text));

@@ -3,19 +3,20 @@ package kontiki.orchestrator.api.value;
 import java.util.Optional;
 
 /**
- * A container's AppArmor profile in the annotation that preceded the {@code appArmorProfile} field.
+ * A container's AppArmor profile from the legacy annotation that the {@code appArmorProfile} field
+ * replaced.
  *
- * @param type as in that field
+ * @param type the profile type, as in that field
  * @param localhostProfile empty unless the type is Localhost
  */
 public record AppArmorAnnotation(String type, String localhostProfile) {
-  /** The annotation's key is this and the container's name. */
+  /** The prefix of the annotation key, which the container name follows. */
   public static final String PREFIX = "container.apparmor.security.beta.kubernetes.io/";
 
   private static final String LOCALHOST = "localhost/";
   private static final int MAX_PROFILE_LENGTH = 4095;
 
-  /** Reads the annotation's value; empty if it names no valid profile. */
+  /** Parses the annotation value. Returns empty if it is not a valid profile. */
   public static Optional<AppArmorAnnotation> parse(String value) {
     if (value.startsWith(LOCALHOST)) {
       String name = value.substring(LOCALHOST.length());

@@ -1,6 +1,6 @@
 package kontiki.orchestrator.api.value;
 
-/** The order of strings by code point, which is the order of their bytes in UTF-8. */
+/** Compares strings by code point, which is the same as their UTF-8 byte order. */
 public final class CodePointOrder {
   private CodePointOrder() {}
 

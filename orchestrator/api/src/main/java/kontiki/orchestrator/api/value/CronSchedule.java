@@ -15,9 +15,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A schedule as CronJob has it: five fields, a name like {@code @hourly}, or {@code @every 5m}.
- * Local times that a change of the clocks leaves out are no times of the schedule, and those that
- * come twice are two. Immutable.
+ * A CronJob schedule: five cron fields, a descriptor such as {@code @hourly}, or {@code @every 5m}.
+ * A local time that a daylight saving change skips never fires, and a repeated one fires twice.
+ * Immutable.
  */
 public final class CronSchedule {
   private static final Map<String, String> NAMES =
@@ -41,10 +41,10 @@ public final class CronSchedule {
   private static final int WEEKDAY = 4;
   private static final int DAYS_A_WEEK = 7;
 
-  /** The 29th of February may be so far away, and nothing is farther. */
+  /** Covers the longest possible gap between two runs, that of a February 29 schedule. */
   private static final int YEARS = 9;
 
-  /** What each field allows; the bit behind the highest says that it is a star. */
+  /** The allowed values of each field. The bit after the maximum value marks a wildcard. */
   private final BitSet[] fields = new BitSet[LOWEST.length];
 
   private @Nullable Duration every;
@@ -54,9 +54,9 @@ public final class CronSchedule {
   }
 
   /**
-   * Reads a schedule.
+   * Parses a schedule.
    *
-   * @throws IllegalArgumentException with what is wrong with it
+   * @throws IllegalArgumentException if the schedule is invalid
    */
   public static CronSchedule parse(String schedule) {
     CronSchedule out = new CronSchedule();
@@ -67,12 +67,12 @@ public final class CronSchedule {
     return out;
   }
 
-  /** What is wrong with a schedule; null where nothing is. */
+  /** Returns the error message for an invalid schedule, or null if it is valid. */
   public static @Nullable String problem(String schedule) {
     return new CronSchedule().read(schedule);
   }
 
-  /** What is wrong with the name of a time zone; null where nothing is. */
+  /** Returns the error message for an invalid time zone name, or null if it is valid. */
   public static @Nullable String zoneProblem(String zone) {
     if (zone.isEmpty()) {
       return "timeZone must be nil or non-empty string";
@@ -115,7 +115,10 @@ public final class CronSchedule {
     return null;
   }
 
-  /** One of: a star, a number, a range; with a step or without. */
+  /**
+   * Parses a wildcard, number or range with an optional step. Returns an error message, or null on
+   * success.
+   */
   private @Nullable String part(String part, int field) {
     String[] stepped = part.split("/", -1);
     if (stepped.length > 2) {
@@ -157,7 +160,7 @@ public final class CronSchedule {
       first = first < 0 ? number : first;
       before = number;
     }
-    // A single number with a step starts a range to the end.
+    // A single number with a step is a range up to the field's maximum.
     allow(field, first, range.length == 1 && stepped.length == 2 ? HIGHEST[field] : before, step);
     return null;
   }
@@ -180,7 +183,7 @@ public final class CronSchedule {
     };
   }
 
-  /** The first time after this one; empty for a day that never comes. */
+  /** Returns the first scheduled time after the given one, or empty if the schedule never fires. */
   public Optional<Instant> next(Instant after, ZoneId zone) {
     if (every != null) {
       return Optional.of(after.plus(every).truncatedTo(ChronoUnit.SECONDS));
@@ -204,7 +207,7 @@ public final class CronSchedule {
     return Optional.empty();
   }
 
-  /** Where both fields for days say something, one of them is enough. */
+  /** If both day-of-month and day-of-week are restricted, a day needs to match only one of them. */
   private boolean allows(LocalDate day) {
     boolean inMonth = fields[DAY].get(day.getDayOfMonth());
     boolean inWeek = fields[WEEKDAY].get(day.getDayOfWeek().getValue() % DAYS_A_WEEK);
@@ -212,7 +215,10 @@ public final class CronSchedule {
     return star ? inMonth && inWeek : inMonth || inWeek;
   }
 
-  /** The last time that is after the first of these and not after the second; empty for none. */
+  /**
+   * Returns the latest scheduled time after {@code after} and no later than {@code until}, or empty
+   * if there is none.
+   */
   public Optional<Instant> latest(Instant after, Instant until, ZoneId zone) {
     if (every != null) {
       long count = Duration.between(after, until).dividedBy(every);

@@ -6,7 +6,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The formats of strings that schemas can ask for; one that is not known here is not checked. */
+/** Validates OpenAPI string formats. Unknown formats are not checked. */
 public final class Formats {
   private static final Map<String, Predicate<String>> KNOWN =
       Map.ofEntries(

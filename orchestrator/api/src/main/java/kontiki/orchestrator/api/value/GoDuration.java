@@ -4,7 +4,10 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Lengths of time in Go's text form: {@code 1h30m0s}, {@code 1.5s}, {@code 100ms}. */
+/**
+ * Parses and formats durations in Go's syntax, such as {@code 1h30m0s}, {@code 1.5s} or {@code
+ * 100ms}.
+ */
 public final class GoDuration {
   private static final long MICRO = 1000;
   private static final long MILLI = 1000 * MICRO;
@@ -14,7 +17,7 @@ public final class GoDuration {
 
   private GoDuration() {}
 
-  /** Nanoseconds as text. */
+  /** Formats a duration given in nanoseconds. */
   public static String format(long nanos) {
     if (nanos == 0) {
       return "0s";
@@ -46,7 +49,7 @@ public final class GoDuration {
     return count.signum() == 0 ? "0" : count.stripTrailingZeros().toPlainString();
   }
 
-  /** Text as nanoseconds; null where it is no duration or beyond 64 bits. */
+  /** Parses a duration into nanoseconds. Returns null if it is invalid or overflows 64 bits. */
   public static @Nullable Long parse(String text) {
     int at = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
     if (text.substring(at).equals("0")) {

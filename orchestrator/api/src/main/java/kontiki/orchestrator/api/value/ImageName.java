@@ -3,11 +3,11 @@ package kontiki.orchestrator.api.value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a container image, taken apart: {@code host:5000/repository:tag@sha256:...}.
+ * A parsed container image reference: {@code host:5000/repository:tag@sha256:...}.
  *
- * @param repository with its registry where one is named
- * @param tag null where none is named
- * @param digest null where none is named
+ * @param repository the repository, including the registry if one is given
+ * @param tag the tag, or null
+ * @param digest the digest, or null
  */
 public record ImageName(String repository, @Nullable String tag, @Nullable String digest) {
   public static ImageName parse(String text) {
@@ -21,7 +21,10 @@ public record ImageName(String repository, @Nullable String tag, @Nullable Strin
     return new ImageName(rest.substring(0, colon), rest.substring(colon + 1), digest);
   }
 
-  /** Whether it names the newest image, by its tag or by naming neither tag nor digest. */
+  /**
+   * Returns whether the tag is {@code latest}, either explicitly or because there is neither a tag
+   * nor a digest.
+   */
   public boolean latest() {
     return tag == null ? digest == null : tag.equals("latest");
   }

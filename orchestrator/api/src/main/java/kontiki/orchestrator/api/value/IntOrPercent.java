@@ -2,11 +2,11 @@ package kontiki.orchestrator.api.value;
 
 import org.jspecify.annotations.Nullable;
 
-/** Values that are a number, or text like {@code 25%} of some total. */
+/** Handles IntOrString values that are either an integer or a percentage such as {@code 25%}. */
 public final class IntOrPercent {
   private IntOrPercent() {}
 
-  /** The percentage of text like {@code 25%}; null where it is none. */
+  /** Parses a percentage such as {@code 25%}. Returns null if the value is not a percentage. */
   public static @Nullable Integer percent(@Nullable Object value) {
     if (!(value instanceof String text) || !text.matches("[0-9]{1,9}%")) {
       return null;
@@ -15,8 +15,8 @@ public final class IntOrPercent {
   }
 
   /**
-   * The number, or the percentage of the total, rounded up or down. Throws IllegalArgumentException
-   * where the value is neither.
+   * Returns the integer, or the percentage of the total rounded up or down. Throws
+   * IllegalArgumentException if the value is neither.
    */
   public static int scaled(@Nullable Object value, int total, boolean up) {
     if (value instanceof Long number) {

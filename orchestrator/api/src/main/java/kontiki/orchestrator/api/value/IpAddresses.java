@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The forms of IP addresses and ranges, without asking any name server. */
+/** Parses and formats IP addresses and CIDRs without DNS lookups. */
 public final class IpAddresses {
   private static final int PARTS_OF_V6 = 8;
   private static final Pattern HEX_PART = Pattern.compile("[0-9a-fA-F]{1,4}");
@@ -20,7 +20,7 @@ public final class IpAddresses {
     return isV4(text) || isV6(text);
   }
 
-  /** Four numbers, without leading zeroes. */
+  /** Returns whether the text is a dotted IPv4 address without leading zeros. */
   public static boolean isV4(String text) {
     String[] parts = text.split("\\.", -1);
     if (parts.length != 4) {
@@ -34,7 +34,10 @@ public final class IpAddresses {
     return true;
   }
 
-  /** One to three digits without a leading zero. No regular expression: policies have thousands. */
+  /**
+   * Matches one to three digits without a leading zero. Avoids a regular expression because
+   * policies can have thousands of addresses.
+   */
   private static boolean isShortDecimal(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) < '0' || text.charAt(i) > '9') {
@@ -64,7 +67,10 @@ public final class IpAddresses {
     return gap < 0 ? parts == PARTS_OF_V6 : parts < PARTS_OF_V6;
   }
 
-  /** How many parts of 16 bits there are, or -1; the end may be in the form of IPv4. */
+  /**
+   * Returns the number of 16-bit groups, or -1 if the text is invalid. The end of an address may be
+   * in IPv4 notation.
+   */
   private static int partsOf(String text, boolean end) {
     if (text.isEmpty()) {
       return 0;
@@ -83,19 +89,19 @@ public final class IpAddresses {
     return count;
   }
 
-  /** The canonical text of an address (RFC 5952). */
+  /** Formats an address in canonical form (RFC 5952). */
   public static String text(InetAddress address) {
     return address instanceof Inet6Address ? v6(address.getAddress()) : address.getHostAddress();
   }
 
-  /** The canonical text of the address that a number is. */
+  /** Formats a numeric address in canonical form. */
   public static String text(BigInteger number, IpFamily family) {
     byte[] bytes = new byte[family.bits() / 8];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = number.shiftRight(family.bits() - 8 * (i + 1)).byteValue();
     }
     try {
-      // Not by InetAddress.getByAddress(): it makes IPv4 of what is mapped into IPv6.
+      // Avoid InetAddress.getByAddress() for IPv6: it converts IPv4-mapped addresses to IPv4.
       return family == IpFamily.IPV6 ? v6(bytes) : InetAddress.getByAddress(bytes).getHostAddress();
     } catch (UnknownHostException impossible) {
       throw new IllegalStateException(impossible);
@@ -126,17 +132,20 @@ public final class IpAddresses {
             + String.join(":", parts.subList(from + longest, parts.size()));
   }
 
-  /** Host and port as URLs have them: an address of IPv6 is in brackets. */
+  /** Joins a host and port as in a URL, with brackets around an IPv6 address. */
   public static String withPort(String host, long port) {
     return inUrl(host) + ":" + port;
   }
 
-  /** A name or an address as URLs have it: those of IPv6 in brackets. */
+  /** Formats a host for use in a URL, with brackets around an IPv6 address. */
   public static String inUrl(String host) {
     return host.indexOf(':') < 0 ? host : "[" + host + "]";
   }
 
-  /** What is wrong with a text that must be an address in canonical form, in the server's words. */
+  /**
+   * Checks that the text is an IP address in canonical form, and returns Kubernetes' error messages
+   * if it is not.
+   */
   public static List<String> problems(String text) {
     if (!isAddress(text)) {
       return List.of("must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)");
@@ -151,7 +160,7 @@ public final class IpAddresses {
         : List.of("must be in canonical form (\"" + canonical + "\")");
   }
 
-  /** An address, a slash, and how many bits of it count. */
+  /** Returns whether the text is a CIDR: an address, a slash and a prefix length. */
   public static boolean isCidr(String text) {
     int slash = text.indexOf('/');
     if (slash < 0) {
@@ -166,12 +175,12 @@ public final class IpAddresses {
     return isV4(address) ? count <= 32 : isV6(address) && count <= 128;
   }
 
-  /** Whether a range is part of another and smaller; both must be ranges. */
+  /** Returns whether the first CIDR is a strict subset of the second. Both must be valid. */
   public static boolean isStrictlyWithin(String range, String other) {
     return bits(range) > bits(other) && isWithin(range, other);
   }
 
-  /** Whether a range is part of another, or the same; both must be ranges. */
+  /** Returns whether the first CIDR is contained in or equal to the second. Both must be valid. */
   public static boolean isWithin(String range, String other) {
     int otherBits = bits(other);
     BigInteger address = number(range.substring(0, range.indexOf('/')));
@@ -187,7 +196,7 @@ public final class IpAddresses {
     return Integer.parseInt(range.substring(range.indexOf('/') + 1));
   }
 
-  /** An address as a number; it must be one. */
+  /** Converts an address, which must be valid, to a number. */
   public static BigInteger number(String address) {
     if (isV4(address)) {
       long number = 0;

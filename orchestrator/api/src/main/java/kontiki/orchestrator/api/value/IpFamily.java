@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The families of IP addresses, under the names that {@code Service.spec.ipFamilies} has. */
+/** An IP family, named as in {@code Service.spec.ipFamilies}. */
 public enum IpFamily {
   IPV4("IPv4", 32),
   IPV6("IPv6", 128);
@@ -17,27 +17,27 @@ public enum IpFamily {
     this.bits = bits;
   }
 
-  /** That of an address or of a range. */
+  /** Returns the family of an address or CIDR. */
   public static IpFamily of(String address) {
     return address.indexOf(':') < 0 ? IPV4 : IPV6;
   }
 
-  /** Those of ranges with commas between them, in their order and each once. */
+  /** Returns the distinct families of a comma-separated list of CIDRs, in order. */
   public static List<IpFamily> ofAll(String ranges) {
     return Stream.of(ranges.split(",")).map(IpFamily::of).distinct().toList();
   }
 
-  /** That of a name in the API, which must be one. */
+  /** Returns the family with the given API name, which must be valid. */
   public static IpFamily named(String word) {
     return word.equals(IPV6.word) ? IPV6 : IPV4;
   }
 
-  /** Its name in the API. */
+  /** Returns the family's name in the API. */
   public String word() {
     return word;
   }
 
-  /** How long its addresses are. */
+  /** Returns the address length in bits. */
   public int bits() {
     return bits;
   }
@@ -46,12 +46,12 @@ public enum IpFamily {
     return this == IPV4 ? IPV6 : IPV4;
   }
 
-  /** The same addresses, those of this family before the others. */
+  /** Returns the addresses reordered so that those of this family come first. */
   public List<String> first(Collection<String> addresses) {
     return Stream.of(this, other()).flatMap(family -> family.among(addresses).stream()).toList();
   }
 
-  /** The addresses or ranges of this family, in their order and each once. */
+  /** Returns the distinct addresses or CIDRs of this family, in order. */
   public List<String> among(Collection<String> addresses) {
     return addresses.stream().filter(address -> of(address) == this).distinct().toList();
   }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The forms of names (apimachinery, pkg/util/validation). Each check returns what is wrong, in the
- * API server's words; an empty list where nothing is.
+ * Validates name formats (apimachinery, pkg/util/validation). Each check returns Kubernetes' error
+ * messages, or an empty list if the name is valid.
  */
 public final class Names {
   private static final String LABEL_FORM = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
@@ -24,7 +24,7 @@ public final class Names {
 
   private static final Pattern LABEL = Pattern.compile(LABEL_FORM);
 
-  /** Its last group is possessive: else the matcher calls itself for each part of a name. */
+  /** The last group is possessive. Otherwise the matcher would recurse once per label. */
   private static final Pattern SUBDOMAIN = Pattern.compile(SUBDOMAIN_FORM + "+");
 
   private static final Pattern SEARCH = Pattern.compile(SEARCH_FORM + "+");
@@ -38,7 +38,7 @@ public final class Names {
 
   private Names() {}
 
-  /** A lowercase RFC 1123 label: one part of a DNS name. */
+  /** Validates a lowercase RFC 1123 label, which is one component of a DNS name. */
   public static List<String> dnsLabel(String name) {
     List<String> wrong = new ArrayList<>();
     tooLong(name, 63, wrong);
@@ -54,7 +54,7 @@ public final class Names {
     return wrong;
   }
 
-  /** A lowercase RFC 1123 subdomain: a whole DNS name. */
+  /** Validates a lowercase RFC 1123 subdomain, which is a full DNS name. */
   public static List<String> dnsSubdomain(String name) {
     List<String> wrong = new ArrayList<>();
     tooLong(name, 253, wrong);
@@ -69,7 +69,7 @@ public final class Names {
     return wrong;
   }
 
-  /** A DNS subdomain, or {@code *.} and one for all that is directly in it. */
+  /** Validates a DNS subdomain with an optional {@code *.} wildcard prefix. */
   public static List<String> dnsName(String name) {
     if (name.indexOf('*') < 0) {
       return dnsSubdomain(name);
@@ -88,7 +88,7 @@ public final class Names {
     return wrong;
   }
 
-  /** A DNS-1035 label: as an RFC 1123 label, but it begins with a letter. */
+  /** Validates a DNS-1035 label, which is an RFC 1123 label that starts with a letter. */
   public static List<String> dns1035Label(String name) {
     List<String> wrong = new ArrayList<>();
     tooLong(name, 63, wrong);
@@ -104,7 +104,10 @@ public final class Names {
     return wrong;
   }
 
-  /** A label's or annotation's key: a name, perhaps with a DNS subdomain and a slash before it. */
+  /**
+   * Validates a label or annotation key: a name, optionally prefixed with a DNS subdomain and a
+   * slash.
+   */
   public static List<String> qualifiedName(String name) {
     List<String> wrong = new ArrayList<>();
     String[] parts = name.split("/", -1);
@@ -148,7 +151,7 @@ public final class Names {
     return wrong;
   }
 
-  /** A label's value. */
+  /** Validates a label value. */
   public static List<String> labelValue(String value) {
     List<String> wrong = new ArrayList<>();
     tooLong(value, 63, wrong);
@@ -165,7 +168,7 @@ public final class Names {
     return wrong;
   }
 
-  /** A port's name in a container (IANA service name). */
+  /** Validates a container port name (an IANA service name). */
   public static List<String> portName(String name) {
     List<String> wrong = new ArrayList<>();
     if (name.length() > 15) {
@@ -186,14 +189,14 @@ public final class Names {
     return wrong;
   }
 
-  /** A port's number. */
+  /** Validates a port number. */
   public static List<String> portNumber(long port) {
     return port >= 1 && port <= 65_535
         ? List.of()
         : List.of("must be between 1 and 65535, inclusive");
   }
 
-  /** An environment variable's name. */
+  /** Validates an environment variable name. */
   public static List<String> envVarName(String name) {
     List<String> wrong = new ArrayList<>();
     if (!ENV.matcher(name).matches()) {
@@ -210,7 +213,9 @@ public final class Names {
     return wrong;
   }
 
-  /** An environment variable's name, as containers may have it since Kubernetes 1.32. */
+  /**
+   * Validates an environment variable name under the relaxed rules of Kubernetes 1.32 and later.
+   */
   public static List<String> relaxedEnvVarName(String name) {
     return !name.isEmpty() && name.chars().allMatch(c -> c >= ' ' && c <= '~' && c != '=')
         ? List.of()
@@ -219,7 +224,7 @@ public final class Names {
                 + " other than '='");
   }
 
-  /** A part of where names are looked for: as a subdomain, with underscores too. */
+  /** Validates a DNS search domain, which is a subdomain that may also contain underscores. */
   public static List<String> searchDomain(String name) {
     List<String> wrong = new ArrayList<>();
     tooLong(name, 253, wrong);
@@ -234,7 +239,7 @@ public final class Names {
     return wrong;
   }
 
-  /** A key of a config map or a secret. */
+  /** Validates a ConfigMap or Secret key. */
   public static List<String> configMapKey(String key) {
     List<String> wrong = new ArrayList<>();
     tooLong(key, 253, wrong);
@@ -270,7 +275,7 @@ public final class Names {
                 PERCENT_FORM, "1%", "93%"));
   }
 
-  /** A name that can stand in a path. */
+  /** Validates a name that is used as a URL path segment. */
   public static List<String> pathSegment(String name) {
     if (name.equals(".") || name.equals("..")) {
       return List.of("may not be '" + name + "'");

@@ -9,16 +9,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An amount of a resource: a fixed-point number and the form it is written in, as {@code 500m},
- * {@code 1Gi}, {@code 2e3} (apimachinery, pkg/api/resource). The text of {@link #toString} is
- * canonical: no fraction digits, the largest suffix that keeps the number whole. Numbers finer than
- * a billionth are rounded up.
+ * A resource quantity: a fixed-point number and its format, such as {@code 500m}, {@code 1Gi} or
+ * {@code 2e3} (apimachinery, pkg/api/resource). {@link #toString} returns the canonical form, which
+ * has no fractional digits and uses the largest suffix that keeps the number an integer. Precision
+ * beyond one billionth is rounded up.
  *
- * @param value the number
- * @param format the family of suffixes it is written with
+ * @param value the numeric value
+ * @param format the suffix style
  */
 public record Quantity(BigDecimal value, Format format) implements Comparable<Quantity> {
-  /** The families of suffixes. */
+  /** The suffix styles. */
   public enum Format {
     /** {@code n u m k M G T P E}, powers of 1000. */
     DECIMAL,
@@ -30,7 +30,7 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
 
   public static final Quantity ZERO = new Quantity(BigDecimal.ZERO, Format.DECIMAL);
 
-  /** What {@link #parse} says of text of another form. */
+  /** The error message of {@link #parse} for malformed input. */
   public static final String FORM =
       "quantities must match the regular expression"
           + " '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
@@ -49,7 +49,10 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
   private static final BigDecimal KIBI = BigDecimal.valueOf(1024);
   private static final int MAX_LENGTH = 64;
 
-  /** Reads a quantity. Throws IllegalArgumentException with the message of the API server. */
+  /**
+   * Parses a quantity. Throws IllegalArgumentException with Kubernetes' error message if it is
+   * invalid.
+   */
   public static Quantity parse(String text) {
     Quantity simple = simple(text);
     if (simple != null) {
@@ -69,7 +72,7 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
         parts.group(1).equals("-") ? number.negate() : number, parts.group(4), parts.group(5));
   }
 
-  /** A small whole number, which most quantities are. */
+  /** Fast path for small integers, the most common case. Returns null for other input. */
   private static @Nullable Quantity simple(String text) {
     if (text.isEmpty() || text.length() > 15) {
       return null;
@@ -100,7 +103,7 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
     throw new IllegalArgumentException("unable to parse quantity's suffix");
   }
 
-  /** A quantity of a number, brought into what can be represented. */
+  /** Creates a quantity, rounding and clamping the value to the representable range. */
   public static Quantity of(BigDecimal value, Format format) {
     BigDecimal fits = value;
     if (fits.scale() > 9) {
@@ -124,7 +127,9 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
     return new Quantity(BigDecimal.valueOf(value), Format.BINARY);
   }
 
-  /** Text or a number of a tree as a quantity. Throws IllegalArgumentException where it is none. */
+  /**
+   * Parses a JSON string or number as a quantity. Throws IllegalArgumentException if it is invalid.
+   */
   public static Quantity ofTree(Object value) {
     return parse(value.toString().strip());
   }
@@ -149,17 +154,17 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
     return value.signum() == 0;
   }
 
-  /** The number, rounded up to whole units. */
+  /** Returns the value rounded up to an integer. */
   public long units() {
     return clamp(value.setScale(0, RoundingMode.CEILING));
   }
 
-  /** The number in thousandths, rounded up. */
+  /** Returns the value in thousandths, rounded up. */
   public long milli() {
     return clamp(value.movePointRight(3).setScale(0, RoundingMode.CEILING));
   }
 
-  /** Rounded up to thousandths, as pods' resources are. */
+  /** Returns this quantity rounded up to thousandths, as is done for pod resources. */
   public Quantity roundedToMilli() {
     return value.scale() <= 3 ? this : new Quantity(value.setScale(3, RoundingMode.UP), format);
   }
@@ -170,13 +175,13 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
         : whole.compareTo(LARGEST.negate()) < 0 ? Long.MIN_VALUE : whole.longValue();
   }
 
-  /** By number: the form does not count. */
+  /** Compares by value, ignoring the format. */
   @Override
   public int compareTo(Quantity other) {
     return value.compareTo(other.value);
   }
 
-  /** By number, as {@link #compareTo}. */
+  /** Compares by value, like {@link #compareTo}. */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Quantity quantity && value.compareTo(quantity.value) == 0;
@@ -187,7 +192,7 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
     return value.stripTrailingZeros().hashCode();
   }
 
-  /** The canonical text. */
+  /** Returns the canonical form. */
   @Override
   public String toString() {
     if (value.signum() == 0) {

@@ -6,23 +6,26 @@ import java.util.Deque;
 import java.util.regex.Pattern;
 
 /**
- * Compiles regular expressions that users wrote. RE2/J matches in linear time, but does not limit
- * what an expression compiles to: {@code ((a{1000}){1000}){1000}} would fill any heap. So the text
- * is measured first, in one pass. All expressions from API objects must be compiled here.
+ * Compiles user-supplied regular expressions. RE2/J matches in linear time but does not limit the
+ * compiled size, so {@code ((a{1000}){1000}){1000}} would exhaust any heap. This class therefore
+ * estimates the size first, in one pass. All expressions from API objects must be compiled here.
  */
 public final class RegularExpressions {
   /** The default limit on the compiled size, in instructions of about 50 bytes. */
   public static final int MAX_SIZE = 20_000;
 
-  /** As in RE2 and Go: the product of nested repeat counts. */
+  /** The limit on the product of nested repeat counts, as in RE2 and Go. */
   private static final int MAX_REPEATS = 1000;
 
-  /** RE2/J recurses over groups, alternatives and optional parts, so these limit the stack. */
+  /**
+   * RE2/J recurses over groups, alternatives and optional parts, so these limits bound the stack
+   * depth.
+   */
   private static final int MAX_BRANCHES = 3000;
 
   private static final int MAX_DEPTH = 200;
 
-  /** A class such as {@code \pL} is a table of several kilobytes. */
+  /** A class such as {@code \pL} compiles to a table of several kilobytes. */
   private static final int UNICODE_CLASS_SIZE = 100;
 
   private static final Pattern REPEAT = Pattern.compile("\\{(\\d{1,9})(,(\\d{1,9})?)?}");
@@ -81,8 +84,8 @@ public final class RegularExpressions {
   }
 
   /**
-   * About how many instructions an expression compiles to; 0 for one that {@link #compile} refuses
-   * for its size.
+   * Returns the estimated number of compiled instructions, or 0 if {@link #compile} would reject
+   * the expression as too large.
    */
   public static long size(String text) {
     try {
@@ -120,10 +123,10 @@ public final class RegularExpressions {
     next(Cost.CHARACTER);
   }
 
-  /** RE2/J never finishes looking for the other cases of these nine letters. */
+  /** RE2/J loops forever when it case-folds these nine letters. */
   private void checkFolding(int from, int to) {
     if (ignoresCase && from <= 0x1c88 && to >= 0x1c80) {
-      throw refusal("U+1C80 to U+1C88 cannot be matched without regard to case");
+      throw refusal("U+1C80 to U+1C88 cannot be matched case-insensitively");
     }
   }
 
@@ -135,7 +138,7 @@ public final class RegularExpressions {
     ignoresCase |=
         text.startsWith("?", at) && text.substring(at, Math.min(end, text.length())).contains("i");
     if (text.startsWith("?", at) && text.startsWith(")", end)) {
-      at = end + 1; // Only flags: a repeat after them applies to what came before.
+      at = end + 1; // A flags-only group: a repeat after it applies to the preceding item.
       return;
     }
     outerGroups.push(group.plus(last));
@@ -184,7 +187,7 @@ public final class RegularExpressions {
     }
   }
 
-  /** Reads what follows a backslash, and returns its character, or one that stands for it. */
+  /** Reads the escape after a backslash and returns its character, or a placeholder for it. */
   private int escaped() {
     char kind = at < text.length() ? text.charAt(at++) : '\\';
     if ("pPx".indexOf(kind) < 0) {

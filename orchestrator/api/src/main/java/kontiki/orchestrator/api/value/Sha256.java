@@ -5,16 +5,16 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256 digests. */
+/** Computes SHA-256 digests. */
 public final class Sha256 {
   private Sha256() {}
 
-  /** 32 bytes. */
+  /** Returns the 32-byte digest. */
   public static byte[] of(byte[] content) {
     try {
       return MessageDigest.getInstance("SHA-256").digest(content);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 
@@ -22,12 +22,12 @@ public final class Sha256 {
     return of(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** 64 digits in lower case. */
+  /** Returns the digest as 64 lowercase hex digits. */
   public static String hex(byte[] content) {
     return HexFormat.of().formatHex(of(content));
   }
 
-  /** 64 digits in lower case. */
+  /** Returns the digest as 64 lowercase hex digits. */
   public static String hex(String text) {
     return HexFormat.of().formatHex(of(text));
   }

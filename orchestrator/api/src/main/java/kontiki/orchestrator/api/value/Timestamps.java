@@ -7,25 +7,25 @@ import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Points in time as Kubernetes writes them: RFC 3339 in UTC, {@code 2026-01-02T03:04:05Z} (Time) or
- * with six digits of a second's fraction (MicroTime).
+ * Parses and formats Kubernetes timestamps: RFC 3339 in UTC, either in whole seconds as in {@code
+ * 2026-01-02T03:04:05Z} (Time) or with six fractional digits (MicroTime).
  */
 public final class Timestamps {
   private static final int SECONDS_A_DAY = 86_400;
 
   private Timestamps() {}
 
-  /** Whole seconds; what is left of a second is cut off. */
+  /** Formats a time, truncated to whole seconds. */
   public static String seconds(Instant time) {
     return format(time.getEpochSecond(), 0, false);
   }
 
-  /** Six digits of a second's fraction. */
+  /** Formats a time with six fractional digits. */
   public static String micros(Instant time) {
     return format(time.getEpochSecond(), time.getNano(), true);
   }
 
-  /** Reads RFC 3339 with any offset; null where it is none. */
+  /** Parses an RFC 3339 timestamp with any offset. Returns null if it is invalid. */
   public static @Nullable Instant parse(String text) {
     long second = epochSecond(text);
     if (second != Long.MIN_VALUE) {
@@ -40,7 +40,7 @@ public final class Timestamps {
     }
   }
 
-  /** The text in canonical form; null where it is no time of RFC 3339. */
+  /** Returns the timestamp in canonical form, or null if it is not valid RFC 3339. */
   public static @Nullable String canonical(String text, boolean micro) {
     if (!micro && epochSecond(text) != Long.MIN_VALUE) {
       return text;
@@ -52,7 +52,10 @@ public final class Timestamps {
     return micro ? micros(time) : seconds(time);
   }
 
-  /** Seconds since 1970 of a time in canonical form of seconds, else {@link Long#MIN_VALUE}. */
+  /**
+   * Returns the epoch second of a canonical whole-second timestamp, or {@link Long#MIN_VALUE} for
+   * any other text.
+   */
   public static long epochSecond(String text) {
     if (text.length() != 20 || text.charAt(19) != 'Z' || !punctuated(text)) {
       return Long.MIN_VALUE;
@@ -101,7 +104,7 @@ public final class Timestamps {
     };
   }
 
-  /** Days since 1970, counted in years that begin in March, so that leap days come last. */
+  /** Returns the days since 1970. Years are counted from March so that leap days come last. */
   private static long epochDay(int year, int month, int day) {
     int shifted = month <= 2 ? year - 1 : year;
     int ofYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1;
@@ -110,7 +113,7 @@ public final class Timestamps {
     return era * 146_097L + yearOfEra * 365L + yearOfEra / 4 - yearOfEra / 100 + ofYear - 719_468;
   }
 
-  /** The time of a second since 1970 and nanoseconds; years beyond 9999 are refused. */
+  /** Formats an epoch second and nanoseconds. Rejects years outside 0 to 9999. */
   public static String format(long epochSecond, int nanos, boolean micro) {
     long days = Math.floorDiv(epochSecond, (long) SECONDS_A_DAY) + 719_468;
     int rest = (int) Math.floorMod(epochSecond, (long) SECONDS_A_DAY);
@@ -122,7 +125,7 @@ public final class Timestamps {
     int month = shifted + (shifted < 10 ? 3 : -9);
     long year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0);
     if (year < 0 || year > 9999) {
-      throw new DateTimeException("year " + year + " has no form of RFC 3339");
+      throw new DateTimeException("year " + year + " cannot be represented in RFC 3339");
     }
     char[] text = (micro ? "0000-00-00T00:00:00.000000Z" : "0000-00-00T00:00:00Z").toCharArray();
     put(text, 0, (int) year / 100);

@@ -8,33 +8,33 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects in {@code application/vnd.kubernetes.protobuf}: four bytes {@code k8s\0}, then a
- * runtime.Unknown that says the kind and holds the message. Only built-in kinds have this form;
- * custom resources have none. Stateless; safe on any thread.
+ * Encodes and decodes {@code application/vnd.kubernetes.protobuf}: the four magic bytes {@code
+ * k8s\0}, followed by a runtime.Unknown envelope with the kind and the message. Only built-in kinds
+ * support this encoding, not custom resources. Stateless and thread-safe.
  */
 public final class KubernetesProtobuf {
   public static final String MEDIA_TYPE = "application/vnd.kubernetes.protobuf";
 
   private static final byte[] MAGIC = {'k', '8', 's', 0};
 
-  /** The envelope's last fields, 3 and 4: no encoding and no content type of its own. */
+  /** The envelope's last two fields: an empty contentEncoding (3) and an empty contentType (4). */
   private static final byte[] ENVELOPE_END = {3 << 3 | 2, 0, 4 << 3 | 2, 0};
 
   private KubernetesProtobuf() {}
 
-  /** What an envelope holds. */
+  /** The type in an envelope and the byte range of its message. */
   public record Envelope(String apiVersion, String kind, int bodyFrom, int bodyTo) {}
 
-  /** Whether bytes begin as an object in this form does. */
+  /** Returns whether the bytes start with the protobuf magic prefix. */
   public static boolean matches(byte[] bytes) {
     return bytes.length >= MAGIC.length
         && Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
   }
 
-  /** Reads the envelope only. Throws {@link TreeSyntaxException} on malformed bytes. */
+  /** Decodes only the envelope. Throws {@link TreeSyntaxException} on malformed input. */
   public static Envelope envelope(byte[] bytes) {
     if (!matches(bytes)) {
-      throw new TreeSyntaxException("invalid protobuf: the bytes do not begin with k8s\\0");
+      throw new TreeSyntaxException("invalid protobuf: missing the k8s\\0 prefix");
     }
     ProtoReader in = new ProtoReader(bytes, MAGIC.length);
     String[] type = {"", ""};
@@ -70,8 +70,8 @@ public final class KubernetesProtobuf {
   }
 
   /**
-   * Reads an object of a built-in kind into a canonical tree. Throws {@link TreeSyntaxException} on
-   * malformed bytes and on a kind that has no schema.
+   * Decodes an object of a built-in kind into a canonical tree. Throws {@link TreeSyntaxException}
+   * on malformed input or if the kind has no schema.
    */
   public static JsonObject decode(byte[] bytes) {
     Envelope envelope = envelope(bytes);
@@ -84,7 +84,7 @@ public final class KubernetesProtobuf {
     return decode(bytes, envelope, type);
   }
 
-  /** Reads the message of an envelope as an object of the given type. */
+  /** Decodes the message in an envelope as an object of the given type. */
   public static JsonObject decode(byte[] bytes, Envelope envelope, StructType type) {
     JsonObject object = new JsonObject(type.size() + 2);
     if (!envelope.kind().isEmpty()) {
@@ -98,20 +98,21 @@ public final class KubernetesProtobuf {
     return object;
   }
 
-  /** Whether objects of a kind can be written in this form. */
+  /** Returns whether a kind supports protobuf encoding. */
   public static boolean supports(String apiVersion, String kind) {
     return BuiltinSchemas.forKind(apiVersion, kind) != null;
   }
 
   /**
-   * Writes an object of a built-in kind. Throws IllegalArgumentException where it has no schema.
+   * Encodes an object of a built-in kind. Throws IllegalArgumentException if the kind has no
+   * schema.
    */
   public static byte[] encode(JsonObject object) {
     String apiVersion = object.string("apiVersion", "");
     String kind = object.string("kind", "");
     StructType type = BuiltinSchemas.forKind(apiVersion, kind);
     if (type == null) {
-      throw new IllegalArgumentException("no protobuf form of " + apiVersion + " " + kind);
+      throw new IllegalArgumentException("no protobuf schema for " + apiVersion + " " + kind);
     }
     return encode(object, type, apiVersion, kind);
   }
@@ -126,7 +127,7 @@ public final class KubernetesProtobuf {
     return out.toByteArray();
   }
 
-  /** Puts a message that was encoded before into an envelope. */
+  /** Wraps an already encoded message in an envelope. */
   public static byte[] encode(byte[] message, String apiVersion, String kind) {
     ProtoWriter out = new ProtoWriter(message.length + 128);
     out.raw(ENVELOPE_END);
@@ -147,18 +148,18 @@ public final class KubernetesProtobuf {
   }
 
   /**
-   * What comes before the first item of a list whose items are written one by one: each as {@link
-   * #itemHead} and its message, and {@link #listEnd} after the last.
+   * Returns the bytes that precede the first item of a streamed list. The caller then writes {@link
+   * #itemHead} and the message for each item, and {@link #listEnd} after the last.
    *
-   * @param list its type and metadata, without items
-   * @param itemBytes the sum of the items' {@link #itemBytes}
+   * @param list the list's type and metadata, without items
+   * @param itemBytes the sum of {@link #itemBytes} over all items
    */
   public static byte[] listHead(JsonObject list, long itemBytes) {
     String apiVersion = list.string("apiVersion", "");
     String kind = list.string("kind", "");
     StructType type = BuiltinSchemas.forKind(apiVersion, kind);
     if (type == null) {
-      throw new IllegalArgumentException("no protobuf form of " + apiVersion + " " + kind);
+      throw new IllegalArgumentException("no protobuf schema for " + apiVersion + " " + kind);
     }
     ProtoWriter out = new ProtoWriter(512);
     new MessageEncoder(out).struct(type, list);
@@ -168,7 +169,7 @@ public final class KubernetesProtobuf {
     return out.toByteArray();
   }
 
-  /** What comes before the message of an item: items are field 2 of every list. */
+  /** Returns the tag and length that precede an item's message. Items are field 2 of every list. */
   public static byte[] itemHead(int messageLength) {
     ProtoWriter out = new ProtoWriter(8);
     out.varint(messageLength);
@@ -176,7 +177,7 @@ public final class KubernetesProtobuf {
     return out.toByteArray();
   }
 
-  /** How many bytes an item takes in a list. */
+  /** Returns the encoded size of a list item in bytes. */
   public static long itemBytes(int messageLength) {
     return itemHead(messageLength).length + (long) messageLength;
   }
@@ -185,25 +186,24 @@ public final class KubernetesProtobuf {
     return ENVELOPE_END.clone();
   }
 
-  /** The message of an object without an envelope, as it stands inside of a list. */
+  /** Encodes an object without an envelope, as it appears inside a list. */
   public static byte[] encodeMessage(JsonObject object, StructType type) {
     ProtoWriter out = new ProtoWriter(2048);
     new MessageEncoder(out).struct(type, object);
     return out.toByteArray();
   }
 
-  /** The bytes of the message inside of an envelope. */
+  /** Returns the message bytes inside an envelope. */
   public static byte[] message(byte[] bytes) {
     Envelope envelope = envelope(bytes);
     return Arrays.copyOfRange(bytes, envelope.bodyFrom(), envelope.bodyTo());
   }
 
   /**
-   * A watch event, without the length that goes before it in a stream: meta.v1's WatchEvent, whose
-   * object is a whole envelope.
+   * Encodes a meta.v1 WatchEvent, without the length prefix that frames it in a stream.
    *
    * @param type ADDED, MODIFIED, DELETED, BOOKMARK or ERROR
-   * @param object the object's bytes in this form, envelope and all
+   * @param object the encoded object, including its envelope
    */
   public static byte[] watchEvent(String type, byte @Nullable [] object) {
     ProtoWriter out = new ProtoWriter((object == null ? 0 : object.length) + 64);

@@ -13,9 +13,12 @@ import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/** Protobuf messages to canonical trees, by the types of their schema. One message, one thread. */
+/**
+ * Decodes protobuf messages into canonical trees using their schema. An instance decodes one
+ * message on one thread.
+ */
 final class MessageDecoder {
-  /** A struct lies in a list or a map of the one around it: each may be two levels of a tree. */
+  /** A nested struct may be inside a list or map, so each message level can add two tree levels. */
   private static final int MAX_DEPTH = JsonLimits.REQUEST.depth() / 2 - 1;
 
   private final ProtoReader in;
@@ -25,7 +28,7 @@ final class MessageDecoder {
     this.in = in;
   }
 
-  /** Reads a struct up to a position and appends its fields to an object. */
+  /** Decodes a struct that ends at the given position and appends its fields to an object. */
   void struct(StructType type, int end, JsonObject into) {
     if (++depth > MAX_DEPTH) {
       throw in.malformed("messages nested deeper than " + MAX_DEPTH);
@@ -133,7 +136,7 @@ final class MessageDecoder {
     }
   }
 
-  /** A value that has its length before it. */
+  /** Decodes a length-delimited value. */
   private @Nullable Object measured(Schema schema, int limit) {
     return switch (schema.kind()) {
       case STRING -> in.string(limit);
@@ -155,7 +158,7 @@ final class MessageDecoder {
       case STRINGS -> strings(in.end(limit));
       case SCHEMA_OR_BOOL, SCHEMA_OR_ARRAY, SCHEMA_OR_STRINGS -> choice(schema, in.end(limit));
       case LIST, MAP, INT32, INT64, DOUBLE, BOOLEAN ->
-          throw new IllegalStateException(schema.kind() + " has no length of its own");
+          throw new IllegalStateException(schema.kind() + " is not length-delimited");
     };
   }
 
@@ -177,7 +180,7 @@ final class MessageDecoder {
         || seconds > 253_402_300_799L
         || nanos < 0
         || nanos > 999_999_999) {
-      throw in.malformed("a time outside of the years 1 to 9999");
+      throw in.malformed("timestamp outside the years 1 to 9999");
     }
     return Timestamps.format(seconds, nanos, micro);
   }
@@ -256,7 +259,8 @@ final class MessageDecoder {
   }
 
   /**
-   * JSONSchemaPropsOrBool (allows, schema), OrArray (schema, list), OrStringArray (schema, list).
+   * Decodes JSONSchemaPropsOrBool (allows, schema), OrArray (schema, list) or OrStringArray
+   * (schema, list).
    */
   private @Nullable Object choice(Schema schema, int end) {
     boolean orBool = schema.kind() == Schema.Kind.SCHEMA_OR_BOOL;

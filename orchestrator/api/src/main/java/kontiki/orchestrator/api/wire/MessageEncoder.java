@@ -15,9 +15,9 @@ import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trees to protobuf messages, by the types of their schema: values are always written, pointers
- * only where they are set, map keys in order. Throws IllegalArgumentException on a value that does
- * not fit its type.
+ * Encodes trees as protobuf messages using their schema. Non-pointer fields are always written,
+ * pointer fields only if set, and map keys in sorted order. Throws IllegalArgumentException if a
+ * value does not match its type.
  */
 final class MessageEncoder {
   private static final JsonObject EMPTY = new JsonObject(0);
@@ -155,7 +155,7 @@ final class MessageEncoder {
       }
       case SCHEMA_OR_ARRAY, SCHEMA_OR_STRINGS -> choice(schema, value);
       case LIST, MAP, STRING, INT32, INT64, BOOLEAN, DOUBLE, BYTES ->
-          throw new IllegalStateException(schema.kind() + " is no message");
+          throw new IllegalStateException(schema.kind() + " is not a message type");
     }
   }
 
@@ -232,6 +232,6 @@ final class MessageEncoder {
 
   private static IllegalArgumentException unfit(@Nullable Object value, Schema schema) {
     return new IllegalArgumentException(
-        "%s %s does not fit %s".formatted(Json.kindOf(value), value, schema.goType()));
+        "%s %s does not match type %s".formatted(Json.kindOf(value), value, schema.goType()));
   }
 }

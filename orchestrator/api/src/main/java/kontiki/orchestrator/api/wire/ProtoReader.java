@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 
-/** A cursor over protobuf bytes. Every read is checked: bytes that end too early are refused. */
+/** A cursor over protobuf bytes. Every read is bounds-checked, so truncated input is rejected. */
 final class ProtoReader {
   static final int VARINT = 0;
   static final int FIXED64 = 1;
@@ -30,7 +30,7 @@ final class ProtoReader {
   int tag() {
     long tag = varint();
     if (tag >>> 3 == 0 || tag >>> 32 != 0) {
-      throw malformed("a tag without a field number");
+      throw malformed("invalid field number in tag");
     }
     return (int) tag;
   }
@@ -45,7 +45,7 @@ final class ProtoReader {
     long result = 0;
     for (int shift = 0; shift < 70; shift += 7) {
       if (p >= b.length) {
-        throw malformed("an unexpected end");
+        throw malformed("unexpected end of input");
       }
       byte part = b[p++];
       result |= (long) (part & 0x7f) << shift;
@@ -54,7 +54,7 @@ final class ProtoReader {
         return result;
       }
     }
-    throw malformed("a number of more than ten bytes");
+    throw malformed("varint longer than 10 bytes");
   }
 
   long fixed64() {
@@ -66,11 +66,14 @@ final class ProtoReader {
     return result;
   }
 
-  /** Reads a length and returns where what it measures ends, which is no further than the limit. */
+  /**
+   * Reads a length prefix and returns the end position of the value, which must not exceed the
+   * limit.
+   */
   int end(int limit) {
     long length = varint();
     if (length < 0 || length > limit - at) {
-      throw malformed("a length beyond the end");
+      throw malformed("length exceeds the remaining input");
     }
     return at + (int) length;
   }
@@ -113,7 +116,7 @@ final class ProtoReader {
 
   private void check(int count) {
     if (bytes.length - at < count) {
-      throw malformed("an unexpected end");
+      throw malformed("unexpected end of input");
     }
   }
 

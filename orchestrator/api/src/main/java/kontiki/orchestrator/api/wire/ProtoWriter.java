@@ -4,14 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes protobuf from its end to its beginning, so that a length is known before it is written. A
- * caller writes a message's last field first, and of a field its value before its tag.
+ * Writes protobuf back to front, so that each length is known before it is written. Callers write
+ * the last field of a message first, and a field's value before its tag.
  */
 public final class ProtoWriter {
-  /** Wire type of numbers. */
+  /** The wire type of varint values. */
   public static final int VARINT = ProtoReader.VARINT;
 
-  /** Wire type of what has its length before it. */
+  /** The wire type of length-delimited values. */
   public static final int LENGTH = ProtoReader.LENGTH;
 
   private byte[] bytes;
@@ -22,12 +22,17 @@ public final class ProtoWriter {
     at = capacity;
   }
 
-  /** How many bytes are written: remembered before a message, it gives the message's length. */
+  /**
+   * Returns the number of bytes written so far. Call it before writing a message, and pass the
+   * result to {@link #finish}.
+   */
   public int mark() {
     return bytes.length - at;
   }
 
-  /** Ends a message: its length since the mark, and the tag of the field that holds it. */
+  /**
+   * Completes a message by writing its length since the mark and the tag of the enclosing field.
+   */
   public void finish(int mark, int number) {
     varint(bytes.length - at - mark);
     tag(number, ProtoReader.LENGTH);
@@ -72,13 +77,13 @@ public final class ProtoWriter {
     System.arraycopy(piece, 0, bytes, at, piece.length);
   }
 
-  /** Bytes with their length before them. */
+  /** Writes length-prefixed bytes. */
   public void bytes(byte[] piece) {
     raw(piece);
     varint(piece.length);
   }
 
-  /** A string with its length before it. */
+  /** Writes a length-prefixed string. */
   public void string(String text) {
     int count = text.length();
     ensure(count);

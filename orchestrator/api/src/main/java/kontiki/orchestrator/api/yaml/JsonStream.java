@@ -8,11 +8,11 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** JSON objects one after another, as {@code jq} prints them. Stateless. */
+/** Splits concatenated JSON objects, as {@code jq} prints them, into YAML documents. Stateless. */
 final class JsonStream {
   private JsonStream() {}
 
-  /** The objects as YAML documents; any other text is returned as it is. */
+  /** Returns the objects as YAML documents. Any other text is returned unchanged. */
   static String asDocuments(String text) {
     if (!text.stripLeading().startsWith("{")) {
       return text;

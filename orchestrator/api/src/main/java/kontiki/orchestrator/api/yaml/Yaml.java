@@ -14,32 +14,33 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * YAML text to trees and back, as kubectl reads and writes it (sigs.k8s.io/yaml): plain scalars
- * mean what YAML 1.1 says ({@code yes}, {@code on} and {@code 0777} among them), keys become text,
- * written keys are sorted. Aliases are copied, and what they copy counts against the limits, so
- * that a small document cannot become a large tree. Text may be UTF-8 or UTF-16, with or without
- * byte order marks. Stateless.
+ * Parses and serializes YAML like kubectl (sigs.k8s.io/yaml): plain scalars follow YAML 1.1
+ * (including {@code yes}, {@code on} and {@code 0777}), keys become strings, and output keys are
+ * sorted. Aliases are expanded, and the copies count against the limits so that a small document
+ * cannot become a large tree. Input may be UTF-8 or UTF-16, with or without byte order marks.
+ * Stateless.
  */
 public final class Yaml {
-  /** A byte order mark; files that were concatenated have one where each of them began. */
+  /** Matches byte order marks. Concatenated files can have one at the start of each file. */
   private static final Pattern BOM = Pattern.compile("(?m)^\uFEFF");
 
   private Yaml() {}
 
   /**
-   * Reads all documents; empty ones are left out.
+   * Parses all documents, skipping empty ones.
    *
-   * @throws TreeSyntaxException when the text is no YAML or over a limit; the message has the line
+   * @throws TreeSyntaxException if the text is invalid YAML or exceeds a limit; syntax errors
+   *     include the line number
    */
   public static List<@Nullable Object> parseAll(byte[] text, JsonLimits limits) {
     return parseAll(text, limits, path -> {});
   }
 
   /**
-   * Reads all documents.
+   * Parses all documents.
    *
-   * @param duplicateField is told of every key that a mapping has twice, in kubectl's words: {@code
-   *     line 9: key "foo" already set in map}
+   * @param duplicateField receives kubectl's message for each duplicate key: {@code line 9: key
+   *     "foo" already set in map}
    */
   public static List<@Nullable Object> parseAll(
       byte[] text, JsonLimits limits, Consumer<String> duplicateField) {
@@ -51,9 +52,9 @@ public final class Yaml {
   }
 
   /**
-   * Reads the first document, which must be a mapping.
+   * Parses the first document, which must be a mapping.
    *
-   * @throws TreeSyntaxException when it is not
+   * @throws TreeSyntaxException if it is not
    */
   public static JsonObject parseObject(
       byte[] text, JsonLimits limits, Consumer<String> duplicateField) {
@@ -61,19 +62,19 @@ public final class Yaml {
     if (!documents.isEmpty() && documents.getFirst() instanceof JsonObject object) {
       return object;
     }
-    throw new TreeSyntaxException("a YAML mapping is expected");
+    throw new TreeSyntaxException("expected a YAML mapping");
   }
 
   /**
-   * Reads a manifest file: YAML documents, or JSON objects one after another.
+   * Parses a manifest file of YAML documents or concatenated JSON objects.
    *
-   * @throws TreeSyntaxException when it is neither
+   * @throws TreeSyntaxException if it is neither
    */
   public static List<@Nullable Object> parseManifests(byte[] text, JsonLimits limits) {
     return parseAll(JsonStream.asDocuments(decode(text)).getBytes(StandardCharsets.UTF_8), limits);
   }
 
-  /** A tree as one YAML document with sorted keys, ending in a newline. */
+  /** Serializes a tree as one YAML document with sorted keys and a trailing newline. */
   public static String write(@Nullable Object tree) {
     return YamlWriter.write(tree);
   }
@@ -88,7 +89,8 @@ public final class Yaml {
   }
 
   /**
-   * As YAML 1.2, section 5.2: by the byte order mark, or by the zero byte of an ASCII character.
+   * Detects the encoding as in YAML 1.2, section 5.2: from the byte order mark, or from the zero
+   * byte of an ASCII character.
    */
   private static Charset charset(byte[] text) {
     if (text.length < 2) {

@@ -25,7 +25,7 @@ import org.snakeyaml.engine.v2.events.SequenceStartEvent;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/** Reads the documents of one text from the parser's events. Used once, by one thread. */
+/** Builds trees from the YAML parser's events. An instance is used once, by one thread. */
 final class YamlReader {
   private final JsonLimits limits;
   private final Consumer<String> duplicateField;
@@ -57,14 +57,17 @@ final class YamlReader {
     } catch (YamlEngineException e) {
       throw new TreeSyntaxException("error converting YAML to JSON: yaml: " + oneLine(e));
     } catch (IllegalArgumentException e) {
-      // The scanner's way to say that the text ends within an escape sequence.
+      // The scanner throws this if the input ends inside an escape sequence.
       throw new TreeSyntaxException(
-          "error converting YAML to JSON: yaml: an escape sequence has no valid code", e);
+          "error converting YAML to JSON: yaml: invalid escape sequence", e);
     }
     return documents;
   }
 
-  /** Where and what, without the parser's quote of the line: it may hold a secret. */
+  /**
+   * Returns the line number and the problem. Omits the parser's source excerpt, which may contain a
+   * secret.
+   */
   private static String oneLine(YamlEngineException e) {
     if (e instanceof MarkedYamlEngineException marked) {
       return marked.getProblemMark().map(mark -> "line " + (mark.getLine() + 1) + ": ").orElse("")
@@ -79,11 +82,11 @@ final class YamlReader {
       case ScalarEvent scalar -> remembered(scalar, scalar(scalar));
       case SequenceStartEvent start -> remembered(start, list(events, depth));
       case MappingStartEvent start -> remembered(start, object(events, depth));
-      default -> throw new IllegalStateException("a node is expected, not " + event.getEventId());
+      default -> throw new IllegalStateException("expected a node, got " + event.getEventId());
     };
   }
 
-  /** Called for each list and mapping with the number of those that it lies in. */
+  /** Called for each list and mapping with the number of enclosing collections. */
   private void checkDepth(int depth) {
     if (depth >= limits.depth()) {
       throw new TreeSyntaxException("the document is nested more than " + limits.depth() + " deep");
@@ -110,7 +113,7 @@ final class YamlReader {
     return JsonObject.deepCopyOf(original);
   }
 
-  /** Counts what an alias copies as if it stood in its place. */
+  /** Counts an alias's expansion against the limits as if it were written inline. */
   private void countCopy(@Nullable Object value, int depth) {
     count();
     switch (value) {
@@ -127,7 +130,7 @@ final class YamlReader {
         });
       }
       case null, default -> {
-        // A number takes no more than its alias.
+        // Other scalars take no more space than the alias itself.
       }
     }
   }
@@ -189,7 +192,7 @@ final class YamlReader {
               && scalar.getValue().equals("<<");
       String key = key(value(node, events, depth + 1));
       if (!(events.next() instanceof NodeEvent next)) {
-        throw new IllegalStateException("a key without a value: " + key);
+        throw new IllegalStateException("missing value for key " + key);
       }
       Object value = value(next, events, depth + 1);
       if (merge) {

@@ -7,8 +7,8 @@ import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a plain scalar means under YAML 1.1 as go-yaml v2 resolves it, which is what kubectl and the
- * API server of the field do: timestamps stay text, a leading zero is octal.
+ * Resolves plain scalars under YAML 1.1 like go-yaml v2, which kubectl and kube-apiserver use:
+ * timestamps remain strings, and a leading zero means octal.
  */
 final class YamlScalar {
   private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
@@ -21,12 +21,15 @@ final class YamlScalar {
   private static final Pattern INTEGER =
       RegularExpressions.compile("[-+]?(0b[01_]+|0|0o?[0-7_]+|0x[0-9a-fA-F_]+|[1-9][0-9_]*)");
 
-  /** How long a number may be, as in JSON: longer ones are text, as they take long to read. */
+  /**
+   * The maximum length of a number, as for JSON. Longer ones remain strings because they are slow
+   * to parse.
+   */
   private static final int LONGEST_NUMBER = 1000;
 
   private YamlScalar() {}
 
-  /** The value of a plain scalar: null, Boolean, Long, BigInteger, Double or String. */
+  /** Returns the value of a plain scalar: null, Boolean, Long, BigInteger, Double or String. */
   static @Nullable Object resolve(String text) {
     if (NULLS.contains(text)) {
       return null;
@@ -44,7 +47,9 @@ final class YamlScalar {
     return text;
   }
 
-  /** Whether text must be quoted, because plain it would mean something else. */
+  /**
+   * Returns whether a string must be quoted because it would parse differently as a plain scalar.
+   */
   static boolean isAmbiguous(String text) {
     return !(resolve(text) instanceof String)
         || text.equals("<<")
@@ -52,7 +57,7 @@ final class YamlScalar {
         || text.chars().anyMatch(YamlScalar::isUnseen);
   }
 
-  /** Line ends of Unicode and the byte order mark, which readers drop where they stand plain. */
+  /** Matches Unicode line breaks and the byte order mark, which parsers drop from plain scalars. */
   private static boolean isUnseen(int c) {
     return c == 0x85 || c == 0x2028 || c == 0x2029 || c == 0xfeff;
   }

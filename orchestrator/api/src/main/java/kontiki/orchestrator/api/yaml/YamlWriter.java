@@ -26,7 +26,7 @@ import org.snakeyaml.engine.v2.events.SequenceStartEvent;
 import org.snakeyaml.engine.v2.events.StreamEndEvent;
 import org.snakeyaml.engine.v2.events.StreamStartEvent;
 
-/** Turns a tree into events for the library's emitter, which lays them out and quotes. */
+/** Converts a tree into events for the SnakeYAML emitter, which handles layout and quoting. */
 final class YamlWriter {
   private static final DumpSettings SETTINGS =
       DumpSettings.builder().setWidth(Integer.MAX_VALUE).setIndent(2).build();

@@ -1,2 +1,2 @@
-/** YAML as kubectl reads and writes it. */
+/** YAML parsing and serialization compatible with kubectl. */
 package kontiki.orchestrator.api.yaml;

@@ -22,9 +22,11 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 
-/** Every list of objects of every built-in kind is merged by the keys that Kubernetes uses. */
+/**
+ * Checks that every list of objects in the built-in kinds uses the same merge keys as Kubernetes.
+ */
 class ListsTest {
-  /** The types that built-in kinds are made of. */
+  /** Returns the types that the built-in kinds consist of. */
   private static Set<StructType> types() {
     Set<StructType> seen = new HashSet<>();
     Deque<StructType> next = new ArrayDeque<>();
@@ -96,7 +98,7 @@ class ListsTest {
     return key == null ? "-" : key;
   }
 
-  /** An object with one item in its list, whose keys have a value each. */
+  /** Returns an object whose list has one item with a value for each key. */
   private static JsonObject list(Field field, List<String> keys, int value) {
     JsonObject item = new JsonObject();
     for (String key : keys) {

@@ -34,7 +34,7 @@ class OverlayTest {
                     + "'tty':true},{'name':'b'}]}}"));
   }
 
-  /** As in Kubernetes, also in an item that is new. */
+  /** As in Kubernetes, this also applies inside a new list item. */
   @Test
   void partsOfWhatIsReplacedWholeAreRefused() {
     JsonObject arguments = json("{'spec':{'containers':[{'name':'a','args':['b']}]}}");

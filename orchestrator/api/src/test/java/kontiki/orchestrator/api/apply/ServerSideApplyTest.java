@@ -60,7 +60,7 @@ class ServerSideApplyTest {
         .orElse("nobody");
   }
 
-  /** The fields that the API server of the field notes of the same object. */
+  /** Expects the managed fields that kube-apiserver records for the same object. */
   @Test
   void creationIsTrackedAsInTheField() {
     JsonObject created =

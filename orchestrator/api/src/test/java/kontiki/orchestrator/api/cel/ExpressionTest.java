@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What expressions come to, from Kubernetes' documentation of CEL and its libraries. */
+/** Tests expression results against the Kubernetes documentation of CEL and its libraries. */
 class ExpressionTest {
   private static final JsonObject SELF =
       Json.parseObject(
@@ -40,7 +40,7 @@ class ExpressionTest {
           Map.of("self", SimpleType.DYN, "authorizer", AuthorizerFunctions.AUTHORIZER.type()),
           List.of());
 
-  /** Allows reading pods, and all that one account asks. */
+  /** Allows the get verb for everyone, and any request from one service account. */
   private static Authorizer.Decision decide(JsonObject question) {
     boolean reading = "get".equals(question.stringAt("resourceAttributes", "verb"));
     boolean account = question.string("user", "").equals("system:serviceaccount:ns:robot");
@@ -111,7 +111,7 @@ class ExpressionTest {
             + " 1]",
         "sets.contains([1, 2, 3], [2, 3]) && !sets.contains([1], [2])",
         "sets.equivalent([1, 2], [2, 1, 1]) && sets.intersects([1, 2], [2, 3])",
-        // Text
+        // Strings
         "'a-b-c'.split('-') == ['a', 'b', 'c'] && ['a', 'b'].join('-') == 'a-b'",
         "'Hello'.lowerAscii() == 'hello' && 'hello'.upperAscii() == 'HELLO' && ' a '.trim() == 'a'",
         "'hello'.replace('l', 'L') == 'heLLo' && 'hello'.substring(1, 3) == 'el'",

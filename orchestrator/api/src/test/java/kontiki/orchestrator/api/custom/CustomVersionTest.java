@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a version of a definition does to its objects. */
+/** Tests pruning, defaulting, validation and printer columns for one version of a CRD. */
 class CustomVersionTest {
   private static final String META = "'apiVersion':'e.org/v1','kind':'Job','metadata':{'name':'a'}";
 
@@ -22,7 +22,7 @@ class CustomVersionTest {
     return Json.parseObject(text.replace('\'', '"'));
   }
 
-  /** A version whose objects have a spec of these properties. */
+  /** Returns a CRD version whose spec has the given properties. */
   private static CustomVersion version(String properties) {
     return new CustomVersion(
         "Job",

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What definitions must be like, and which names they get. */
+/** Tests CRD validation and the resolution of name conflicts. */
 class DefinitionTest {
   private static JsonObject json(String text) {
     return Json.parseObject(text.replace('\'', '"'));

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code x-kubernetes-validations}: what they refuse, when they are checked, what is no rule. */
+/**
+ * Tests {@code x-kubernetes-validations}: what the rules reject, when they run, and which rules are
+ * invalid.
+ */
 class ValidationRulesTest {
   private static JsonObject json(String text) {
     return Json.parseObject(text.replace('\'', '"').replace('`', '\''));
@@ -201,7 +204,7 @@ class ValidationRulesTest {
   }
 
   /**
-   * What Kubernetes accepts must not be refused here: the bounds are those of its documentation.
+   * Rules that Kubernetes accepts must be accepted here too. The bounds are from its documentation.
    */
   @Test
   void refusesRulesThatCanCostTooMuch() {

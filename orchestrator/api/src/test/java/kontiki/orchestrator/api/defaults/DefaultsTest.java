@@ -18,7 +18,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What is set in objects that clients send is what Kubernetes sets. */
+/** Checks that objects get the same defaults as in Kubernetes. */
 class DefaultsTest {
   private static final Path TABLE =
       Path.of("src/test/resources/kontiki/orchestrator/api/defaults/defaults.txt");
@@ -44,7 +44,7 @@ class DefaultsTest {
     assertThat(made).isEqualTo(table);
   }
 
-  /** Says of each value that only the defaulted object has, or has otherwise, where it stands. */
+  /** Collects the path of each value that defaulting added or changed. */
   private static void added(
       String path, @Nullable Object before, @Nullable Object after, List<String> found) {
     switch (after) {
@@ -63,7 +63,7 @@ class DefaultsTest {
         }
       }
       case null -> {
-        // What is written although it is empty.
+        // Ignore fields that are serialized even when empty.
       }
       default -> {
         if (!after.equals(before)) {

@@ -17,15 +17,18 @@ import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.orchestrator.api.yaml.Yaml;
 import org.junit.jupiter.api.Timeout;
 
-/** What is read can be written, and is the same when it is read again. */
+/** Checks that every document that parses survives a round trip unchanged. */
 @Timeout(20)
 class DocumentFuzzTest {
-  /** A tree as the store gives it back: numbers lose what JSON text does not say of them. */
+  /**
+   * Returns the tree as read back from the datastore, with numbers normalized by JSON
+   * serialization.
+   */
   private static Object stored(Object tree) {
     return Json.parse(Json.write(tree), JsonLimits.TRUSTED);
   }
 
-  /** What is trusted is read by a parser of its own, and is the same for both. */
+  /** Trusted input uses a separate fast parser, which must produce the same result. */
   private static Object read(byte[] document, JsonLimits limits) {
     try {
       return List.of(Optional.ofNullable(Json.parse(document, limits)));

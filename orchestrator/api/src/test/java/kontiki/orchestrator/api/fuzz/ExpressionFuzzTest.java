@@ -15,7 +15,10 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import org.junit.jupiter.api.Timeout;
 
-/** What clients teach the server: what its check lets through never throws when it is used. */
+/**
+ * Fuzzes client-supplied expressions and schemas. Input that passes validation must never throw
+ * when it is used.
+ */
 @Timeout(20)
 class ExpressionFuzzTest {
   private static final JsonObject OBJECT =
@@ -36,7 +39,7 @@ class ExpressionFuzzTest {
     }
   }
 
-  /** A schema on the first line, an object of it after that. */
+  /** The first line is a schema, and the rest is an object for it. */
   @FuzzTest
   void schema(byte[] schemaAndObject) {
     Pair input = Pair.of(schemaAndObject);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Any object of any built-in kind, well-formed and mostly senseless: all that knows its kind copes.
+ * Checks that all kind-specific code handles arbitrary well-formed objects of every built-in kind.
  */
 @Timeout(20)
 class KindFuzzTest {
@@ -33,12 +33,12 @@ class KindFuzzTest {
   private static final int ROUNDS = 100;
   private static final int LONGEST = 500;
 
-  /** Protobuf does not tell an empty list from none. */
+  /** Protobuf does not distinguish an empty list from an absent one. */
   private static JsonObject overTheWire(JsonObject object) {
     return KubernetesProtobuf.decode(KubernetesProtobuf.encode(object));
   }
 
-  /** What the fuzzer would do first, for each kind. */
+  /** Runs generated inputs for each kind, as the fuzzer would at the start. */
   @ParameterizedTest
   @MethodSource("types")
   void kind(ResourceType kind) {

@@ -33,7 +33,7 @@ import kontiki.orchestrator.api.yaml.Yaml;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a fuzzer does not find, as its inputs are short: requests that are made to be large. */
+/** Tests deliberately large requests, which a fuzzer's short inputs do not cover. */
 @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LargeInputTest {
   private static List<Object> yaml(String text) {
@@ -72,7 +72,10 @@ class LargeInputTest {
     assertThat(yaml(wide)).hasSize(1);
   }
 
-  /** What every form of a request may nest can be read from the store, with its owners. */
+  /**
+   * An object at the depth limit of any request format must be readable from the datastore,
+   * including its managedFields.
+   */
   @Test
   void whatIsAcceptedCanBeReadAgain() {
     String deepest = "{\"a\":".repeat(500) + "1" + "}".repeat(500);

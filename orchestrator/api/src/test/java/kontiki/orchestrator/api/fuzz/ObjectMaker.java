@@ -11,13 +11,13 @@ import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Makes objects of a type out of a fuzzer's bytes: each byte decides on one field or value. */
+/** Generates objects of a type from fuzzer input. Each byte selects one field or value. */
 final class ObjectMaker {
   private static final int DEEPEST = 12;
   private static final int MOST_ITEMS = 3;
   private static final int LONGEST_TEXT = 20;
 
-  /** What many rules look for, so that the fuzzer need not find it letter by letter. */
+  /** Strings that many validation rules look for, so the fuzzer does not have to discover them. */
   private static final List<String> WORDS =
       List.of(
           "",
@@ -82,7 +82,7 @@ final class ObjectMaker {
     return object;
   }
 
-  /** Names its fields by their places, so that one byte gives one field of many. */
+  /** Selects fields by index, so that one byte picks one field out of many. */
   private JsonObject struct(StructType type, int depth) {
     JsonObject object = new JsonObject();
     List<Map.Entry<String, Field>> fields = List.copyOf(type.flat().entrySet());
@@ -151,7 +151,7 @@ final class ObjectMaker {
     return of.get(choose(of.size()));
   }
 
-  /** A number from 0 on that is less than the bound; 0 when all bytes are used up. */
+  /** Returns a number from 0 to {@code bound - 1}, or 0 once the input is exhausted. */
   private int choose(int bound) {
     return choices.hasRemaining() ? (choices.get() & 0xff) % bound : 0;
   }

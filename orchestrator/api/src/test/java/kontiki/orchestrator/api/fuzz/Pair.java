@@ -6,9 +6,12 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/** Two JSON documents in one input: the first line, and all that comes after it. */
+/** Two JSON documents from one fuzzer input: the first line and the remainder. */
 record Pair(JsonObject first, Object second) {
-  /** Null where the input holds no such two documents: there is nothing to test then. */
+  /**
+   * Returns null if the input does not hold two such documents, in which case there is nothing to
+   * test.
+   */
   static @Nullable Pair of(byte[] input) {
     String text = new String(input, StandardCharsets.UTF_8);
     int end = text.indexOf('\n');

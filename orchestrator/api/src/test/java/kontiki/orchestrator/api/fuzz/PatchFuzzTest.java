@@ -24,7 +24,7 @@ import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Timeout;
 
-/** Whatever is laid over an object, the result can be stored, and no argument is changed. */
+/** Checks that any patch yields a result that can be stored and leaves its arguments unmodified. */
 @Timeout(20)
 class PatchFuzzTest {
   private static final StructType POD = BuiltinSchemas.forKind("v1", "Pod");
@@ -75,7 +75,7 @@ class PatchFuzzTest {
     }
   }
 
-  /** Two managers apply one document each: the second one again changes nothing. */
+  /** Two managers each apply a document. Reapplying the second must be a no-op. */
   @FuzzTest
   void apply(byte[] twoConfigurations) {
     Pair input = Pair.of(twoConfigurations);
@@ -94,7 +94,7 @@ class PatchFuzzTest {
     }
   }
 
-  /** An update brings managedFields of the client's own making; others then apply over them. */
+  /** An update sets client-supplied managedFields, and other managers then apply on top of them. */
   @FuzzTest
   void managedFields(byte[] objectAndConfiguration) {
     Pair input = Pair.of(objectAndConfiguration);

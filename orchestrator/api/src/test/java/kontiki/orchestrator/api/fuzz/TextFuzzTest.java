@@ -18,7 +18,7 @@ import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.junit.jupiter.api.Timeout;
 
-/** Short texts with a grammar of their own: what is accepted has one canonical text. */
+/** Fuzzes the parsers of short strings. Every accepted input must have one canonical form. */
 @Timeout(20)
 class TextFuzzTest {
   private static final JsonObject OBJECT =
@@ -32,7 +32,9 @@ class TextFuzzTest {
     return new String(input, StandardCharsets.UTF_8);
   }
 
-  /** What is read of a text; null where it is refused as it should be. */
+  /**
+   * Returns the parsed value, or null if the parser rejects the text with the expected exception.
+   */
   private static <T> T read(byte[] input, Function<String, T> parser) {
     try {
       return parser.apply(text(input));
@@ -87,7 +89,10 @@ class TextFuzzTest {
     }
   }
 
-  /** A problem is told, not thrown; what is fine stays so with space around it. */
+  /**
+   * Errors must be returned, not thrown, and surrounding whitespace must not invalidate a valid
+   * schedule.
+   */
   @FuzzTest
   void cronSchedule(byte[] input) {
     String schedule = text(input);

@@ -1,6 +1,6 @@
 /**
- * Everything that reads what clients send, fed with what no client should send. Each test holds an
- * invariant for any input. The ordinary build runs the inputs under {@code src/test/resources}, one
- * folder a test; {@code docs/hacking.md} says how to look for new ones.
+ * Fuzz tests for all code that parses client input. Each test checks an invariant that holds for
+ * any input. The normal build replays the inputs under {@code src/test/resources}, one directory
+ * per test. See {@code docs/hacking.md} for how to search for new ones.
  */
 package kontiki.orchestrator.api.fuzz;

@@ -61,7 +61,7 @@ class OpenApiTest {
             "listRbacAuthorizationV1ClusterRole");
   }
 
-  /** kubectl asks for exactly these before it validates on the server, explains or merges. */
+  /** kubectl checks for exactly these before server-side validation, explain and merging. */
   @Test
   void saysWhatKubectlLooksFor() {
     JsonObject document = OpenApi.v3(CATALOG, new GroupVersion("apps", "v1"), "v1.36.0");

@@ -20,7 +20,7 @@ class PatchTest {
     return (JsonObject) json(text);
   }
 
-  /** Appendix A of RFC 7386, as far as it is about objects. */
+  /** The object examples from Appendix A of RFC 7386. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -41,7 +41,7 @@ class PatchTest {
     assertThat(MergePatch.apply(object(before), object(patch))).isEqualTo(object(after));
   }
 
-  /** Appendix A of RFC 6902 and what else Kubernetes' clients send. */
+  /** The examples from Appendix A of RFC 6902, and other patches that Kubernetes clients send. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -91,7 +91,7 @@ class PatchTest {
     assertThat(before).isEqualTo(object("{'a':[1]}"));
   }
 
-  /** On a pod's spec, where containers and volumes merge by name and tolerations do not. */
+  /** Uses a pod spec, in which containers and volumes merge by name and tolerations do not. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

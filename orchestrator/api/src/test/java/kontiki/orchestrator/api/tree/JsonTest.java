@@ -83,7 +83,7 @@ class JsonTest {
         .isEqualTo("{\n  \"a\": 1,\n  \"b\": [\n    \"x\"\n  ],\n  \"c\": []\n}");
   }
 
-  /** The general parser has the last word on what a short one reads. */
+  /** The general parser is the reference for the fast parser's results. */
   @Test
   void whatIsTrustedIsReadAsEverythingElse() {
     JsonLimits general = new JsonLimits(500, 1 << 20, 1 << 20);

@@ -14,19 +14,19 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files of mistakes, and what Kubernetes says of them. A line {@code = {...}} is a sound object,
- * with ' for ". Each line below it is a change, as {@code spec.a[0].b='x' ; spec.c=null}, and the
- * lines after that, indented, are the errors in their order; an error that ends in … goes on. With
- * {@code OLD ->} before the change it is an update, and with {@code OLD ~>} one of the status. A
- * line with ! is a rule that is not held here.
+ * Parses files of invalid objects and the errors that Kubernetes reports for them. A line {@code =
+ * {...}} is a valid base object, with ' in place of ". Each line below it is a change, such as
+ * {@code spec.a[0].b='x' ; spec.c=null}, followed by the expected errors, indented and in order. An
+ * error that ends in … is matched as a prefix. {@code OLD ->} before the change makes it an update,
+ * and {@code OLD ~>} a status update. A line with ! marks a rule that Kontiki does not enforce.
  */
 final class Cases {
   private static final Pattern STEP = Pattern.compile("([A-Za-z]+)|\\[([0-9]+)]|\\['([^']*)']|\\.");
 
   /**
-   * One change and what comes of it.
+   * One change and its expected errors.
    *
-   * @param held whether the errors are told here as there
+   * @param held whether Kontiki reports the same errors as Kubernetes
    */
   record Case(String kind, String line, boolean held, JsonObject base, List<String> errors) {
     @Override
@@ -34,7 +34,7 @@ final class Cases {
       return kind + ": " + line;
     }
 
-    /** What the checks say, metadata aside. */
+    /** Returns the validation errors, excluding metadata validation. */
     List<String> found() {
       int arrow = Math.max(line.indexOf(" -> "), line.indexOf(" ~> "));
       JsonObject old = arrow < 0 ? null : changed(line.substring(0, arrow));
@@ -107,7 +107,7 @@ final class Cases {
     return Json.parseObject("{\"v\":" + text.strip().replace('\'', '"') + "}").get("v");
   }
 
-  /** Sets a value below an object, and makes what is missing on the way. */
+  /** Sets the value at a path, creating missing parents. */
   private static void set(JsonObject object, String path, @Nullable Object value) {
     List<Object> steps = new ArrayList<>();
     Matcher matcher = STEP.matcher(path);

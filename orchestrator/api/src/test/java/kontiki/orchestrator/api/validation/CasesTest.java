@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Mistakes of every kind of object, and what Kubernetes says of each. */
+/** Checks that invalid objects of every kind produce the same errors as in Kubernetes. */
 class CasesTest {
   private static final Path PAGE = Path.of("..", "..", "docs", "validation.md");
   private static final String MARK = "<!-- made by CasesTest -->\n";

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What Kubernetes warns of. */
+/** Checks that API warnings match those of Kubernetes. */
 class WarningsTest {
   private static List<String> warnings(String json) {
     JsonObject object = Json.parseObject(json.replace('\'', '"'));

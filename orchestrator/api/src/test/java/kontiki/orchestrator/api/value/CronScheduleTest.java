@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When schedules are due. */
+/** Tests the computation of scheduled times. */
 class CronScheduleTest {
   @ParameterizedTest
   @CsvSource(
@@ -78,7 +78,7 @@ class CronScheduleTest {
             Instant.parse("2026-11-02T06:30:00Z"));
   }
 
-  /** The search in halves finds what going from one time to the next finds. */
+  /** The binary search must agree with stepping through the scheduled times one by one. */
   @ParameterizedTest
   @CsvSource({"*/7 3-5 * * *", "0 0 1 * *", "15 9 * * mon", "@every 1h", "* * 1 4 *"})
   void tellsTheLatestTime(String text) {

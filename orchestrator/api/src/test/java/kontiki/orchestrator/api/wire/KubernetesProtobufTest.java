@@ -12,7 +12,7 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import org.junit.jupiter.api.Test;
 
 class KubernetesProtobufTest {
-  /** What gogo writes of an ObjectMeta that has only a name of one letter, {@code a}. */
+  /** The gogo/protobuf encoding of an ObjectMeta that has only the name {@code a}. */
   private static final String META_A =
       "0a0161" + "1200" + "1a00" + "2200" + "2a00" + "3200" + "3800" + "4200";
 
