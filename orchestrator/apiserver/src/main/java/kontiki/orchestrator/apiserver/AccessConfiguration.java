@@ -7,28 +7,28 @@ import kontiki.pki.transport.TransportLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who gets in, how many at once, and what is written down of it.
+ * Authentication, request limit and audit settings.
  *
- * @param requestsInFlight how many requests are worked on at once, all priority levels together
+ * @param requestsInFlight the maximum number of concurrent requests across all priority levels
  * @param requestTimeout how long a client may take to send a request
- * @param audit null where nothing is written down
+ * @param audit null if auditing is disabled
  */
 public record AccessConfiguration(
     int requestsInFlight,
     Duration requestTimeout,
     AuthenticationSettings authentication,
     @Nullable AuditConfiguration audit) {
-  /** As without any flag. */
+  /** The settings when no flags are given. */
   public static final AccessConfiguration DEFAULT =
       new AccessConfiguration(600, AuthenticationSettings.DEFAULT, null);
 
   public AccessConfiguration {
     if (!requestTimeout.isPositive()) {
-      throw new IllegalArgumentException("--request-timeout: it must be above 0");
+      throw new IllegalArgumentException("--request-timeout: must be greater than 0");
     }
   }
 
-  /** With the time that clients have without any flag. */
+  /** Uses the default request timeout. */
   public AccessConfiguration(
       int requestsInFlight,
       AuthenticationSettings authentication,

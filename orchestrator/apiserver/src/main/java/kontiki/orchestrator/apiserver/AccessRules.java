@@ -44,9 +44,7 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.storage.Storage;
 
-/**
- * Who may do what, and what is asked before anything is stored: each in the order in which it runs.
- */
+/** Builds the authorizer chain and the admission chain, each in execution order. */
 final class AccessRules {
   private final List<StoredResource> resources;
   private final Storage storage;
@@ -56,7 +54,10 @@ final class AccessRules {
     this.storage = storage;
   }
 
-  /** In the order of Kubernetes; the quota comes last, since it charges for what is then stored. */
+  /**
+   * Builds the admission chain in Kubernetes' order. ResourceQuota is last because it charges for
+   * the final object.
+   */
   Admission admission(
       Authorizer authorizer,
       RbacAuthorizer rbac,
@@ -109,7 +110,7 @@ final class AccessRules {
             new ResourceQuotaAdmission(named("resourcequotas"), storage, clock)));
   }
 
-  /** Of a kind that configures admission. */
+  /** Returns the cache of an admissionregistration.k8s.io resource. */
   private WatchCache cache(String plural) {
     return named(plural + ".admissionregistration.k8s.io").cache();
   }
@@ -118,7 +119,7 @@ final class AccessRules {
     return new Lookup(named(groupResource), storage);
   }
 
-  /** As in {@code leases.coordination.k8s.io}. */
+  /** Returns a resource by its qualified name, such as {@code leases.coordination.k8s.io}. */
   StoredResource named(String groupResource) {
     return resources.stream()
         .filter(each -> each.type().groupResource().equals(groupResource))
@@ -146,7 +147,7 @@ final class AccessRules {
   }
 
   /**
-   * @param deciders in the order in which they are asked
+   * @param deciders the authorizers, in evaluation order
    */
   Deciders deciders(List<Decider> deciders, BootstrapPolicy policy, RbacAuthorizer rbac) {
     List<Authorizer> all = new ArrayList<>();

@@ -83,8 +83,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One API server, put together from its parts. It listens from the start and is ready once its
- * caches are filled and the bootstrap objects exist. Thread-safe.
+ * Wires together and runs an API server. It listens immediately and becomes ready once its caches
+ * have synced and the bootstrap objects exist. Thread-safe.
  */
 public final class ApiServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
@@ -110,7 +110,7 @@ public final class ApiServer implements AutoCloseable {
   private final @Nullable HttpsClient kubeletClient;
   private final ConnectRoutes connections;
   private final Thread bootstrapping;
-  private volatile @Nullable String bootstrapProblem = "the bootstrap objects are being made";
+  private volatile @Nullable String bootstrapProblem = "the bootstrap objects are being created";
   private final CountDownLatch ready = new CountDownLatch(1);
   private volatile boolean closed;
 
@@ -264,8 +264,8 @@ public final class ApiServer implements AutoCloseable {
   /**
    * Starts an API server.
    *
-   * @param storage is closed with the server
-   * @throws IOException when it cannot listen, with the reason
+   * @param storage closed when the server is closed
+   * @throws IOException if the server cannot listen
    */
   public static ApiServer start(ApiServerConfiguration configuration, Storage storage)
       throws IOException {
@@ -290,7 +290,7 @@ public final class ApiServer implements AutoCloseable {
         .live("ping", () -> null)
         .ready("etcd", feed::problem)
         .ready("kms-providers", storage::problem)
-        .ready("informer-sync", () -> feed.isFilled() ? null : "the caches are not filled yet")
+        .ready("informer-sync", () -> feed.isFilled() ? null : "the caches have not synced yet")
         .ready(
             "poststarthook/crd-informer-synced",
             () -> definitions.isFollowing() ? null : "custom resources are not served yet")
@@ -298,7 +298,7 @@ public final class ApiServer implements AutoCloseable {
         .ready("shutdown", () -> closed ? "the server is shutting down" : null);
   }
 
-  /** Makes what must exist before others come. */
+  /** Creates the objects that must exist before the server is ready. */
   private interface Preparation {
     void run() throws InterruptedException;
   }
@@ -316,7 +316,7 @@ public final class ApiServer implements AutoCloseable {
           }
         } catch (StorageException | StatusException e) {
           bootstrapProblem = e.getMessage();
-          LOG.warn("bootstrap interrupted cause={}", e.getMessage());
+          LOG.warn("bootstrap failed, retrying cause={}", e.getMessage());
           Thread.sleep(BOOTSTRAP_RETRY_MILLIS);
         }
       }
@@ -325,22 +325,22 @@ public final class ApiServer implements AutoCloseable {
     }
   }
 
-  /** Where it listens, with real ports. */
+  /** Returns the listen addresses, with the ports actually bound. */
   public List<InetSocketAddress> addresses() {
     return server.addresses();
   }
 
-  /** Waits until it has become ready for the first time, and says whether it has. */
+  /** Waits until the server first becomes ready. Returns false on timeout. */
   public boolean awaitReady(Duration atMost) throws InterruptedException {
     return ready.await(atMost.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Completes if the server will never serve, because the store is kube-apiserver's. */
+  /** Completes if the server will never serve because the datastore belongs to kube-apiserver. */
   CompletionStage<ForeignStoreException> refusal() {
     return feed.refusal();
   }
 
-  /** Whether it has all it needs to serve. */
+  /** Returns whether the server is ready to serve requests. */
   public boolean isReady() {
     return feed.isFilled()
         && feed.problem() == null
@@ -348,12 +348,12 @@ public final class ApiServer implements AutoCloseable {
         && definitions.isFollowing();
   }
 
-  /** Who decides what somebody may do; for tests that ask very often. */
+  /** Returns the authorizer, for tests that make many authorization checks. */
   Authorizer authorizer() {
     return authorizer;
   }
 
-  /** What the server cannot do yet and why, by check; for the log and for tests. */
+  /** Returns the failure reason of each readiness check, for logs and tests. */
   public Map<String, String> problems() {
     String store = feed.problem();
     String bootstrap = bootstrapProblem;
@@ -394,7 +394,7 @@ public final class ApiServer implements AutoCloseable {
             TlsIdentity.load(kubelets.certificate(), kubelets.privateKey(), kubelets.authority()));
   }
 
-  /** The identities under which the server works, for those who open connections on its behalf. */
+  /** Loads the TLS identity that the server uses to connect to the datastore. */
   static TlsIdentity storeIdentity(ApiServerConfiguration.Store store) {
     return TlsIdentity.load(store.certificate(), store.privateKey(), store.authority());
   }

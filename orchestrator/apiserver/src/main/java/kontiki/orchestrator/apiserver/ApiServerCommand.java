@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "apiserver",
     mixinStandardHelpOptions = true,
-    description = "Serves the Kubernetes API over mutual TLS, on any etcd v3 store.",
+    description = "Serves the Kubernetes API over mutual TLS, backed by any etcd v3 datastore.",
     footerHeading = "%nExample:%n",
     footer = {
       "  kontiki apiserver --etcd-servers https://127.0.0.1:2379 \\",
@@ -51,7 +51,10 @@ import picocli.CommandLine.Option;
 public final class ApiServerCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(ApiServerCommand.class);
 
-  /** After this the server listens without the store: live, but not ready until it is reached. */
+  /**
+   * After this timeout the server listens without the datastore. It is live, but not ready until it
+   * connects.
+   */
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int CONNECT_RETRY_MILLIS = 50;
@@ -71,15 +74,15 @@ public final class ApiServerCommand implements Callable<Integer> {
       paramLabel = "CIDR",
       defaultValue = "10.96.0.0/16",
       description =
-          "Addresses of services; a range of IPv4 and one of IPv6, with a comma, for services of"
-              + " both families. Default: ${DEFAULT-VALUE}.")
+          "CIDR for service cluster IPs. For dual-stack, give one IPv4 and one IPv6 CIDR,"
+              + " comma-separated. Default: ${DEFAULT-VALUE}.")
   private String serviceRange = "";
 
   @Option(
       names = "--service-node-port-range",
       paramLabel = "FROM-TO",
       defaultValue = "30000-32767",
-      description = "Node ports of services. Default: ${DEFAULT-VALUE}.")
+      description = "Port range for NodePort services. Default: ${DEFAULT-VALUE}.")
   private String nodePortRange = "";
 
   @Option(
@@ -87,15 +90,15 @@ public final class ApiServerCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "400",
       description =
-          "This and the next flag together are the requests worked on at once, which the priority"
-              + " levels share. Default: ${DEFAULT-VALUE}.")
+          "Added to --max-mutating-requests-inflight to give the total concurrency limit, which the"
+              + " priority levels share. Default: ${DEFAULT-VALUE}.")
   private int readsMax;
 
   @Option(
       names = "--max-mutating-requests-inflight",
       paramLabel = "N",
       defaultValue = "200",
-      description = "See there. Default: ${DEFAULT-VALUE}.")
+      description = "See --max-requests-inflight. Default: ${DEFAULT-VALUE}.")
   private int writesMax;
 
   @Option(
@@ -103,11 +106,14 @@ public final class ApiServerCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "1m",
       description =
-          "How long a client may take to send a request, or to take a part of an answer. Default:"
+          "How long a client may take to send a request or to read part of a response. Default:"
               + " ${DEFAULT-VALUE}.")
   private String requestTimeout = "";
 
-  /** Without resets, a channel backs off after each refusal, even from a store that is starting. */
+  /**
+   * Resets the connect backoff, which would otherwise grow with each refused connection while the
+   * datastore starts.
+   */
   private static boolean awaitConnection(ManagedChannel channel, Duration timeout)
       throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -121,14 +127,14 @@ public final class ApiServerCommand implements Callable<Integer> {
     return true;
   }
 
-  /** Starts a server whether or not the store is up; it waits for the store indefinitely. */
+  /** Starts a server even if the datastore is down. The server then waits for it indefinitely. */
   static ApiServer start(ApiServerConfiguration configuration, Duration connectTimeout)
       throws IOException, InterruptedException {
     ApiServerConfiguration.Store store = configuration.store();
     ManagedChannel channel = GrpcChannels.open(store.endpoints(), ApiServer.storeIdentity(store));
     if (!awaitConnection(channel, connectTimeout)) {
       LOG.warn(
-          "waiting for the store: check that it runs at {} and trusts {}",
+          "waiting for the datastore: check that it is running at {} and trusts {}",
           store.endpoints(),
           store.certificate());
     }
@@ -161,11 +167,11 @@ public final class ApiServerCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** The flags as a configuration; each flag that is wrong is one clear line. */
+  /** Converts the flags to a configuration. An invalid flag is reported in a one-line error. */
   ApiServerConfiguration configuration() {
     if (readsMax < 1 || writesMax < 1) {
       throw new IllegalArgumentException(
-          "--max-requests-inflight and --max-mutating-requests-inflight: at least 1");
+          "--max-requests-inflight and --max-mutating-requests-inflight: must be at least 1");
     }
     AuthenticationSettings settings = authentication.settings();
     List<AddressRange> services =

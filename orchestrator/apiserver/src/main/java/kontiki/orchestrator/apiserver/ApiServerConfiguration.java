@@ -13,16 +13,17 @@ import kontiki.orchestrator.apiserver.reload.Reloadable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that an API server is told at its start.
+ * The startup configuration of an API server.
  *
- * @param encryption what lies encrypted in the store
- * @param listen where it listens; port 0 takes a free one
- * @param advertised where clients in pods reach it; null for the first address listened on
- * @param clientAuthorities files with the authorities of any client
- * @param nodeAuthorities files with the authorities of nodes alone, may be empty
- * @param services the ranges of services' addresses, one of each family
- * @param issuer of service account tokens
- * @param authorization who decides what a user may do, in the order in which they are asked
+ * @param encryption the encryption at rest settings
+ * @param listen the listen addresses; port 0 picks a free port
+ * @param advertised the address that pods use to reach the server; null for the first listen
+ *     address
+ * @param clientAuthorities CA files trusted for any client
+ * @param nodeAuthorities CA files trusted for nodes only; may be empty
+ * @param services the service CIDRs, at most one per IP family
+ * @param accounts the service account token settings
+ * @param authorization the authorizers, in evaluation order
  */
 public record ApiServerConfiguration(
     Store store,
@@ -41,24 +42,25 @@ public record ApiServerConfiguration(
     Reloadable<List<Decider>> authorization,
     AccessConfiguration access) {
   /**
-   * How the store is reached.
+   * Datastore connection settings.
    *
-   * @param history for how long at least it keeps what was; zero leaves that to others
+   * @param history the minimum time to retain old revisions; zero disables compaction by this
+   *     server
    */
   public record Store(
       List<URI> endpoints, Path authority, Path certificate, Path privateKey, Duration history) {
-    /** With as much history as Kubernetes keeps. */
+    /** Uses Kubernetes' default compaction interval. */
     public Store(List<URI> endpoints, Path authority, Path certificate, Path privateKey) {
       this(endpoints, authority, certificate, privateKey, Duration.ofMinutes(5));
     }
   }
 
   /**
-   * How service accounts show who they are.
+   * Service account token settings.
    *
-   * @param keysUri where others find the verifying keys; null for this server's own document
+   * @param keysUri the URI of the public key set; null to use this server's own JWKS endpoint
    * @param verifyingKeys files with public or private keys
-   * @param signingKey null where this server does not make tokens
+   * @param signingKey null if this server does not issue tokens
    */
   public record Accounts(
       String issuer,
@@ -66,26 +68,26 @@ public record ApiServerConfiguration(
       List<Path> verifyingKeys,
       @Nullable Path signingKey) {}
 
-  /** How kubelets are reached. */
+  /** TLS settings for connections to kubelets. */
   public record Kubelets(Path authority, Path certificate, Path privateKey) {}
 
   /**
-   * How aggregated API servers are reached.
+   * TLS settings for connections to aggregated API servers.
    *
-   * @param authority that they know this certificate by
+   * @param authority the CA that those servers use to verify this certificate
    */
   public record FrontProxy(Path authority, Path certificate, Path privateKey) {}
 
-  /** Somebody who decides what a user may do; they are asked in their order. */
+  /** The configuration of one authorizer in the chain. */
   public sealed interface Decider {}
 
-  /** This server itself, by what is in the cluster. */
+  /** The built-in authorizers. */
   public enum AuthorizationMode implements Decider {
     NODE,
     RBAC,
     ALWAYS_ALLOW
   }
 
-  /** Another server. */
+  /** An authorization webhook. */
   public record AuthorizationWebhook(ReviewAuthorizer.Settings settings) implements Decider {}
 }

@@ -18,7 +18,7 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import org.jspecify.annotations.Nullable;
 
-/** All by which this server finds out who its clients are, put together. Thread-safe. */
+/** Builds and owns all of the server's authenticators. Thread-safe. */
 final class Authenticators implements AutoCloseable {
   private final ServiceAccountTokens accounts;
   private final IssuedTokens issued;
@@ -73,17 +73,17 @@ final class Authenticators implements AutoCloseable {
     return authentication;
   }
 
-  /** The signer of service account tokens. */
+  /** Returns the signer of service account tokens. */
   ServiceAccountTokens accounts() {
     return accounts;
   }
 
-  /** Whoever knows the bearers of tokens of other issuers, who may change. */
+  /** Returns the OIDC authenticator, whose issuers can be reloaded. */
   IssuedTokens issued() {
     return issued;
   }
 
-  /** Whoever knows the bearer of any token. */
+  /** Returns the union of all token authenticators. */
   TokenAuthenticator tokens() {
     return tokens;
   }

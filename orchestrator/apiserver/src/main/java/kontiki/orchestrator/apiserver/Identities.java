@@ -21,7 +21,7 @@ import kontiki.pki.ca.TextFiles;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
-/** The certificates, authorities and keys that an API server works with. Thread-safe. */
+/** The certificates, CAs and keys of an API server. Thread-safe. */
 final class Identities {
   private final TlsIdentity server;
   private final TlsIdentity clients;
@@ -60,7 +60,7 @@ final class Identities {
   }
 
   /**
-   * @throws PkiException when a file is missing, unreadable, or does not fit the others
+   * @throws PkiException if a file is missing, unreadable, or does not match the others
    */
   static Identities load(ApiServerConfiguration configuration) {
     ApiServerConfiguration.Accounts accounts = configuration.accounts();
@@ -77,7 +77,10 @@ final class Identities {
     return identities;
   }
 
-  /** An expired certificate would only show as a refusal by every client. */
+  /**
+   * Fails early, because an expired certificate would otherwise only show up as TLS errors in
+   * clients.
+   */
   private static void requireValid(Path file, X509Certificate certificate) {
     Instant now = InstantSource.system().instant();
     if (now.isAfter(certificate.getNotAfter().toInstant())) {
@@ -85,7 +88,7 @@ final class Identities {
           file
               + ": the certificate expired at "
               + certificate.getNotAfter().toInstant()
-              + ": renew it and start again");
+              + ": renew it and restart");
     }
     if (now.isBefore(certificate.getNotBefore().toInstant())) {
       throw new PkiException(
@@ -96,7 +99,10 @@ final class Identities {
     }
   }
 
-  /** Else every client could say that it is somebody else. */
+  /**
+   * Requires allowed names if the proxy CA is also a client CA. Otherwise any client could claim to
+   * be any user.
+   */
   private void requireNamedProxies(AuthenticationSettings settings) {
     AuthenticationSettings.Proxy proxy = settings.proxy();
     if (proxy != null
@@ -104,8 +110,8 @@ final class Identities {
         && proxyAuthorities().stream().anyMatch(clientAuthorities()::contains)) {
       throw new PkiException(
           proxy.authority()
-              + ": this authority signs the certificates of clients too: name the proxies among"
-              + " them with --requestheader-allowed-names");
+              + ": this CA also signs client certificates: list the trusted proxies with"
+              + " --requestheader-allowed-names");
     }
   }
 
@@ -129,19 +135,19 @@ final class Identities {
     return nodes == null ? List.of() : nodes.trustAnchors();
   }
 
-  /** The certificate under which aggregated API servers are called; null where there is none. */
+  /** Returns the client identity for calls to aggregated API servers, or null if there is none. */
   @Nullable TlsIdentity frontProxy() {
     return frontProxy;
   }
 
-  /** Authorities of the proxies in front; none where there is none. */
+  /** Returns the CAs of authenticating proxies, or an empty list if none is configured. */
   List<X509Certificate> proxyAuthorities() {
     return proxies == null ? List.of() : proxies.trustAnchors();
   }
 
   /**
-   * What API servers behind this one must know to believe the same clients, and this server. The
-   * authority of the nodes is not among it: they would believe any name that it signs.
+   * Returns the data that extension API servers need to trust this server and its clients. The node
+   * CA is left out because they would accept any user name that it signs.
    */
   JsonObject published(AuthenticationSettings settings) {
     JsonObject published = JsonObject.of("client-ca-file", pem(clientAuthorities()));
@@ -163,7 +169,7 @@ final class Identities {
     return authorities.stream().map(Pem::encode).collect(Collectors.joining());
   }
 
-  /** The signer and checker of service account tokens. */
+  /** Creates the signer and verifier of service account tokens. */
   ServiceAccountTokens tokens(InstantSource clock, ServiceAccountTokens.Bound bound) {
     return new ServiceAccountTokens(issuer, signingKey, verifyingKeys, clock, bound);
   }

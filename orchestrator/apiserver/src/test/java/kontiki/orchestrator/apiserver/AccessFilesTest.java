@@ -46,9 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * Who gets in and what he may do, as {@code --authentication-config}, {@code
- * --authorization-config} and a webhook for tokens say it. One HTTPS server on loopback is issuer
- * and webhooks.
+ * Tests {@code --authentication-config}, {@code --authorization-config} and the token webhook. One
+ * HTTPS server on loopback acts as the issuer and the webhooks.
  */
 class AccessFilesTest {
   private static final String MAPS = "/api/v1/namespaces/default/configmaps";
@@ -259,7 +258,7 @@ class AccessFilesTest {
     return user == null ? new JsonObject() : user;
   }
 
-  /** The first token may come before the issuer's keys. */
+  /** The first token may arrive before the issuer's keys have been fetched. */
   private static void awaitKeys() throws Exception {
     long deadline = System.nanoTime() + KEYS_WITHIN.toNanos();
     while (whoIs(token("first", false)).isEmpty() && System.nanoTime() < deadline) {

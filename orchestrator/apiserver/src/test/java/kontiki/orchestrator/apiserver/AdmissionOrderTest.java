@@ -18,12 +18,12 @@ import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import org.junit.jupiter.api.Test;
 
 class AdmissionOrderTest {
-  /** What the registry does in Kubernetes, behind admission. */
+  /** Checks that Kubernetes performs in the registry, after admission. */
   private static final List<String> OWN = List.of("CreationRights", "RBACEscalation");
 
   /**
-   * Those that 1.36 has on by default, and NodeRestriction as kubeadm has it. Without those for
-   * kinds that are not served: PodGroupProtection, ClusterTrustBundleAttest.
+   * The default plugins of 1.36, plus NodeRestriction as in kubeadm. Omits those for kinds that are
+   * not served: PodGroupProtection and ClusterTrustBundleAttest.
    */
   private static final List<String> WANTED =
       List.of(

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Admission policies in CEL, over a storage in memory. Tests that stand for one of Kubernetes'
- * conformance tests bear its name.
+ * Tests CEL admission policies on in-memory storage. Tests that correspond to a Kubernetes
+ * conformance test use its name.
  */
 class AdmissionPolicyTest {
   private static final String GROUP = "/apis/admissionregistration.k8s.io/v1/";
@@ -83,7 +83,7 @@ class AdmissionPolicyTest {
         .ok();
   }
 
-  /** Waits until the server's cache has what was just written, as clients have to. */
+  /** Waits until the server's cache has the latest write, as clients must. */
   private static void awaitRefusal(String path, String object) throws Exception {
     for (int i = 0; i < 1_000; i++) {
       if (client.post(path + "?dryRun=All", object).code() != 201) {
@@ -269,7 +269,7 @@ class AdmissionPolicyTest {
     assertThat(checked("typed", 2).objectAt("typeChecking").isEmpty()).isTrue();
   }
 
-  /** The status of a policy when it is about a state of its spec. */
+  /** Returns a policy's status once it reflects the given generation. */
   private static JsonObject checked(String name, long generation) throws Exception {
     JsonObject event =
         client.await(

@@ -7,10 +7,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/**
- * Admission webhooks as Kubernetes' conformance tests ask for them; each test bears the name of its
- * own.
- */
+/** The Kubernetes conformance tests for admission webhooks, under their upstream names. */
 class AdmissionWebhookTest extends WebhookSuite {
   @Test
   @DisplayName("AdmissionWebhook should include webhook resources in discovery documents")

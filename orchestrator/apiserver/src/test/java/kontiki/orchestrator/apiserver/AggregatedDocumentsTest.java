@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * An aggregated API server describes what it has in OpenAPI. Its certificate is signed by nobody
- * whom this server trusts, as that of metrics-server.
+ * Tests the OpenAPI documents of an aggregated API server. Like metrics-server, it has a
+ * certificate that this server does not trust.
  */
 class AggregatedDocumentsTest {
   private static final String SERVICES = "/apis/apiregistration.k8s.io/v1/apiservices";

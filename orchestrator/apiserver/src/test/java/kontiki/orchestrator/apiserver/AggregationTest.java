@@ -33,7 +33,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An API server of somebody else's on loopback serves flunders behind this one. */
+/** Tests aggregation with an extension API server on loopback that serves flunders. */
 class AggregationTest {
   private static final String SERVICES = "/apis/apiregistration.k8s.io/v1/apiservices";
   private static final String GROUP = "/apis/wardle.example.com/v1alpha1";
@@ -126,7 +126,7 @@ class AggregationTest {
         text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
   }
 
-  /** One event now, and the next when the first was seen. */
+  /** Sends one event immediately and the next after the client has seen the first. */
   private static void watch(HttpExchange exchange) throws IOException, InterruptedException {
     try (ResponseBody out = exchange.stream(200, Headers.of("content-type", "application/json"))) {
       out.write("{\"type\":\"ADDED\",\"object\":{}}\n".getBytes(StandardCharsets.UTF_8));

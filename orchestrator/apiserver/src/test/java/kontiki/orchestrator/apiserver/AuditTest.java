@@ -45,7 +45,7 @@ class AuditTest {
         new AccessConfiguration(600, AuthenticationSettings.DEFAULT, audit));
   }
 
-  /** What was written of a kind of request, in order. */
+  /** Returns the logged events for one kind of request, in order. */
   private static List<JsonObject> events(Path log, String verb, String resource)
       throws IOException {
     return Files.readAllLines(log).stream()

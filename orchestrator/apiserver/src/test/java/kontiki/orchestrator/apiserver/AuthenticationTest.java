@@ -98,7 +98,7 @@ class AuthenticationTest {
         .claim("zone", "eu");
   }
 
-  /** Who the server says that the bearer of a token is; the code where it does not say. */
+  /** Returns the user that a token authenticates as, or the status code if it is rejected. */
   private static String whoIs(String token) throws Exception {
     return whoIs(
         TlsIdentity.trusting(server.pki().authority(CertificateSet.API_SERVER)),
@@ -217,7 +217,7 @@ class AuthenticationTest {
     assertThat(whoIs(TlsIdentity.trusting(authority), headers)).isEqualTo("401");
   }
 
-  /** Else every client could name itself as it likes. */
+  /** Otherwise any client could claim to be any user. */
   @Test
   void proxiesAmongOtherClientsMustBeNamed() {
     PkiDirectory pki = server.pki();

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients that send too much, too slowly, or what nobody understands: each hears why, as far as it
- * can be told, and none keeps a thread or a connection.
+ * Tests clients that send oversized, slow or malformed requests. Each gets an error if possible,
+ * and none holds on to a thread or a connection.
  */
 class BadClientsTest {
   private static final String MAPS = "/api/v1/namespaces/default/configmaps";
@@ -79,7 +79,7 @@ class BadClientsTest {
     socket.getOutputStream().flush();
   }
 
-  /** All that comes until the server closes the connection. */
+  /** Reads until the server closes the connection. */
   private static String rest(Socket socket) throws IOException {
     return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
@@ -127,7 +127,7 @@ class BadClientsTest {
     assertThat(client.post(MAPS, deep).refused(400)).isNotEmpty();
   }
 
-  /** A byte now and then keeps a connection alive, but not a request. */
+  /** An occasional byte keeps a connection alive, but not a request. */
   @Test
   void whoDribblesABodyIsCutOff() throws Exception {
     try (SSLSocket socket = connect()) {

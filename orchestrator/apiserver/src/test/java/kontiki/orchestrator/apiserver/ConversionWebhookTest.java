@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Custom resources and webhooks: a real HTTPS server converts and admits them. In v1 an object has
- * {@code hostPort}, in v2 {@code host} and {@code port}. Tests that stand for one of Kubernetes'
- * conformance tests bear its name.
+ * Tests conversion and admission webhooks for custom resources with a real HTTPS server. An object
+ * has {@code hostPort} in v1, and {@code host} and {@code port} in v2. Tests that correspond to a
+ * Kubernetes conformance test use its name.
  */
 class ConversionWebhookTest {
   private static final String DEFINITIONS =
@@ -95,7 +95,7 @@ class ConversionWebhookTest {
         .formatted(hooks.at(path));
   }
 
-  /** Makes a definition and waits until it is served. */
+  /** Creates a CRD and waits until it is served. */
   private static void define(String plural, String conversion, String versions) throws Exception {
     String kind = plural.substring(0, 1).toUpperCase(Locale.ROOT) + plural.substring(1);
     client
@@ -199,7 +199,10 @@ class ConversionWebhookTest {
     assertThat(client.get(path("v1", "fails") + "/a").ok().string("hostPort")).isEqualTo("h:1");
   }
 
-  /** Who can do without the webhook is not held up by who wrote in another version. */
+  /**
+   * A request that needs no conversion must not fail because another field manager wrote in a
+   * different version.
+   */
   @Test
   void ownersOfAnotherVersionStayWhereNothingIsConverted() throws Exception {
     hooks.on("/sometimes", ConversionWebhookTest::convert);

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Custom resources from their definition to their end, over a storage in memory. Tests that stand
- * for one of Kubernetes' conformance tests bear its name.
+ * Tests the lifecycle of CRDs and custom resources on in-memory storage. Tests that correspond to a
+ * Kubernetes conformance test use its name.
  */
 class CustomResourceTest {
   private static final String DEFINITIONS =
@@ -64,7 +64,7 @@ class CustomResourceTest {
         .formatted(plural, kind, versions);
   }
 
-  /** Makes a definition and returns the path of its objects once they are served. */
+  /** Creates a CRD and returns the path of its objects once they are served. */
   private static String define(String plural, String kind, String versions) throws Exception {
     client.post(DEFINITIONS, definition(plural, kind, versions)).ok();
     awaitServed(plural, 1);
@@ -116,7 +116,7 @@ class CustomResourceTest {
     client.get(path).refused(404);
   }
 
-  /** An older server may have taken what this one refuses. */
+  /** An older server may have accepted a CRD that this one rejects. */
   @Test
   void oneThatCannotBeWrittenDoesNotHoldUpOthers() throws Exception {
     define("kept", "Keep", version("v1", true, ""));

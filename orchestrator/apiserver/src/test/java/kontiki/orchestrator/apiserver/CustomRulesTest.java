@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Rules in CEL of custom resources, as Kubernetes' own end-to-end tests
- * (CustomResourceValidationRules) have them, whose names these tests bear.
+ * Tests CEL validation rules in CRDs. The tests follow Kubernetes' CustomResourceValidationRules
+ * e2e tests and use their names.
  */
 class CustomRulesTest {
   private static final String DEFINITIONS =
@@ -48,7 +48,7 @@ class CustomRulesTest {
         .formatted(plural, rule);
   }
 
-  /** Makes a definition and returns the path of its objects once they are served. */
+  /** Creates a CRD and returns the path of its objects once they are served. */
   private static String define(String plural, String rule) throws Exception {
     client.post(DEFINITIONS, definition(plural, rule)).ok();
     client.await(

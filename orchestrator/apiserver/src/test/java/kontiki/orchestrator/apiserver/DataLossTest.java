@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Requests and stores on which the API server must not lose data. */
+/** Tests requests and datastore states that must not cause data loss. */
 class DataLossTest {
   private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
   private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
@@ -218,7 +218,7 @@ class DataLossTest {
     client.delete(objects + "/old").ok();
   }
 
-  /** Leaves a CRD in the store as an earlier release could have. */
+  /** Stores a CRD as an earlier release could have written it. */
   private static void rewriteStored(String plural, Consumer<JsonObject> change) {
     STORAGE.guaranteedUpdate(
         "/registry/apiextensions.k8s.io/customresourcedefinitions/" + plural + ".example.com",

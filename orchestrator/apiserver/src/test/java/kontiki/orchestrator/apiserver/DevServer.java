@@ -6,7 +6,7 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * An API server on a real etcd to try things on by hand; its argument is a folder for its files.
+ * Runs an API server on a real etcd for manual testing. The argument is a directory for its files.
  */
 final class DevServer {
   private DevServer() {}

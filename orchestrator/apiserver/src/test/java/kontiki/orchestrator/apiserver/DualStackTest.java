@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Services of a cluster with a range of each family, as Kubernetes gives them addresses. */
+/** Tests that services in a dual-stack cluster get their IPs as they do in Kubernetes. */
 class DualStackTest {
   private static final String SERVICES = "/api/v1/namespaces/default/services";
   private static final String NETWORKING = "/apis/networking.k8s.io/v1/";
@@ -49,7 +49,10 @@ class DualStackTest {
     return client.post(SERVICES, service(name, fields)).refused(422);
   }
 
-  /** The families of a service by its addresses, which must be what it says that they are. */
+  /**
+   * Returns the IP families of a service's addresses and asserts that they match its declared
+   * families.
+   */
   private static String families(JsonObject service) {
     JsonObject spec = service.objectAt("spec");
     List<String> addresses = spec.strings("clusterIPs");

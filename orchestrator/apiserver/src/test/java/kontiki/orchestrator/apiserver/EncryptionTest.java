@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Secrets lie encrypted in the store, and get a new key as Kubernetes' documentation describes. */
+/** Tests encryption at rest and the key rotation procedure from the Kubernetes documentation. */
 class EncryptionTest {
   private static final String SECRET = "/registry/core/secrets/default/mine";
   private static final Duration WITHIN = Duration.ofSeconds(60);

@@ -35,7 +35,7 @@ class FairnessTest {
   @BeforeAll
   static void start() throws Exception {
     PkiDirectory pki = RealEtcd.makePki(folder);
-    // Few seats, so that a small flood is one.
+    // Uses few seats, so that a small burst overloads the server.
     AccessConfiguration access = new AccessConfiguration(60, AuthenticationSettings.DEFAULT, null);
     server = TestApiServer.start(folder, pki, new MemoryStorage(), access);
     client = new TestClient(server);

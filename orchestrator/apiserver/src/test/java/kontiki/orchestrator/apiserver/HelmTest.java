@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A real Helm from the first release of a chart to its end. */
+/** Runs a real Helm through the lifecycle of a chart release. */
 class HelmTest {
   @TempDir static Path folder;
 
@@ -44,7 +44,7 @@ class HelmTest {
     return found;
   }
 
-  /** Each program keeps what it remembers below the folder. */
+  /** Each program keeps its state in the test's directory. */
   private static Kubectl.Run run(Path helm, String... arguments) throws Exception {
     String name = helm.getFileName().toString();
     List<String> command =

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The client that most programs on the JVM use, with its informers, as it comes. */
+/** Tests the unmodified fabric8 Java client and its informers. */
 @Timeout(60)
 class JavaClientTest {
   private static final long WITHIN_SECONDS = 30;
@@ -64,7 +64,7 @@ class JavaClientTest {
         .build();
   }
 
-  /** Its watches are WebSockets. */
+  /** The client watches over WebSockets. */
   @Test
   void informersHearOfEachChange() throws Exception {
     NonNamespaceOperation<ConfigMap, ?, Resource<ConfigMap>> maps =

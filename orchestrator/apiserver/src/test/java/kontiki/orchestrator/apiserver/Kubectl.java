@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * A real kubectl in a namespace.
+ * Runs a real kubectl in a namespace.
  *
- * @param folder for its cache and what it says
- * @param namespace empty: kubectl chooses
+ * @param folder the directory for its cache and output
+ * @param namespace empty to use kubectl's default
  */
 public record Kubectl(Path kubectl, Path kubeconfig, Path folder, String namespace) {
   private static final long WITHIN_SECONDS = 60;
@@ -25,10 +25,10 @@ public record Kubectl(Path kubectl, Path kubeconfig, Path folder, String namespa
   private static final int OLDEST = 27;
   private static final int NEWEST = 35;
 
-  /** Edits an annotation that a test has made. */
+  /** An editor that changes an annotation set by the test. */
   private static final String EDITOR = "sed -i s/unedited/edited/";
 
-  /** Each kubectl that is there, as kubectl.1.27 and the like. */
+  /** Returns every installed kubectl, named like kubectl.1.27. */
   public static List<Path> all() {
     List<Path> found = new ArrayList<>();
     for (int minor = OLDEST; minor <= NEWEST; minor++) {
@@ -39,7 +39,7 @@ public record Kubectl(Path kubectl, Path kubeconfig, Path folder, String namespa
     return found;
   }
 
-  /** A program on the PATH. */
+  /** Finds a program on the PATH. */
   static Optional<Path> find(String name) {
     return Stream.of(System.getenv("PATH").split(":"))
         .map(each -> Path.of(each, name))
@@ -47,13 +47,13 @@ public record Kubectl(Path kubectl, Path kubeconfig, Path folder, String namespa
         .findFirst();
   }
 
-  /** The oldest and the newest of them. */
+  /** Returns the oldest and the newest installed kubectl. */
   public static List<Path> oldestAndNewest() {
     List<Path> found = all();
     return found.size() == 1 ? found : List.of(found.getFirst(), found.getLast());
   }
 
-  /** One run of kubectl: its exit code, and both outputs together. */
+  /** The exit code and the combined stdout and stderr of one run. */
   public record Run(int code, String output) {
     public Run ok() {
       assertThat(code).as(output).isZero();
@@ -89,7 +89,7 @@ public record Kubectl(Path kubectl, Path kubeconfig, Path folder, String namespa
     return execute(folder, input, command);
   }
 
-  /** Runs any command in a folder. */
+  /** Runs any command in a directory. */
   static Run execute(Path folder, String input, List<String> command)
       throws IOException, InterruptedException {
     Path output = Files.createTempFile(folder, "run", ".txt");

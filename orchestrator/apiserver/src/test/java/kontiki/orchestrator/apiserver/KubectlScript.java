@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.apiserver.conformance.SigningRequests;
 
-/** Runs {@code verbs.script}, whose beginning says how it is written. Used once. */
+/** Runs {@code verbs.script}, whose header describes its syntax. Single use. */
 final class KubectlScript {
   private static final Pattern KEPT = Pattern.compile("(\\w+) = (.*)");
   private static final Pattern SINCE = Pattern.compile("1\\.(\\d+)\\+ (.*)");
@@ -25,21 +25,21 @@ final class KubectlScript {
   private final List<String> wrong = new ArrayList<>();
 
   /**
-   * @param minor version of kubectl
+   * @param minor the minor version of kubectl
    */
   KubectlScript(Kubectl kubectl, int minor) {
     this.kubectl = kubectl;
     this.minor = minor;
   }
 
-  /** The lines of the script. */
+  /** Returns the lines of the script. */
   private static List<String> lines() throws IOException {
     try (InputStream script = KubectlScript.class.getResourceAsStream("verbs.script")) {
       return new String(script.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
     }
   }
 
-  /** All commands of the script, without what is before and behind them. */
+  /** Returns the commands of the script, without their prefixes and expectations. */
   static List<String> commands() throws IOException {
     List<String> all = lines();
     return all.subList(all.indexOf("== end") + 1, all.size()).stream()
@@ -48,7 +48,7 @@ final class KubectlScript {
         .toList();
   }
 
-  /** What did not go as it is written, with what kubectl said. */
+  /** Runs the script and returns the failed steps with kubectl's output. */
   List<String> run() throws Exception {
     kept.put("namespace", kubectl.namespace());
     kept.put("request", SigningRequests.request());

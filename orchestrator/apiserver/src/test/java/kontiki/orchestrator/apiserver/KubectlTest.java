@@ -14,9 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Sessions of real kubectls, the oldest and the newest on the PATH, with an API server on a real
- * etcd; skipped where either is missing. No controllers run: what is checked is what the API server
- * itself does.
+ * Runs the oldest and newest kubectl on the PATH against an API server on a real etcd. Skipped if
+ * either is missing. No controllers run, so only the API server's own behavior is checked.
  */
 class KubectlTest {
   @TempDir static Path folder;
@@ -366,7 +365,7 @@ class KubectlTest {
     k.run("get", "ct").fails().says("the server ");
   }
 
-  /** What each kind demands besides its types, in Kubernetes' words. */
+  /** Checks the validation of each kind beyond its schema, with Kubernetes' messages. */
   @ParameterizedTest
   @MethodSource("kubectls")
   void invalidObjects(Path kubectl) throws Exception {

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each verb of kubectl, by {@code verbs.script}: of the oldest and the newest that are there, with
- * {@code -Dkubectl.all=true} of all. No controllers run.
+ * Runs every kubectl verb from {@code verbs.script} with the oldest and newest installed kubectl,
+ * or with all of them if {@code -Dkubectl.all=true} is set. No controllers run.
  */
 class KubectlVerbsTest {
   @TempDir static Path folder;

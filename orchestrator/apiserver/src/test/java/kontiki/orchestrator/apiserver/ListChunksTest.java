@@ -20,9 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists in chunks: what they hold while objects come and go, and what they cost the store. */
+/**
+ * Tests paginated lists: their consistency under concurrent writes and their cost to the datastore.
+ */
 class ListChunksTest {
-  /** The keys that the store has read or counted for lists. */
+  /** The number of keys that the datastore has read or counted for lists. */
   private static final AtomicLong LOOKED_AT = new AtomicLong();
 
   @TempDir static Path folder;
@@ -30,7 +32,7 @@ class ListChunksTest {
   private static TestApiServer server;
   private static TestClient client;
 
-  /** The objects that there are, and whether each has the label. */
+  /** The existing objects, and whether each has the label. */
   private final SortedMap<String, Boolean> there = new TreeMap<>();
 
   private String path = "";
@@ -65,7 +67,7 @@ class ListChunksTest {
     path = "/api/v1/namespaces/" + name + "/configmaps";
   }
 
-  /** Makes it where it is not, and deletes it where it is. */
+  /** Creates the object if it is absent and deletes it otherwise. */
   private void turn(int number, boolean chosen) throws Exception {
     String name = "m%04d".formatted(number);
     if (there.remove(name) != null) {

@@ -3,9 +3,8 @@ package kontiki.orchestrator.apiserver;
 import java.io.IOException;
 
 /**
- * Objects that have to do with a node, each with the node's name, in the namespace of its lease:
- * the node, a pod on it, and what that pod refers to. And a pod elsewhere, in the namespace
- * default.
+ * Creates a node, a pod on it and the objects that the pod references, all named after the node and
+ * in the namespace of its lease. Also creates a pod on another node in the default namespace.
  */
 final class NodeObjects {
   private static final String NAMESPACE = "/namespaces/kube-node-lease";

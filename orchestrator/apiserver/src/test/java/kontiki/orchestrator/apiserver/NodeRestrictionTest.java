@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What admission refuses a node even where a role lets it do everything. */
+/** Tests what admission denies a node even if RBAC allows it everything. */
 class NodeRestrictionTest {
   private static final String CORE = "/api/v1/namespaces/kube-node-lease/";
   private static final String OTHER = "/api/v1/namespaces/default/pods/other";

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a kubelet may do, and what it may not: a machine that was taken over is one of many. */
+/** Tests a kubelet's permissions. A compromised node must not affect the others. */
 class NodeRightsTest {
   private static final String PODS = "/api/v1/namespaces/n/pods";
   private static final String NODES = "/api/v1/nodes";
@@ -46,7 +46,7 @@ class NodeRightsTest {
     return String.valueOf(object.stringAt("metadata", "uid"));
   }
 
-  /** A pod of a manifest on the machine. */
+  /** Returns the mirror pod of a static pod. */
   private static TestClient.Answer mirror(String name, String owner, String spec) throws Exception {
     return node.post(
         PODS,
@@ -72,7 +72,7 @@ class NodeRightsTest {
     node.get(SECRET).refused(403);
   }
 
-  /** It stands in the metrics, by which somebody is woken; a node speaks for itself alone. */
+  /** The expiry is exported as a metric that alerts use. A node can report only its own. */
   @Test
   void aNodeSaysWhenItsCertificatesEnd() throws Exception {
     String said = "node/a=1829451600,node/a=1929451600,x";
@@ -115,7 +115,7 @@ class NodeRightsTest {
     node.get(NODES + "/other").refused(403);
   }
 
-  /** Labels steer traffic and policies. */
+  /** Labels control traffic routing and policies. */
   @Test
   void aNodeDoesNotLabelItsPods() throws Exception {
     admin
@@ -230,7 +230,7 @@ class NodeRightsTest {
         .contains("ownerReferences");
   }
 
-  /** Makes a pod that is bound to a node, and waits until the server's caches know it. */
+  /** Creates a pod bound to a node and waits until it is in the server's caches. */
   private static void bind(String name, String where, String spec) throws Exception {
     admin
         .post(
@@ -241,7 +241,7 @@ class NodeRightsTest {
     admin.await(PODS, event -> name.equals(event.stringAt("object", "metadata", "name")));
   }
 
-  /** A comma that belongs to a value begins no new condition. */
+  /** An escaped comma in a value must not start a new selector term. */
   @Test
   void whoMayReadOneByNameReadsNoOthersByASelector() throws Exception {
     admin.post("/api/v1/namespaces/n/secrets", "{'metadata':{'name':'s3'}}").ok();

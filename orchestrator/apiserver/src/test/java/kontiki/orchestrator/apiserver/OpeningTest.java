@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server says between when it listens and when it has read its store. */
+/** Tests the responses of a server that is listening but has not synced its caches yet. */
 class OpeningTest {
   private static final String ADMISSION = "/apis/admissionregistration.k8s.io/v1/";
   private static final String MAPS = "/api/v1/namespaces/default/configmaps";
@@ -80,7 +80,7 @@ class OpeningTest {
     first.close();
   }
 
-  /** Another server of that cluster, which gets all that is in the store only when it may. */
+  /** Starts a second server whose reads from the datastore block until the test releases them. */
   private TestApiServer starting(Duration requestTimeout) throws Exception {
     Storage slow =
         (Storage)

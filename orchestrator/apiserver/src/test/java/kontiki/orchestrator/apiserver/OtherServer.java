@@ -7,7 +7,7 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
 
-/** Servers of tests beside the one under test: on loopback, and with its certificate. */
+/** Builds additional test servers on loopback that use the API server's certificate. */
 public final class OtherServer {
   private OtherServer() {}
 

@@ -21,7 +21,7 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
-/** A real etcd on loopback with certificates of a test's own. */
+/** Runs a real etcd on loopback with test certificates. */
 public final class RealEtcd implements AutoCloseable {
   private static final AtomicInteger TURN =
       new AtomicInteger(ThreadLocalRandom.current().nextInt(1_000));
@@ -34,7 +34,7 @@ public final class RealEtcd implements AutoCloseable {
     this.endpoint = endpoint;
   }
 
-  /** Where etcd is installed, if it is. */
+  /** Returns the path of etcd if it is installed. */
   public static Optional<Path> installed() {
     return Stream.of(System.getenv("PATH").split(":"))
         .map(folder -> Path.of(folder, "etcd"))
@@ -66,7 +66,7 @@ public final class RealEtcd implements AutoCloseable {
     return new RealEtcd(process, URI.create(client));
   }
 
-  /** Certificates of a test's own for a store, an API server and the node kn1. */
+  /** Creates test certificates for a datastore, an API server and the node kn1. */
   public static PkiDirectory makePki(Path folder) {
     ClusterPlan plan =
         ClusterPlan.of(
@@ -76,12 +76,12 @@ public final class RealEtcd implements AutoCloseable {
     return PkiDirectory.create(folder.resolve("pki"), plan, InstantSource.system());
   }
 
-  /** A storage on it, under the certificate of the API server. */
+  /** Connects to this etcd with the API server's certificate. */
   public EtcdStorage connect(PkiDirectory pki) {
     return connect(endpoints(), pki);
   }
 
-  /** A storage on any store with these certificates, under that of the API server. */
+  /** Connects with the API server's certificate to any datastore that uses these certificates. */
   public static EtcdStorage connect(List<URI> endpoints, PkiDirectory pki) {
     TlsIdentity identity =
         TlsIdentity.load(
@@ -91,7 +91,10 @@ public final class RealEtcd implements AutoCloseable {
     return new EtcdStorage(GrpcChannels.open(endpoints, identity));
   }
 
-  /** By turns, of ports that neither outgoing connections nor other modules' tests are given. */
+  /**
+   * Picks ports round-robin from a range that neither outgoing connections nor other modules' tests
+   * use.
+   */
   private static int freePort() throws IOException {
     while (true) {
       int port = 11_000 + TURN.getAndIncrement() % 1_000;

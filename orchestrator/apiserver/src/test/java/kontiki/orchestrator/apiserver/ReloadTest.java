@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * {@code --authentication-config} and {@code --authorization-config} change while the server runs.
+ * Tests reloading {@code --authentication-config} and {@code --authorization-config} while the
+ * server runs.
  */
 class ReloadTest {
   private static final String MAPS = "/api/v1/namespaces/default/configmaps";
@@ -68,7 +69,7 @@ class ReloadTest {
     issuer.close();
   }
 
-  /** As people replace files: in one step. */
+  /** Replaces the file atomically, as operators do. */
   private static void write(Path file, String kind, String content) throws IOException {
     String text = "apiVersion: apiserver.config.k8s.io/v1\nkind: " + kind + "\n" + content + "\n";
     Path next = Files.writeString(folder.resolve("next"), text);
@@ -108,7 +109,7 @@ class ReloadTest {
     assertThat(last).isEqualTo(expected);
   }
 
-  /** How often a file was read again with this end. */
+  /** Returns the number of reloads of a file with the given status. */
   private static int reloads(String what, String status) throws Exception {
     String name = "apiserver_" + what + "_config_controller_automatic_reloads_total";
     return admin
@@ -137,7 +138,7 @@ class ReloadTest {
     await(() -> eve.get(MAPS).code(), 403);
   }
 
-  /** The code that the bearer of a token gets. */
+  /** Returns the status code of a request with the token. */
   private static int as(String token) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(server.url() + "/api"))

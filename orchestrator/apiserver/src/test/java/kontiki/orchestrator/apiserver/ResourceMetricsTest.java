@@ -27,8 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What nodes and pods use, from a kubelet for whom ten seconds pass between two questions: its node
- * uses 250m in them, the container {@code c} of each pod 100m. Another node does not answer.
+ * Tests the resource metrics API with a fake kubelet whose clock advances ten seconds per scrape.
+ * Its node uses 250m CPU, and the container {@code c} of each pod uses 100m. A second node is
+ * unreachable.
  */
 class ResourceMetricsTest {
   private static final String GROUP = "/apis/metrics.k8s.io/v1beta1";

@@ -28,9 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each built-in role, controller and node may do what Kubernetes lets it do, and nothing else:
- * every cell of the table is put to the running server's authorizer, and some as a review and as
- * the request itself; all of those that are served with {@code -Dmatrix.all=true}.
+ * Checks that each built-in role, controller and node has exactly its Kubernetes permissions. Every
+ * cell of the table is checked against the running server's authorizer. A sample is also sent as an
+ * access review and as a real request; {@code -Dmatrix.all=true} does that for all served
+ * resources.
  */
 class RightsMatrixTest {
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
@@ -124,7 +125,7 @@ class RightsMatrixTest {
     assertThat(differences).as("what differs from rights.txt").isEmpty();
   }
 
-  /** One request of somebody to a resource that is served, or to a part of it. */
+  /** One request by a subject to a served resource or subresource. */
   private record Trial(String subject, String verb, ResourceType type, String part) {
     Cell cell() {
       return new Cell(verb, type.group(), type.plural() + (part.isEmpty() ? "" : "/" + part), "");
@@ -134,7 +135,7 @@ class RightsMatrixTest {
       return table.allows(subject, cell()) || table.allows("group system:authenticated", cell());
     }
 
-    /** Nodes ask about what is there, all others about what is not. */
+    /** Nodes request existing objects, and all other subjects request missing ones. */
     String name() {
       if (verb.equals("deletecollection") || (verb.equals("create") && part.isEmpty())) {
         return "";
@@ -167,8 +168,8 @@ class RightsMatrixTest {
   }
 
   /**
-   * A yes and a no for each subject, resource and verb; and all that a node may do with its own,
-   * also tried on another's.
+   * Picks one allowed and one denied case per subject, resource and verb. Adds everything a node
+   * may do with its own objects, also tried on another node's.
    */
   private static List<Trial> sample() {
     List<Trial> all = allTrials();
@@ -229,7 +230,10 @@ class RightsMatrixTest {
     return Boolean.TRUE.equals(review.at("status", "allowed"));
   }
 
-  /** Whether it passes authorization. It changes nothing: it is a dry run, or cannot be read. */
+  /**
+   * Returns whether the request passes authorization. It changes nothing, because it is a dry run
+   * or is malformed.
+   */
   private static boolean isServed(User user, Trial trial) throws IOException, InterruptedException {
     TestClient client = admin.as(user.name(), user.groups());
     String path = trial.type().path(trial.namespace());
@@ -251,7 +255,7 @@ class RightsMatrixTest {
           case "deletecollection" -> client.delete(many + "&dryRun=All");
           default -> throw new IllegalArgumentException(trial.verb());
         };
-    // Admission refuses with the same code.
+    // Admission denies with the same status code.
     return answer.code() != 403
         || !answer.refused(403).contains(" cannot " + trial.verb() + " resource ");
   }

@@ -14,8 +14,8 @@ import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 
 /**
- * What Kubernetes lets each of its built-in roles do: {@code rights.txt}, which says how to read
- * it.
+ * The permissions of Kubernetes' built-in roles, loaded from {@code rights.txt}, which describes
+ * its own format.
  */
 final class RightsTable {
   private static final Map<Character, String> LETTERS =
@@ -39,10 +39,10 @@ final class RightsTable {
   private static final String ALL = "*";
 
   /**
-   * What can be asked for.
+   * One permission to check.
    *
-   * @param resource with its subresource behind a '/'; a path where the verb is for one
-   * @param name of one object; empty for any
+   * @param resource the resource with an optional {@code /subresource}, or a non-resource URL
+   * @param name an object name; empty for any
    */
   record Cell(String verb, String group, String resource, String name) {
     boolean isPath() {
@@ -56,7 +56,7 @@ final class RightsTable {
     }
   }
 
-  /** One line: every combination of its words is allowed. */
+  /** One line of the table, which allows every combination of its values. */
   private record Line(List<String> verbs, List<String> groups, List<String> resources) {
     boolean allows(Cell cell) {
       return has(verbs, cell.verb())
@@ -108,7 +108,7 @@ final class RightsTable {
     return new Line(verbs, groups, words.subList(2, words.size()));
   }
 
-  /** As the file has them: a word for what it is, and its name. */
+  /** Returns the subjects as written in the file: a type and a name. */
   Set<String> subjects() {
     return lines.keySet();
   }
@@ -118,8 +118,8 @@ final class RightsTable {
   }
 
   /**
-   * Every verb on every resource that is served or named in the table, and each path and each
-   * unusual verb where the table has it.
+   * Returns every verb on every resource that is served or listed in the table, plus the table's
+   * non-resource URLs and special verbs.
    */
   Set<Cell> cells() {
     Set<Cell> cells = new LinkedHashSet<>();

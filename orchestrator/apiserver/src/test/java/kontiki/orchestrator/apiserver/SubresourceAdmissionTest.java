@@ -9,8 +9,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Webhooks and policies see what a client sends to a subresource, and questions that are never
- * stored, as what they are.
+ * Tests that webhooks and policies see subresource requests and non-persisted reviews with their
+ * own kinds.
  */
 class SubresourceAdmissionTest extends WebhookSuite {
   private static final String NAMESPACE = "/api/v1/namespaces/default/";
@@ -37,7 +37,7 @@ class SubresourceAdmissionTest extends WebhookSuite {
     configure(kind, name, webhook(name, hooks.at("/" + name), rule(group, resource, when), ""));
   }
 
-  /** What a webhook was told last. */
+  /** Returns the last request that a webhook received. */
   private static JsonObject last(String name) {
     return hooks.asked("/" + name).getLast();
   }
@@ -168,7 +168,7 @@ class SubresourceAdmissionTest extends WebhookSuite {
         .endsWith("denied request: failed expression: object.spec.replicas < 5");
   }
 
-  /** A policy that counts when this returns, and until the test ends. */
+  /** Creates a policy that is in effect from when this method returns until the test ends. */
   private static void policy(String name, String group, String resource, String expression)
       throws Exception {
     client

@@ -23,9 +23,9 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
-/** An API server on loopback, on any storage, with certificates of its own. */
+/** An API server on loopback with its own certificates, on any storage. */
 public final class TestApiServer implements AutoCloseable {
-  /** An address for documentation: where pods would reach the server, if there were any. */
+  /** An address from the documentation range, advertised to pods. The tests run no pods. */
   private static final String ADVERTISED = "192.0.2.1";
 
   private static final String SERVICES = "10.96.0.0/16";
@@ -83,7 +83,7 @@ public final class TestApiServer implements AutoCloseable {
     return starting(folder, pki, storage, SERVICES, encryption, authorization, access).ready();
   }
 
-  /** One that listens, and need not be ready. */
+  /** Starts a server without waiting for it to be ready. */
   static TestApiServer starting(
       Path folder, PkiDirectory pki, Storage storage, AccessConfiguration access)
       throws IOException {
@@ -98,9 +98,9 @@ public final class TestApiServer implements AutoCloseable {
   }
 
   /**
-   * One whose services have other ranges than those of the others.
+   * Starts a server with custom service CIDRs.
    *
-   * @param services the ranges, with commas
+   * @param services the CIDRs, comma-separated
    */
   public static TestApiServer withServices(
       Path folder, PkiDirectory pki, Storage storage, String services) throws IOException {
@@ -116,7 +116,7 @@ public final class TestApiServer implements AutoCloseable {
         .ready();
   }
 
-  /** One that encrypts what lies in its store. */
+  /** Starts a server with encryption at rest. */
   static TestApiServer encrypting(
       Path folder, PkiDirectory pki, Storage storage, Reloadable<EncryptionSettings> encryption)
       throws IOException {
@@ -146,7 +146,7 @@ public final class TestApiServer implements AutoCloseable {
     return new TestApiServer(ApiServer.start(configuration, storage), pki, folder);
   }
 
-  /** One that is started as its command does it, and need not be ready. */
+  /** Starts a server the way the command does, without waiting for it to be ready. */
   static TestApiServer withStoreAt(Path folder, PkiDirectory pki, URI store)
       throws IOException, InterruptedException {
     ApiServerConfiguration configuration =
@@ -231,7 +231,7 @@ public final class TestApiServer implements AutoCloseable {
     return "https://127.0.0.1:" + server.addresses().getFirst().getPort();
   }
 
-  /** A kubeconfig of the bearer of a certificate. */
+  /** Returns a kubeconfig for a client certificate. */
   public Path kubeconfig(CertificateSet set, String name) throws IOException {
     Path file = folder.resolve(name + ".kubeconfig");
     Files.writeString(

@@ -20,7 +20,7 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 
-/** A client of a test's API server that sees the answers as they are. */
+/** A client for a test API server that exposes the raw responses. */
 public final class TestClient implements AutoCloseable {
   private static final int WATCH_SECONDS = 60;
 
@@ -49,13 +49,15 @@ public final class TestClient implements AutoCloseable {
         pki.certificate(set, name), pki.key(set, name), pki.authority(CertificateSet.API_SERVER));
   }
 
-  /** The kubelet of a node. */
+  /** Returns a client that authenticates as a node's kubelet. */
   static TestClient node(TestApiServer server, String name) {
     TlsIdentity identity = identity(server.pki(), CertificateSet.API_SERVER_NODE, name + "-client");
     return new TestClient(server.url(), HttpsClient.create(identity), "", List.of());
   }
 
-  /** The same client, acting as another user; it needs no closing of its own. */
+  /**
+   * Returns a view of this client that impersonates another user. It does not need to be closed.
+   */
   public TestClient as(String impersonated) {
     return as(impersonated, List.of());
   }
@@ -64,7 +66,7 @@ public final class TestClient implements AutoCloseable {
     return new TestClient(url, https, impersonated, of);
   }
 
-  /** An answer: its code, its body and its warnings. */
+  /** The status code, body and warnings of a response. */
   public record Answer(int code, JsonObject body, String warnings) {
     public JsonObject ok() {
       assertThat(code).as(body.toString()).isBetween(200, 201);
@@ -82,7 +84,7 @@ public final class TestClient implements AutoCloseable {
   }
 
   /**
-   * @param body JSON, in which ' stands for "
+   * @param body JSON with single quotes in place of double quotes
    */
   public Answer post(String path, String body) throws IOException, InterruptedException {
     return send("POST", path, "application/json", quoted(body));
@@ -97,7 +99,7 @@ public final class TestClient implements AutoCloseable {
   }
 
   /**
-   * @param type of the patch: json-patch, merge-patch, strategic-merge-patch or apply-patch
+   * @param type the patch type: json-patch, merge-patch, strategic-merge-patch or apply-patch
    */
   public Answer patch(String path, String type, String body)
       throws IOException, InterruptedException {
@@ -114,13 +116,16 @@ public final class TestClient implements AutoCloseable {
         "GET", path, "application/json", "", "application/json;as=Table;v=v1;g=meta.k8s.io");
   }
 
-  /** Sends a request as it is; a body that is no object counts as an empty one. */
+  /**
+   * Sends a request unchanged. A response body that is not an object is returned as an empty
+   * object.
+   */
   public Answer send(String method, String path, String type, String body)
       throws IOException, InterruptedException {
     return send(method, path, type, body, "application/json");
   }
 
-  /** The same, with what the client accepts. */
+  /** Sends a request with an Accept header. */
   public Answer send(String method, String path, String type, String body, String accept)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
@@ -140,13 +145,13 @@ public final class TestClient implements AutoCloseable {
         String.join("\n", answer.headers().allValues("warning")));
   }
 
-  /** An answer that is no object, as that of /metrics. */
+  /** Returns a non-JSON response, such as that of /metrics. */
   public String text(String path) throws IOException, InterruptedException {
     HttpRequest request = HttpRequest.newBuilder(URI.create(url + path)).build();
     return https.send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8)).body();
   }
 
-  /** Watches until the server ends that; returns all events. */
+  /** Watches until the server closes the watch, and returns all events. */
   public List<JsonObject> watch(String path) throws IOException, InterruptedException {
     List<JsonObject> events = new ArrayList<>();
     HttpRequest request = HttpRequest.newBuilder(URI.create(url + path)).build();
@@ -160,7 +165,7 @@ public final class TestClient implements AutoCloseable {
     return new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8));
   }
 
-  /** Watches until an event has come about; returns it. */
+  /** Watches until a matching event arrives, and returns it. */
   public JsonObject await(String path, Predicate<JsonObject> event)
       throws IOException, InterruptedException {
     String query = (path.contains("?") ? "&" : "?") + "watch=true&timeoutSeconds=" + WATCH_SECONDS;

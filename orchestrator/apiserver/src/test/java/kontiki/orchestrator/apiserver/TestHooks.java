@@ -22,7 +22,7 @@ import kontiki.pki.transport.HttpHandler;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
 
-/** A server of webhooks on loopback, whose paths answer as a test says. */
+/** A webhook server on loopback whose responses are set per path by the test. */
 public final class TestHooks implements AutoCloseable {
   private final TlsServer server;
   private final String bundle;
@@ -58,7 +58,7 @@ public final class TestHooks implements AutoCloseable {
     }
   }
 
-  /** Answers reviews of any kind: the function makes the response of the request, without uid. */
+  /** Handles reviews of any kind. The function maps the request to a response without the uid. */
   public TestHooks on(String path, Function<JsonObject, JsonObject> answer) {
     return onRaw(
         path,
@@ -75,13 +75,13 @@ public final class TestHooks implements AutoCloseable {
         });
   }
 
-  /** Answers with anything. */
+  /** Responds with an arbitrary body. */
   public TestHooks onRaw(String path, HttpHandler handler) {
     paths.put(path, handler);
     return this;
   }
 
-  /** The requests of the reviews that a path was asked for, in their order. */
+  /** Returns the review requests that a path received, in order. */
   public List<JsonObject> asked(String path) {
     return asked.getOrDefault(path, List.of());
   }
@@ -90,12 +90,12 @@ public final class TestHooks implements AutoCloseable {
     return server.addresses().getFirst().getPort();
   }
 
-  /** The authority of the server's certificate, as a caBundle. */
+  /** Returns the CA of the server's certificate as a caBundle. */
   String bundle() {
     return bundle;
   }
 
-  /** A clientConfig by URL, with ' for ". */
+  /** Returns a URL clientConfig as JSON with single quotes. */
   public String at(String path) {
     return "{'url':'https://127.0.0.1:" + port() + path + "','caBundle':'" + bundle + "'}";
   }
@@ -110,7 +110,7 @@ public final class TestHooks implements AutoCloseable {
   }
 
   /**
-   * @param operations JSON, in which ' stands for "
+   * @param operations JSON with single quotes in place of double quotes
    */
   static JsonObject patched(String operations) {
     byte[] patch = operations.replace('\'', '"').getBytes(StandardCharsets.UTF_8);

@@ -19,7 +19,7 @@ import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.TlsServer;
 
-/** A small OpenID Connect issuer on loopback, under the API server's certificate. */
+/** A minimal OpenID Connect issuer on loopback that uses the API server's certificate. */
 final class TestIssuer implements AutoCloseable {
   private static final int VALID_SECONDS = 600;
 
@@ -48,12 +48,12 @@ final class TestIssuer implements AutoCloseable {
     return "https://127.0.0.1:" + server.addresses().getFirst().getPort() + "/realm";
   }
 
-  /** Signs with another key from now on. */
+  /** Switches to a new signing key. */
   void rotate() throws JOSEException {
     signing = makeKey("second");
   }
 
-  /** Claims of a token that is good for the API server, but for its subject. */
+  /** Returns the claims of a valid token for the API server, except for the subject. */
   JWTClaimsSet.Builder claims() {
     return new JWTClaimsSet.Builder()
         .issuer(url())

@@ -7,7 +7,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.pki.transport.Headers;
 import org.junit.jupiter.api.Test;
 
-/** What webhooks are asked, and what comes of their answers, of odd ones too. */
+/**
+ * Tests the requests sent to webhooks and the handling of their responses, including invalid ones.
+ */
 class WebhookAnswersTest extends WebhookSuite {
   @Test
   void isAskedAgainWhereItWantsTo() throws Exception {

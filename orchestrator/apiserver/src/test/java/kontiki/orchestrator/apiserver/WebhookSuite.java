@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An API server and a real HTTPS server on loopback, which is asked about writes. */
+/** Base class that runs an API server and a real HTTPS webhook server on loopback. */
 abstract class WebhookSuite {
   static final String GROUP = "/apis/admissionregistration.k8s.io/v1/";
   static final String MUTATING = "MutatingWebhookConfiguration";
@@ -66,7 +66,7 @@ abstract class WebhookSuite {
     }
   }
 
-  /** Answers nothing until the client has given up. */
+  /** Blocks without responding until the client times out. */
   private static void awaitTheEnd(HttpExchange exchange) throws InterruptedException {
     CountDownLatch closed = new CountDownLatch(1);
     exchange.onClose(closed::countDown);
@@ -107,13 +107,13 @@ abstract class WebhookSuite {
         .formatted(kind, name, String.join(",", webhooks));
   }
 
-  /** Makes a configuration and waits until it counts. */
+  /** Creates a webhook configuration and waits until it takes effect. */
   static void configure(String kind, String name, String... webhooks) throws Exception {
     client.post(path(kind), configuration(kind, name, webhooks)).ok();
     awaitKnown(kind);
   }
 
-  /** Until the server's caches have the last change of the configurations. */
+  /** Waits until the server's caches have the latest configuration change. */
   static void awaitKnown(String kind) throws Exception {
     JsonObject newest = client.get(path(kind)).ok();
     client

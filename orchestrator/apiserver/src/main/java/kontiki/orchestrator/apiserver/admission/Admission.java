@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.admission;
 
 import java.util.List;
 
-/** The admission plugins in the order in which they run. Immutable. */
+/** The admission plugins, in execution order. Immutable. */
 public record Admission(List<AdmissionPlugin> plugins) {
   public static final Admission NONE = new Admission(List.of());
 
@@ -10,7 +10,9 @@ public record Admission(List<AdmissionPlugin> plugins) {
     plugins = List.copyOf(plugins);
   }
 
-  /** Lets every plugin have its way with an object, and again where a webhook changed it. */
+  /**
+   * Runs the mutating phase of every plugin, and repeats it once if a webhook changed the object.
+   */
   public void admit(AdmissionRequest request) {
     plugins.forEach(plugin -> plugin.admit(request));
     if (request.reinvocation().begin()) {

@@ -1,15 +1,15 @@
 package kontiki.orchestrator.apiserver.admission;
 
 /**
- * Has a say in what is written. A refusal is a {@link
+ * An admission plugin, which can mutate or reject writes. It rejects by throwing a {@link
  * kontiki.orchestrator.apiserver.status.StatusException}. Thread-safe.
  */
 public interface AdmissionPlugin {
   String name();
 
-  /** May change the object; runs before validation. */
+  /** May mutate the object. Runs before validation. */
   default void admit(AdmissionRequest request) {}
 
-  /** May refuse the object; runs after validation. */
+  /** May reject the object. Runs after validation. */
   default void validate(AdmissionRequest request) {}
 }

@@ -5,11 +5,11 @@ import kontiki.orchestrator.apiserver.registry.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write on its way to the store.
+ * A write request that is passing through admission.
  *
- * @param object as it is to be stored; null for deletions; plugins may change it while admitting
- * @param old as it is stored; null for creations; never changed
- * @param reinvocation who is to see the object again after others changed it
+ * @param object the new object, which plugins may mutate in the admit phase; null for a delete
+ * @param old the stored object, which must not be modified; null for a create
+ * @param reinvocation tracks which webhooks and policies must be invoked again
  */
 public record AdmissionRequest(
     Operation operation,
@@ -22,7 +22,7 @@ public record AdmissionRequest(
     this(operation, call, object, old, new Reinvocation());
   }
 
-  /** What is being done. */
+  /** The type of the request. */
   public enum Operation {
     CREATE,
     UPDATE,
@@ -30,12 +30,12 @@ public record AdmissionRequest(
     CONNECT
   }
 
-  /** Whether it is about objects of a resource itself, not about a subresource. */
+  /** Returns whether the request is for the given resource itself, not one of its subresources. */
   public boolean isMain(String group, String plural) {
     return call.subresource().isEmpty() && isOf(group, plural);
   }
 
-  /** The pod that is being made; null where it is about something else. */
+  /** Returns the pod being created, or null for any other request. */
   public @Nullable JsonObject newPod() {
     return operation == Operation.CREATE && isMain("", "pods") ? object : null;
   }

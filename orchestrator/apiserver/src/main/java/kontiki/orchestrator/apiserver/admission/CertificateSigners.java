@@ -14,10 +14,10 @@ import kontiki.pki.ca.CertificateRequest;
 import kontiki.pki.ca.PkiException;
 
 /**
- * Who may approve and sign requests for certificates is decided for each signer, and nobody becomes
- * a master by a certificate that was asked for
- * (https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/). Does
- * what CertificateApproval, CertificateSigning and CertificateSubjectRestriction do.
+ * Authorizes the approval and signing of CSRs per signer, and rejects client CSRs for the
+ * system:masters group
+ * (https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/). Combines
+ * the CertificateApproval, CertificateSigning and CertificateSubjectRestriction plugins.
  */
 public final class CertificateSigners implements AdmissionPlugin {
   private static final String GROUP = "certificates.k8s.io";
@@ -63,12 +63,12 @@ public final class CertificateSigners implements AdmissionPlugin {
         }
       }
       default -> {
-        // There are no other parts.
+        // There are no other subresources.
       }
     }
   }
 
-  /** The right to a signer, or to all signers of its domain. */
+  /** Requires permission for the signer, or for all signers in its domain. */
   private void require(Call call, String verb, String signer) {
     String domain = signer.substring(0, Math.max(0, signer.indexOf('/'))) + "/*";
     for (String name : List.of(signer, domain)) {
@@ -87,7 +87,7 @@ public final class CertificateSigners implements AdmissionPlugin {
     return parse(call, object).organizations().contains(User.MASTERS_GROUP);
   }
 
-  /** The request of a CertificateSigningRequest, as the signer will read it. */
+  /** Parses {@code spec.request} of a CertificateSigningRequest the same way the signer does. */
   static CertificateRequest parse(Call call, JsonObject object) {
     byte[] pem =
         Base64.getDecoder().decode(Objects.toString(object.stringAt("spec", "request"), ""));

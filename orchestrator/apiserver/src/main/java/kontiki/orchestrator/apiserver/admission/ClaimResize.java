@@ -6,7 +6,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
-/** A claim grows only when it is bound and its storage class can make volumes larger. */
+/** Allows a PVC to grow only if it is bound and its storage class allows volume expansion. */
 public final class ClaimResize implements AdmissionPlugin {
   private final Lookup classes;
 

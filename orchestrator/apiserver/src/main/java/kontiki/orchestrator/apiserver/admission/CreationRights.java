@@ -6,7 +6,7 @@ import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.Decision;
 import kontiki.orchestrator.apiserver.registry.Call;
 
-/** An update or a patch that makes what was not there needs the right to create it, too. */
+/** Requires the create permission for an update or patch that creates the object. */
 public final class CreationRights implements AdmissionPlugin {
   private final Authorizer authorizer;
 

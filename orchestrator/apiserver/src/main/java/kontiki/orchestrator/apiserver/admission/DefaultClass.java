@@ -7,8 +7,8 @@ import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 
 /**
- * Gives new objects that name no class the one that is marked as the default; of several the
- * newest. An empty name means that no class is wanted.
+ * Sets the default storage or ingress class on new objects that specify none. If there are several
+ * defaults, the newest wins. An empty class name means that the object wants no class.
  */
 public final class DefaultClass implements AdmissionPlugin {
   private final String name;
@@ -17,11 +17,11 @@ public final class DefaultClass implements AdmissionPlugin {
   private final StoredResource classes;
 
   /**
-   * How objects and classes speak of each other.
+   * The field and annotations that link objects to classes.
    *
-   * @param field of the spec that names the class
-   * @param annotation that named it before there was the field
-   * @param marks annotations of which one makes a class the default
+   * @param field the spec field that names the class
+   * @param annotation the legacy annotation that names the class
+   * @param marks annotations that mark a class as the default
    */
   private record Naming(String field, String annotation, List<String> marks) {}
 
@@ -32,7 +32,7 @@ public final class DefaultClass implements AdmissionPlugin {
     this.classes = classes;
   }
 
-  /** For claims of storage. */
+  /** Creates the plugin for PVCs. */
   public static DefaultClass ofStorage(StoredResource classes) {
     return new DefaultClass(
         "DefaultStorageClass",
@@ -88,7 +88,7 @@ public final class DefaultClass implements AdmissionPlugin {
         && naming.marks().stream().anyMatch(mark -> "true".equals(annotations.get(mark)));
   }
 
-  /** The text of a time in UTC is in the order of time. */
+  /** UTC timestamps sort chronologically as strings. */
   private static String created(CachedObject each) {
     return String.valueOf(each.tree().stringAt("metadata", "creationTimestamp"));
   }

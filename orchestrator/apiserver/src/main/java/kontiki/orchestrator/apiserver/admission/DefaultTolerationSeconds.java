@@ -4,8 +4,8 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Lets pods stay five minutes on a node that is not ready or not reachable. A changed pod gets that
- * too: else it could not be replaced by the manifest that it was made of.
+ * Adds tolerations that keep a pod on a not-ready or unreachable node for five minutes. Also
+ * applies to updates, so that a pod can be replaced with its original manifest.
  */
 public final class DefaultTolerationSeconds implements AdmissionPlugin {
   static final long SECONDS = 300;

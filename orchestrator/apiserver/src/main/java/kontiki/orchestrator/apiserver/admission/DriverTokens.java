@@ -7,8 +7,8 @@ import kontiki.orchestrator.apiserver.authorization.PodReferences;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For whom the drivers of a pod's volumes want tokens of its account: that stands in their
- * CSIDriver objects, not in the pod.
+ * Finds the service account token audiences that the CSI drivers of a pod's volumes request. They
+ * are listed in the CSIDriver objects, not in the pod.
  */
 public record DriverTokens(Lookup claims, Lookup volumes, Lookup drivers) {
   boolean has(JsonObject pod, String audience) {

@@ -13,8 +13,8 @@ import kontiki.orchestrator.apiserver.registry.Call;
 import kontiki.orchestrator.apiserver.registry.ObjectMeta;
 
 /**
- * Nobody gives away rights that he does not have: writing a role needs its rights or the verb
- * escalate, binding one needs its rights or the verb bind
+ * Prevents RBAC privilege escalation. To write a role, a user needs all its permissions or the
+ * escalate verb. To bind a role, a user needs all its permissions or the bind verb
  * (https://kubernetes.io/docs/reference/access-authn-authz/rbac/#privilege-escalation-prevention-and-bootstrapping).
  */
 public final class EscalationGuard implements AdmissionPlugin {
@@ -61,14 +61,14 @@ public final class EscalationGuard implements AdmissionPlugin {
         if (!may(call, "escalate", call.type().plural(), ObjectMeta.name(object))) {
           check(call, rulesOf(object));
           if (object.has("aggregationRule") || (old != null && old.has("aggregationRule"))) {
-            // It gathers whatever roles there will be.
+            // An aggregated role can pick up any future role.
             check(call, EVERYTHING);
           }
         }
       }
       case "rolebindings", "clusterrolebindings" -> binding(call, object);
       default -> {
-        // Nothing else in the group grants rights.
+        // No other resource in the group grants permissions.
       }
     }
   }
@@ -82,7 +82,7 @@ public final class EscalationGuard implements AdmissionPlugin {
       Lookup lookup = everywhere ? clusterRoles : roles;
       JsonObject role = lookup.find(everywhere ? "" : call.namespace(), name);
       if (role == null) {
-        // It may be made later, with any rights.
+        // The role could be created later with any permissions.
         throw lookup.resource().notFound(name);
       }
       check(call, rulesOf(role));
@@ -93,7 +93,9 @@ public final class EscalationGuard implements AdmissionPlugin {
     return role.objects("rules").stream().map(Rule::of).toList();
   }
 
-  /** Without what says only when the object may go: the garbage collector changes that. */
+  /**
+   * Returns a copy without the metadata that changes when the garbage collector updates the object.
+   */
   private static JsonObject substance(JsonObject object) {
     JsonObject rest = object.deepCopy();
     JsonObject metadata = rest.ensureObject("metadata");

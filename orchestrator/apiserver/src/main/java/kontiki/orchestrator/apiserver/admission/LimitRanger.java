@@ -15,9 +15,8 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.Failures;
 
 /**
- * Gives containers the requests and limits that the LimitRanges of the namespace have for them, and
- * refuses pods and claims that are outside
- * (https://kubernetes.io/docs/concepts/policy/limit-range/).
+ * Applies the default requests and limits of a namespace's LimitRanges to containers, and rejects
+ * pods and PVCs that violate the ranges (https://kubernetes.io/docs/concepts/policy/limit-range/).
  */
 public final class LimitRanger implements AdmissionPlugin {
   static final String ANNOTATION = "kubernetes.io/limit-ranger";
@@ -64,7 +63,10 @@ public final class LimitRanger implements AdmissionPlugin {
     }
   }
 
-  /** A new pod, or one whose resources are changed: an ordinary update cannot change them. */
+  /**
+   * Returns whether the request creates or resizes a pod. An ordinary update cannot change
+   * resources.
+   */
   private static boolean isPod(AdmissionRequest request) {
     return switch (request.operation()) {
       case CREATE -> request.isMain("", "pods");
@@ -82,7 +84,7 @@ public final class LimitRanger implements AdmissionPlugin {
     return spec == null ? List.of() : spec.objects("limits");
   }
 
-  /** Gives each container what it leaves open, and notes that on the pod. */
+  /** Sets missing requests and limits on each container and records them in a pod annotation. */
   static void fill(JsonObject pod, List<JsonObject> items) {
     Amounts requests = Amounts.NONE;
     Amounts limits = Amounts.NONE;
@@ -135,14 +137,14 @@ public final class LimitRanger implements AdmissionPlugin {
         }
         case "Pod" -> check(item, PodAmounts.requests(spec), PodAmounts.limits(spec), problems);
         default -> {
-          // About claims.
+          // Other types apply to PVCs.
         }
       }
     }
     return problems;
   }
 
-  /** Claims state requests only. */
+  /** PVCs have requests but no limits. */
   static Set<String> claimProblems(JsonObject claim, List<JsonObject> items) {
     Set<String> problems = new LinkedHashSet<>();
     Amounts requests = Amounts.of(claim.objectAt("spec", "resources", "requests"));
@@ -180,7 +182,10 @@ public final class LimitRanger implements AdmissionPlugin {
     }
   }
 
-  /** Compares what is asked for with one bound; the answers are empty where it holds. */
+  /**
+   * Checks requests and limits against one constraint. Each check returns a message, or an empty
+   * string if it passes.
+   */
   private record Bound(String type, Amounts requests, Amounts limits) {
 
     String below(String name, Quantity least) {

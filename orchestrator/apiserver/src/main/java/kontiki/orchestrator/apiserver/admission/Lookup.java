@@ -8,15 +8,15 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds objects that admission depends on: in the cache, and in the store where the cache may not
- * have seen one that was just made. Thread-safe.
+ * Looks up objects that admission depends on. Falls back to the datastore on a cache miss, because
+ * the object may just have been created. Thread-safe.
  */
 public record Lookup(StoredResource resource, Storage storage) {
 
   /**
-   * The object, a tree of the caller's own; null where there is none.
+   * Returns a copy of the object, or null if it does not exist.
    *
-   * @param namespace empty for a cluster-wide resource
+   * @param namespace empty for a cluster-scoped resource
    */
   public @Nullable JsonObject find(String namespace, String name) {
     String key = resource.key(namespace, name);

@@ -8,8 +8,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pods of an account with the annotation {@code kubernetes.io/enforce-mountable-secrets} may use
- * only the secrets that the account names. As in Kubernetes, projected volumes are not looked at.
+ * Restricts pods to the secrets listed in their service account if it has the annotation {@code
+ * kubernetes.io/enforce-mountable-secrets}. As in Kubernetes, projected volumes are not checked.
  * Pure.
  */
 final class MountableSecrets {
@@ -24,7 +24,7 @@ final class MountableSecrets {
     account.objects("secrets").forEach(each -> allowed.add(each.string("name", "")));
   }
 
-  /** Why the account's pod is refused; null where it is not. */
+  /** Returns the reason to reject the pod, or null if it is allowed. */
   static @Nullable String refusal(JsonObject account, JsonObject pod) {
     String enforced = account.stringAt("metadata", "annotations", ANNOTATION);
     if (enforced == null || !TRUE.contains(enforced)) {

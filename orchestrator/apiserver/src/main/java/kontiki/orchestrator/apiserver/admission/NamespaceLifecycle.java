@@ -8,8 +8,8 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
- * Nothing is made in a namespace that does not exist or is going away, and the namespaces of the
- * system are not deleted.
+ * Rejects creates in a namespace that does not exist or is terminating, and prevents deletion of
+ * the system namespaces.
  */
 public final class NamespaceLifecycle implements AdmissionPlugin {
   private static final Set<String> IMMORTAL = Set.of("default", "kube-system", "kube-public");

@@ -5,9 +5,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
- * A running pod is not changed in a way that its node does not know: nodes say in {@code
- * status.declaredFeatures} what they can do (KEP-5328). There is one such change: of the resources
- * of the pod as a whole.
+ * Rejects pod updates that need a feature which the node does not list in {@code
+ * status.declaredFeatures} (KEP-5328). The only such update is a change of pod-level resources.
  */
 public final class NodeDeclaredFeatures implements AdmissionPlugin {
   private static final String RESIZE = "InPlacePodLevelResourcesVerticalScaling";

@@ -7,7 +7,8 @@ import java.util.TreeSet;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Which labels a kubelet may give its node: pods are steered by the others
+ * Defines which labels a kubelet may set on its node. The others are reserved because they control
+ * pod placement
  * (https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction).
  */
 final class NodeLabels {
@@ -30,7 +31,7 @@ final class NodeLabels {
 
   private NodeLabels() {}
 
-  /** The labels that are added, changed or removed, and are not a kubelet's; sorted. */
+  /** Returns the added, changed or removed labels that a kubelet may not modify, sorted. */
   static List<String> forbidden(JsonObject before, JsonObject after) {
     Set<String> changed = new TreeSet<>(before.keys());
     changed.addAll(after.keys());

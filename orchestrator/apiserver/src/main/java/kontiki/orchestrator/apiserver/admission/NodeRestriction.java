@@ -17,19 +17,19 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A kubelet changes its own node and the pods that are bound to it, and nothing else; tokens it has
- * for these pods alone
+ * Limits a kubelet to modifying its own node and the pods bound to it, and to requesting tokens for
+ * those pods
  * (https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction).
  */
 public final class NodeRestriction implements AdmissionPlugin {
-  /** By these a pod names claims, which its node may then read. */
+  /** Pod status fields that name ResourceClaims, which the pod's node is then allowed to read. */
   private static final List<String> CLAIMS_OF_PODS =
       List.of(
           "resourceClaimStatuses",
           "extendedResourceClaimStatus",
           "nodeAllocatableResourceClaimStatuses");
 
-  /** What changes in a claim when a kubelet has let its file system grow. */
+  /** PVC fields that change when a kubelet expands the file system. */
   private static final List<String> RESIZING =
       List.of(
           "metadata.resourceVersion",
@@ -39,7 +39,9 @@ public final class NodeRestriction implements AdmissionPlugin {
           "status.allocatedResources",
           "status.allocatedResourceStatuses");
 
-  /** The signers of nodes' certificates, and what stands before the node's name in each. */
+  /**
+   * Maps each signer of node certificates to the common name prefix that precedes the node name.
+   */
   private static final Map<String, String> SIGNERS =
       Map.of(
           "kubernetes.io/kube-apiserver-client-kubelet", User.NODE_PREFIX,
@@ -52,7 +54,7 @@ public final class NodeRestriction implements AdmissionPlugin {
   private final Authorizer authorizer;
 
   /**
-   * @param drivers of volumes, which want tokens too
+   * @param drivers the token audiences that CSI drivers request
    */
   public NodeRestriction(Lookup nodes, Lookup pods, DriverTokens drivers, Authorizer authorizer) {
     this.drivers = drivers;
@@ -66,7 +68,7 @@ public final class NodeRestriction implements AdmissionPlugin {
     return "NodeRestriction";
   }
 
-  /** Before the default audience is filled in. */
+  /** Checks token requests before the default audience is applied. */
   @Override
   public void admit(AdmissionRequest request) {
     Call call = request.call();
@@ -110,7 +112,7 @@ public final class NodeRestriction implements AdmissionPlugin {
     }
   }
 
-  /** Plug-ins for registries need tokens that no pod speaks of. */
+  /** Image credential providers need audiences that no pod spec mentions. */
   private boolean mayRequest(Call call, String audience) {
     Attributes attributes =
         Attributes.ofResource(
@@ -151,11 +153,11 @@ public final class NodeRestriction implements AdmissionPlugin {
       case "resourceslices.resource.k8s.io" -> {
         JsonObject slice = request.old() == null ? request.object() : request.old();
         if (slice != null && !node.equals(slice.stringAt("spec", "nodeName"))) {
-          throw refuse(call, node, "can only write a ResourceSlice of its own");
+          throw refuse(call, node, "can only write its own ResourceSlices");
         }
       }
       default -> {
-        // Authorization has decided.
+        // Other resources are covered by authorization.
       }
     }
   }
@@ -163,7 +165,8 @@ public final class NodeRestriction implements AdmissionPlugin {
   private static void ownName(AdmissionRequest request, String node) {
     JsonObject object = request.old() == null ? request.object() : request.old();
     if (object != null && !node.equals(ObjectMeta.name(object))) {
-      throw refuse(request.call(), node, "can only write the object of its own name");
+      throw refuse(
+          request.call(), node, "can only write the object with the same name as the node");
     }
   }
 
@@ -184,7 +187,7 @@ public final class NodeRestriction implements AdmissionPlugin {
       throw refuse(
           call,
           node,
-          "is not allowed to update fields other than those of resizing: "
+          "is not allowed to update fields other than the resize status: "
               + String.join(", ", others));
     }
   }
@@ -217,11 +220,12 @@ public final class NodeRestriction implements AdmissionPlugin {
       throw refuse(call, node, "is not allowed to modify taints");
     }
     if (!owners(old).equals(owners(object))) {
-      // Who owns a node can have it deleted, and made anew without its taints.
+      // With an owner reference, a node could have itself garbage collected and re-register without
+      // its taints.
       throw refuse(call, node, "is not allowed to modify ownerReferences");
     }
     if (!podCidrs(old).equals(podCidrs(object))) {
-      // Other nodes route these addresses to it.
+      // Other nodes route these CIDRs to this node.
       throw refuse(call, node, "is not allowed to set podCIDR or podCIDRs");
     }
     Object source = object.at("spec", "configSource");
@@ -259,7 +263,7 @@ public final class NodeRestriction implements AdmissionPlugin {
       throw refuse(
           call,
           node,
-          "asks for an unexpected pod subresource \""
+          "requested an unexpected pod subresource \""
               + call.subresource()
               + "\", only 'status' and 'eviction' are allowed");
     }
@@ -290,7 +294,7 @@ public final class NodeRestriction implements AdmissionPlugin {
         }
       }
       case CONNECT -> {
-        // Refused by its subresource.
+        // Already rejected by the subresource check above.
       }
     }
   }
@@ -306,7 +310,7 @@ public final class NodeRestriction implements AdmissionPlugin {
     }
   }
 
-  /** Before anything is taken from the pod's disruption budget. */
+  /** Runs before the eviction is charged to the pod's disruption budget. */
   private void eviction(Call call, String node) {
     JsonObject pod = pods.find(call.namespace(), call.name());
     if (pod == null) {
@@ -317,7 +321,7 @@ public final class NodeRestriction implements AdmissionPlugin {
     }
   }
 
-  /** What a mirror pod named, its node could read. */
+  /** A mirror pod must not reference other objects, or its node would gain read access to them. */
   private void mirror(Call call, JsonObject pod, String bound, String node) {
     if (!PodReferences.isMirror(pod) || !bound.equals(node)) {
       throw refuse(call, node, "can only create mirror pods that are bound to itself");

@@ -6,8 +6,8 @@ import kontiki.orchestrator.apiserver.registry.ObjectMeta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pod has the zone and the region of its node as labels, so that it can know them itself. A
- * binding brings them to the pod.
+ * Copies the zone and region labels of a node to its pods, so that workloads can read them. For
+ * scheduled pods, the labels are set on the Binding and copied from there.
  */
 public final class PodTopologyLabels implements AdmissionPlugin {
   private static final List<String> COPIED =
@@ -36,7 +36,7 @@ public final class PodTopologyLabels implements AdmissionPlugin {
       case "" -> copy(object.stringAt("spec", "nodeName"), object);
       case "binding" -> copy(object.stringAt("target", "name"), object);
       default -> {
-        // Nothing else gives a pod its node.
+        // No other subresource assigns a node.
       }
     }
   }

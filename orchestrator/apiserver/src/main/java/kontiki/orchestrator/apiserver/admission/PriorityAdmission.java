@@ -6,7 +6,7 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
-/** Gives pods the priority of their class, or of the default class. */
+/** Sets a pod's priority from its PriorityClass or from the global default. */
 public final class PriorityAdmission implements AdmissionPlugin {
   private final StoredResource classes;
 
@@ -64,7 +64,7 @@ public final class PriorityAdmission implements AdmissionPlugin {
     }
   }
 
-  /** Of two defaults nobody could say which one counts. */
+  /** Rejects a second global default PriorityClass, which would be ambiguous. */
   @Override
   public void validate(AdmissionRequest request) {
     JsonObject made = request.object();

@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.admission;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Short random endings of names, of letters that make no words. */
+/** Generates short random name suffixes. The alphabet has no vowels, to avoid forming words. */
 final class RandomSuffix {
   private static final String LETTERS = "bcdfghjklmnpqrstvwxz2456789";
   private static final int LENGTH = 5;

@@ -6,9 +6,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a write is admitted a second time, since a webhook changed what plug-ins before it had
- * seen, and which webhooks are then asked again: those that want to, where the object has changed
- * after their turn. There is no third time. Belongs to one write, on one thread.
+ * Tracks whether a write needs a second mutating admission pass because a webhook changed the
+ * object after earlier plugins ran. A webhook is reinvoked only if its policy is IfNeeded and the
+ * object changed after its call. There is no third pass. Belongs to one write and one thread.
  */
 public final class Reinvocation {
   private final Set<String> invoked = new HashSet<>();
@@ -17,28 +17,28 @@ public final class Reinvocation {
   private boolean wanted;
   private boolean second;
 
-  /** Begins the second time, if there is to be one. */
+  /** Starts the second pass and returns true if one is needed. */
   boolean begin() {
     second = wanted;
     return second;
   }
 
-  /** The webhooks' turn comes: has the object changed since they last saw it? */
+  /** Marks webhooks for reinvocation if the object has changed since they last ran. */
   public void beginWebhooks(@Nullable JsonObject object) {
     if (second && left != null && !left.equals(object)) {
       allDue();
     }
   }
 
-  /** Whether a webhook that the write concerns is to be asked this time. */
+  /** Returns whether a matching webhook should be invoked in this pass. */
   public boolean calls(String webhook) {
     return !second || due.contains(webhook);
   }
 
   /**
-   * A webhook was asked.
+   * Records a webhook call.
    *
-   * @param again whether it wants to be asked again after others
+   * @param again whether the webhook's reinvocation policy is IfNeeded
    */
   public void called(String webhook, boolean again, boolean changed) {
     if (changed) {
@@ -55,7 +55,7 @@ public final class Reinvocation {
     invoked.clear();
   }
 
-  /** The webhooks have had their turn. */
+  /** Records the object as the webhooks left it. */
   public void endWebhooks(@Nullable JsonObject object) {
     left = object == null || second || !wanted ? null : object.deepCopy();
   }

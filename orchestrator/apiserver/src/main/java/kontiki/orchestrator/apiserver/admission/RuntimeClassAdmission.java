@@ -7,7 +7,7 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives pods what their RuntimeClass says: the overhead, and where they may run
+ * Applies the overhead and scheduling constraints of a pod's RuntimeClass
  * (https://kubernetes.io/docs/concepts/containers/runtime-class/).
  */
 public final class RuntimeClassAdmission implements AdmissionPlugin {

@@ -9,11 +9,14 @@ import kontiki.orchestrator.apiserver.registry.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives pods a service account, and its token in a projected volume at the place where clients in
- * pods look for it.
+ * Sets a pod's service account and mounts its token as a projected volume at the path that
+ * in-cluster clients expect.
  */
 public final class ServiceAccountAdmission implements AdmissionPlugin {
-  /** One hour and seven seconds, by which a token of this server is recognized in the field. */
+  /**
+   * One hour and seven seconds. Kubernetes uses this value to recognize tokens injected by
+   * admission.
+   */
   static final long TOKEN_SECONDS = 3_607;
 
   private static final String MOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -21,7 +24,7 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
   private static final int FILE_MODE = 420;
   private static final String DEFAULT = "default";
 
-  /** How often, and how long apart, the default account is looked for. */
+  /** Retry count and delay for looking up the default service account. */
   private static final int ATTEMPTS = 10;
 
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -76,7 +79,10 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
     }
   }
 
-  /** A controller makes the default account of a new namespace: that is waited for a little. */
+  /**
+   * Waits briefly for the default service account, which a controller creates in each new
+   * namespace.
+   */
   private @Nullable JsonObject account(String namespace, String name) {
     JsonObject account = accounts.find(namespace, name);
     try {
@@ -111,7 +117,7 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
     }
   }
 
-  /** Whoever writes a manifest on a machine has no rights in the cluster by that. */
+  /** Writing a static pod manifest on a node must not grant permissions in the cluster. */
   private static void validateMirror(Call call, JsonObject pod) {
     JsonObject spec = pod.ensureObject("spec");
     String refused =

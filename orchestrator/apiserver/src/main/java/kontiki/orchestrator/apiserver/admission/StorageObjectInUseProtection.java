@@ -6,8 +6,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.registry.ObjectMeta;
 
 /**
- * Gives new claims, volumes and classes of volume attributes a finalizer, by which they stay until
- * nobody uses them. The control loop {@code storageprotection} takes it away again.
+ * Adds a finalizer to new PVCs, PVs and VolumeAttributesClasses so that they are not deleted while
+ * in use. The {@code storageprotection} controller removes it.
  */
 public final class StorageObjectInUseProtection implements AdmissionPlugin {
   private static final Map<String, String> FINALIZERS =

@@ -2,7 +2,10 @@ package kontiki.orchestrator.apiserver.admission;
 
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** New nodes are tainted as not ready, so that nothing is scheduled before they are. */
+/**
+ * Adds the not-ready taint to new nodes, so that no pods are scheduled on them until they are
+ * ready.
+ */
 public final class TaintNodesByCondition implements AdmissionPlugin {
   private static final String NOT_READY = "node.kubernetes.io/not-ready";
 

@@ -17,8 +17,8 @@ import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.UpgradedConnection;
 
 /**
- * Passes requests for the groups of aggregated API servers on to them, in the name of the user, and
- * their answers back as they come: a watch goes on for as long as both sides like. Thread-safe.
+ * Proxies requests for aggregated API groups on behalf of the user and streams the responses back.
+ * A watch stays open until either side closes it. Thread-safe.
  */
 public final class AggregatedRoutes implements Dispatcher.PathRoute {
   private final AggregationLoop aggregation;
@@ -37,7 +37,9 @@ public final class AggregatedRoutes implements Dispatcher.PathRoute {
     }
     GroupVersion version = new GroupVersion(parts[2], parts[3]);
     if (aggregation.isUnasked(version)) {
-      throw Failures.unavailable("service unavailable: the API server has only just started");
+      throw Failures.unavailable(
+          "service unavailable: the API server has just started and has not checked this APIService"
+              + " yet");
     }
     Backend backend = aggregation.backend(version);
     if (backend == null) {

@@ -26,15 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the APIServices: one for each version of a group that this server serves itself, and
- * those of others, which it asks again and again whether they are there. A thread of its own does
- * all of it; what it finds is handed to readers in one piece.
+ * Registers an APIService for each locally served group version, and periodically checks the
+ * availability of aggregated API servers. Runs on its own thread and publishes its results to
+ * readers atomically.
  */
 public final class AggregationLoop implements AutoCloseable {
-  /** How often the groups served here are compared with their APIServices. */
+  /** How often the local groups are reconciled with their APIServices. */
   static final long TICK_MILLIS = 1_000;
 
-  /** How often an aggregated server that answered is asked again. */
+  /** How often an available aggregated server is checked again. */
   static final long CHECK_MILLIS = 10_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(AggregationLoop.class);
@@ -49,14 +49,15 @@ public final class AggregationLoop implements AutoCloseable {
   private volatile View view;
   private volatile boolean hasAsked;
 
-  /** What is served by others at one time, and all together for discovery. */
+  /** A snapshot of the aggregated backends and the combined catalog for discovery. */
   private record View(
       ResourceCatalog own, Map<GroupVersion, Backend> backends, ResourceCatalog all) {}
 
   /**
-   * @param ready opens when the server is ready: nothing here is to slow down its start
-   * @param yielding what is served here as long as no APIService names somebody else for it; it has
-   *     no APIService of its own, so that others can be installed without a conflict
+   * @param ready released when the server is ready, so that this controller does not slow down
+   *     startup
+   * @param yielding types served locally unless an APIService routes them elsewhere. They get no
+   *     local APIService, so that a replacement can be installed without a conflict
    */
   public AggregationLoop(
       ResourceRegistry registry,
@@ -89,7 +90,7 @@ public final class AggregationLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** All that clients can use, served here or by others. */
+  /** Returns all resources, both local and aggregated. */
   public ResourceCatalog catalog() {
     View now = view;
     ResourceCatalog own = registry.catalog();
@@ -100,7 +101,7 @@ public final class AggregationLoop implements AutoCloseable {
     return now.all();
   }
 
-  /** Whether somebody else serves a version, and was not asked since this server started. */
+  /** Returns whether a version is aggregated and has not been checked since this server started. */
   boolean isUnasked(GroupVersion version) {
     CachedObject record =
         hasAsked ? null : resource.cache().named(version.version() + "." + version.group());
@@ -112,12 +113,15 @@ public final class AggregationLoop implements AutoCloseable {
         && !registry.catalog().versions(version.group()).contains(version.version());
   }
 
-  /** Who serves a version of a group, where it is not this server. */
+  /** Returns the aggregated server for a group version, or null if there is none. */
   @Nullable Backend backend(GroupVersion version) {
     return view.backends().get(version);
   }
 
-  /** The versions of groups that others serve and describe, with the hashes of their documents. */
+  /**
+   * Returns the OpenAPI document hash of each available aggregated group version that has a
+   * document.
+   */
   Map<GroupVersion, String> documented() {
     Map<GroupVersion, String> hashes = new TreeMap<>();
     view.backends()
@@ -148,7 +152,7 @@ public final class AggregationLoop implements AutoCloseable {
           }
           records.keepLocal(own, state.objects());
         } catch (StorageException | StatusException e) {
-          LOG.warn("aggregation interrupted, retry_ms={} cause={}", TICK_MILLIS, e.getMessage());
+          LOG.warn("APIService sync failed retry_ms={} cause={}", TICK_MILLIS, e.getMessage());
         }
         WatchCache.Cursor cursor = resource.cache().cursorAfter(state.revision());
         if (cursor != null) {
@@ -160,7 +164,7 @@ public final class AggregationLoop implements AutoCloseable {
     }
   }
 
-  /** Asks all aggregated servers at the same time; says whether all are available. */
+  /** Checks all aggregated servers in parallel and returns whether all are available. */
   private boolean check(ResourceCatalog own, List<CachedObject> services)
       throws InterruptedException {
     Map<GroupVersion, Backend> before = view.backends();
@@ -197,7 +201,7 @@ public final class AggregationLoop implements AutoCloseable {
     try {
       return probe.get();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("an aggregated server could not be asked", e.getCause());
+      throw new IllegalStateException("failed to check an aggregated API server", e.getCause());
     }
   }
 

@@ -6,25 +6,25 @@ import kontiki.orchestrator.apiserver.outbound.Target;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An aggregated API server as it was last found. Immutable.
+ * The last known state of an aggregated API server. Immutable.
  *
- * @param types what it serves; of the last time that it answered
- * @param documented the hash of its OpenAPI document; empty where it has none
- * @param condition whether it is available, and why
+ * @param types the resources from its last successful discovery
+ * @param documented the hash of its OpenAPI document; empty if it has none
+ * @param condition its availability
  */
 record Backend(Target target, List<ResourceType> types, String documented, Condition condition) {
   Backend {
     types = List.copyOf(types);
   }
 
-  /** The same server, which was not found this time. */
+  /** Returns the state after a failed check, keeping the last known resources. */
   static Backend lost(Target target, @Nullable Backend last, Condition condition) {
     return last == null
         ? new Backend(target, List.of(), "", condition)
         : new Backend(target, last.types(), last.documented(), condition);
   }
 
-  /** What an APIService's condition Available says. */
+  /** The Available condition of an APIService. */
   record Condition(boolean available, String reason, String message) {
     static final Condition LOCAL =
         new Condition(true, "Local", "Local APIServices are always available");

@@ -23,8 +23,8 @@ import kontiki.pki.transport.UpgradedConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to aggregated API servers, with the certificate by which they know that this one
- * may say in headers who the user is. Thread-safe.
+ * Sends requests to aggregated API servers with the front proxy client certificate, which lets this
+ * server pass the user in request headers. Thread-safe.
  */
 public final class FrontProxy implements AutoCloseable {
   private static final int SERVERS_MAX = 64;
@@ -37,20 +37,23 @@ public final class FrontProxy implements AutoCloseable {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<ServerProof, HttpsClient> eldest) {
-          // Not closed: it ends by itself when the requests under way do.
+          // The evicted client is not closed. It shuts down once its in-flight requests finish.
           return size() > SERVERS_MAX;
         }
       };
 
   /**
-   * @param identity null where the server was not given a certificate for this
+   * @param identity null if no proxy client certificate is configured
    */
   public FrontProxy(@Nullable TlsIdentity identity, ServiceAddresses services) {
     this.identity = identity;
     this.services = services;
   }
 
-  /** A request of a user for a path of an aggregated server, to be completed. */
+  /**
+   * Returns a request builder for a path on an aggregated server, with the user's identity headers
+   * set.
+   */
   HttpRequest.Builder request(Target target, String pathAndQuery, User user) throws IOException {
     String host = services.host(target.namespace(), target.service(), target.port());
     HttpRequest.Builder request =
@@ -74,7 +77,7 @@ public final class FrontProxy implements AutoCloseable {
     return client(target).send(request);
   }
 
-  /** Sends a request that asks for another protocol; the caller closes what comes of it. */
+  /** Sends a protocol upgrade request. The caller must close the connection. */
   UpgradedConnection upgrade(Target target, HttpRequest request, String protocol)
       throws IOException {
     Headers headers = Passage.upgrade(request, protocol);
@@ -86,7 +89,7 @@ public final class FrontProxy implements AutoCloseable {
     TlsIdentity own = identity;
     if (own == null) {
       throw new IOException(
-          "this API server has no certificate for aggregated ones: start it with"
+          "this API server has no client certificate for aggregated API servers: start it with"
               + " --proxy-client-cert-file, --proxy-client-key-file and"
               + " --requestheader-client-ca-file");
     }

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out whether an aggregated API server answers, and what it serves. Thread-safe. */
+/**
+ * Checks whether an aggregated API server is available and discovers its resources. Thread-safe.
+ */
 final class Probe {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final int ANSWER_MAX_BYTES = 3 << 20;
@@ -31,8 +33,8 @@ final class Probe {
   }
 
   /**
-   * @param spec of an APIService that names a service
-   * @param last what was found the last time; null where there was none
+   * @param spec the spec of an APIService that references a service
+   * @param last the result of the previous check; null for the first
    */
   Backend probe(GroupVersion version, JsonObject spec, @Nullable Backend last)
       throws InterruptedException {
@@ -59,14 +61,17 @@ final class Probe {
     return RemoteDocuments.get(proxy, target, path, PATIENCE, ANSWER_MAX_BYTES);
   }
 
-  /** The hash of the server's OpenAPI document of a version; empty where it has none. */
+  /**
+   * Returns the hash of the server's OpenAPI document for a version, or an empty string if it has
+   * none.
+   */
   private String documented(Target target, GroupVersion version) throws InterruptedException {
     try {
       JsonObject index = Json.parseObject(get(target, "/openapi/v3"));
       String address = index.stringAt("paths", version.path().substring(1), "serverRelativeURL");
       return address == null ? "" : address.substring(address.indexOf('=') + 1);
     } catch (IOException | TreeSyntaxException e) {
-      LOG.debug("no OpenAPI of {} cause={}", version, e.getMessage());
+      LOG.debug("no OpenAPI document for {} cause={}", version, e.getMessage());
       return "";
     }
   }

@@ -15,7 +15,7 @@ import kontiki.orchestrator.apiserver.authentication.User;
 import kontiki.orchestrator.apiserver.http.OtherDocuments;
 import kontiki.orchestrator.apiserver.outbound.Target;
 
-/** Fetches the OpenAPI documents of aggregated API servers when somebody asks. Thread-safe. */
+/** Downloads the OpenAPI documents of aggregated API servers on demand. Thread-safe. */
 public final class RemoteDocuments implements OtherDocuments {
   static final User AGGREGATOR = User.of("system:kube-aggregator", User.MASTERS_GROUP);
 
@@ -46,7 +46,7 @@ public final class RemoteDocuments implements OtherDocuments {
     try {
       return Json.parseObject(get(version, "/openapi/v2"), LIMITS);
     } catch (TreeSyntaxException e) {
-      throw new IOException("the document cannot be read: " + e.getMessage(), e);
+      throw new IOException("failed to parse the OpenAPI document: " + e.getMessage(), e);
     }
   }
 
@@ -58,7 +58,7 @@ public final class RemoteDocuments implements OtherDocuments {
     return get(proxy, backend.target(), path, PATIENCE, DOCUMENT_MAX_BYTES);
   }
 
-  /** A JSON document of an aggregated server. */
+  /** Downloads a JSON document from an aggregated server. */
   static byte[] get(FrontProxy proxy, Target target, String path, Duration patience, int maxBytes)
       throws IOException, InterruptedException {
     HttpRequest request =
@@ -74,7 +74,7 @@ public final class RemoteDocuments implements OtherDocuments {
       }
       byte[] document = body.readNBytes(maxBytes + 1);
       if (document.length > maxBytes) {
-        throw new IOException("the answer is longer than " + maxBytes + " bytes");
+        throw new IOException("the response is larger than " + maxBytes + " bytes");
       }
       return document;
     }

@@ -9,12 +9,12 @@ import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** What an aggregated API server says that it serves, as this one's own discovery has it. Pure. */
+/** Converts an aggregated API server's discovery response to resource types. Pure. */
 final class RemoteResources {
   private RemoteResources() {}
 
   /**
-   * @param list an {@code APIResourceList} of this version
+   * @param list the {@code APIResourceList} of the version
    */
   static List<ResourceType> of(GroupVersion version, JsonObject list) {
     Map<String, List<Subresource>> parts = new LinkedHashMap<>();

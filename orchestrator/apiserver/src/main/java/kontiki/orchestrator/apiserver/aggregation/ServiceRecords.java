@@ -18,13 +18,13 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
- * Writes APIServices: those of the groups that are served here, and what is known of the others.
- * Safe to run in several API servers at once.
+ * Registers APIServices for local groups and updates the status of aggregated ones. Safe to run in
+ * several API servers at once.
  */
 public final class ServiceRecords {
   static final String RESOURCE = "apiservices.apiregistration.k8s.io";
 
-  /** Marks the objects that are made and removed here. */
+  /** Marks the APIServices that this class creates and deletes. */
   private static final String MANAGED = "kube-aggregator.kubernetes.io/automanaged";
 
   private static final long CORE_PRIORITY = 18_000;
@@ -43,7 +43,10 @@ public final class ServiceRecords {
     this.clock = clock;
   }
 
-  /** Makes the APIServices of what is served here where they are missing, and removes others. */
+  /**
+   * Creates missing APIServices for local groups, and deletes managed ones that are no longer
+   * served.
+   */
   void keepLocal(ResourceCatalog served, List<CachedObject> present) {
     Map<String, GroupVersion> missing = new HashMap<>();
     for (String group : served.groups()) {
@@ -84,7 +87,7 @@ public final class ServiceRecords {
     try {
       registry.writer().create(call, registry.forms().accept(call, service, List.of()));
     } catch (StatusException e) {
-      // Another API server was faster.
+      // Another API server created it first.
       if (e.code() != 409) {
         throw e;
       }
@@ -98,14 +101,14 @@ public final class ServiceRecords {
           .deleter()
           .delete(Call.internal(resource, "", name), DeleteOptions.of(new JsonObject()));
     } catch (StatusException e) {
-      // Another API server was faster.
+      // Another API server deleted it first.
       if (e.code() != 404) {
         throw e;
       }
     }
   }
 
-  /** Writes into an APIService's status whether it is available, where that is not there yet. */
+  /** Sets an APIService's Available condition if it has changed. */
   void record(String name, Condition condition) {
     CachedObject cached = resource.cache().get(resource.key("", name));
     if (cached == null || !says(cached.tree(), condition)) {

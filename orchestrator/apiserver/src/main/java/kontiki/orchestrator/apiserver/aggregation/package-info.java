@@ -1,2 +1,2 @@
-/** API servers of others that serve groups of their own behind this one. */
+/** The aggregation layer, which proxies API groups to extension API servers. */
 package kontiki.orchestrator.apiserver.aggregation;

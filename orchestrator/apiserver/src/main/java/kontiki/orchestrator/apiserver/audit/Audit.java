@@ -6,7 +6,9 @@ import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where audit trails come from. Thread-safe. */
+/**
+ * Owns the audit policy and backends, and creates the audit context of each request. Thread-safe.
+ */
 public final class Audit implements AutoCloseable {
   private final InstantSource clock;
   private final AuditPolicy policy;
@@ -19,8 +21,8 @@ public final class Audit implements AutoCloseable {
   }
 
   /**
-   * @param configuration null where nothing is written down
-   * @throws IOException when the policy cannot be read or the log not be written, with the reason
+   * @param configuration null if auditing is disabled
+   * @throws IOException if the policy cannot be read or the log cannot be written
    */
   public static Audit start(@Nullable AuditConfiguration configuration, InstantSource clock)
       throws IOException {
@@ -52,12 +54,12 @@ public final class Audit implements AutoCloseable {
     }
   }
 
-  /** The trail of a request that has just come. */
+  /** Creates the audit context for a new request. */
   public AuditTrail trail() {
     return log == null ? AuditTrail.NONE : new AuditTrail(policy, log, clock);
   }
 
-  /** Series in Prometheus' text format. */
+  /** Returns the metrics in Prometheus text format. */
   public String metrics() {
     return log == null ? "" : log.metrics();
   }

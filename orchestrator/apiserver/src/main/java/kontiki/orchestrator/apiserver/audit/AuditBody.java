@@ -10,15 +10,15 @@ import kontiki.orchestrator.api.yaml.Yaml;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body as it was sent; it is only read when it is written down. Tokens that were asked for or
- * asked about are blotted out: whoever reads the log could use them.
+ * A raw request or response body, parsed only when it is logged. Tokens in TokenRequests and
+ * TokenReviews are redacted so that readers of the log cannot use them.
  */
 record AuditBody(String contentType, byte[] bytes) {
   static final AuditBody NONE = new AuditBody("", new byte[0]);
 
   private static final String BLOT = "REDACTED";
 
-  /** Whether the request is one for a token, or about one. */
+  /** Returns whether the event is for a TokenRequest or a TokenReview. */
   private static boolean isOfTokens(JsonObject event) {
     String resource = event.stringAt("objectRef", "resource");
     return "tokenreviews".equals(resource)
@@ -53,7 +53,7 @@ record AuditBody(String contentType, byte[] bytes) {
           ? Yaml.parseObject(bytes, JsonLimits.REQUEST, field -> {})
           : Json.parse(bytes, JsonLimits.TRUSTED);
     } catch (TreeSyntaxException e) {
-      // Such a body was refused; the event says so.
+      // A malformed body was rejected, which the event's status records.
       return null;
     }
   }

@@ -7,36 +7,38 @@ import kontiki.orchestrator.apiserver.outbound.Kubeconfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is written down of requests, and where.
+ * The audit policy and backends.
  *
- * @param log null where there is none
- * @param webhook null where there is none
+ * @param log null if there is no log backend
+ * @param webhook null if there is no webhook backend
  */
 public record AuditConfiguration(Path policy, @Nullable File log, @Nullable Webhook webhook) {
   /**
-   * Events in a file, one a line.
+   * The log backend, which writes one event per line.
    *
-   * @param path {@code -} for the standard output
-   * @param maxBytes of one file, before a new one is begun
-   * @param maxBackups old files that are kept, 0 for all
-   * @param maxAge of old files, 0 for any
+   * @param path {@code -} for standard output
+   * @param maxBytes the file size that triggers rotation
+   * @param maxBackups the number of rotated files to keep; 0 keeps all
+   * @param maxAge the maximum age of rotated files; 0 for no limit
    */
   public record File(Path path, long maxBytes, int maxBackups, Duration maxAge, Mode mode) {}
 
   /**
-   * Events to another server.
+   * The webhook backend.
    *
-   * @param gathering how long it is waited for more events to send together
+   * @param gathering how long to wait for more events before sending a batch
    */
   public record Webhook(Kubeconfig server, Duration gathering) {}
 
-  /** What happens when events come faster than they can be written, or cannot be written. */
+  /** How the log backend handles slow or failed writes. */
   public enum Mode {
-    /** A thread of its own writes; events are dropped when too many wait. */
+    /** Writes on a background thread and drops events when the buffer is full. */
     BATCH("batch"),
-    /** Each request waits until its events are written; it goes on when that fails. */
+    /**
+     * Blocks each request until its events are written. The request proceeds if the write fails.
+     */
     BLOCKING("blocking"),
-    /** The same, and a request whose arrival cannot be written is refused. */
+    /** Like blocking, but rejects a request if its RequestReceived event cannot be written. */
     BLOCKING_STRICT("blocking-strict");
 
     private final String text;
@@ -46,7 +48,7 @@ public record AuditConfiguration(Path policy, @Nullable File log, @Nullable Webh
     }
 
     /**
-     * @throws IllegalArgumentException for another word
+     * @throws IllegalArgumentException if the mode is unknown
      */
     public static Mode of(String text) {
       for (Mode mode : values()) {

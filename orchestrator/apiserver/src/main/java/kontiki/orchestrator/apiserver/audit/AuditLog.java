@@ -20,17 +20,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes audit events, one line each, and hands them to the webhook where there is one. What cannot
- * be written is counted and said in the server's log, never silently lost; whether requests go on
- * is the mode's to say. Thread-safe.
+ * Writes audit events, one per line, and forwards them to the webhook if there is one. Dropped
+ * events are counted and reported in the server log. The mode decides whether requests then
+ * proceed. Thread-safe.
  */
 public final class AuditLog implements AutoCloseable {
-  /** Events that wait for the disk in the mode batch, as in the field. */
+  /** The number of events buffered in batch mode, as in Kubernetes. */
   static final int BATCH_MAX = 10_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
-  /** For the last events of requests that have their answer already. */
+  /**
+   * How long close waits for the final events of requests that have already sent their response.
+   */
   private static final long END_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Path STANDARD_OUTPUT = Path.of("-");
@@ -50,9 +52,9 @@ public final class AuditLog implements AutoCloseable {
   private int unfinished;
 
   /**
-   * @param log null where events are only sent
-   * @param webhook null where they are only written; closed with this
-   * @throws IOException when the file cannot be written
+   * @param log null if events only go to the webhook
+   * @param webhook null if events only go to the log; closed with this object
+   * @throws IOException if the file cannot be written
    */
   AuditLog(
       AuditConfiguration.@Nullable File log, @Nullable AuditWebhook webhook, InstantSource clock)
@@ -77,19 +79,19 @@ public final class AuditLog implements AutoCloseable {
         mode == Mode.BATCH ? Thread.ofVirtual().name("audit-log").start(this::drain) : null;
   }
 
-  /** Whether requests must not go on that are not written down. */
+  /** Returns whether requests must be rejected when they cannot be audited. */
   boolean isStrict() {
     return mode == Mode.BLOCKING_STRICT;
   }
 
-  /** A request has begun of which more will be written. */
+  /** Registers a request that will write more events. */
   void begin() {
     lock.lock();
     unfinished++;
     lock.unlock();
   }
 
-  /** Of one of them nothing more comes. */
+  /** Unregisters a request after its last event. */
   void end() {
     lock.lock();
     unfinished--;
@@ -112,7 +114,7 @@ public final class AuditLog implements AutoCloseable {
   }
 
   /**
-   * @return false where the event is lost
+   * @return false if the event was dropped
    */
   boolean write(JsonObject event) {
     byte[] json = Json.write(event);
@@ -131,7 +133,7 @@ public final class AuditLog implements AutoCloseable {
     if (waiting.offer(line)) {
       return true;
     }
-    lost("the disk is too slow: " + BATCH_MAX + " events wait for it");
+    lost("the disk is too slow: the buffer of " + BATCH_MAX + " events is full");
     return false;
   }
 
@@ -148,7 +150,7 @@ public final class AuditLog implements AutoCloseable {
       events.increment();
       if (failing) {
         failing = false;
-        LOG.info("audit events are written again");
+        LOG.info("audit logging has recovered");
       }
       return true;
     } catch (IOException e) {
@@ -159,15 +161,13 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /** Says it once, until an event is written again; the metric counts each. */
+  /** Counts every dropped event, but logs only once until a write succeeds again. */
   private void lost(String why) {
     errors.increment();
     if (!failing) {
       failing = true;
       LOG.error(
-          "audit events are lost cause=\"{}\" requests={}",
-          why,
-          isStrict() ? "refused" : "served on");
+          "dropping audit events cause=\"{}\" requests={}", why, isStrict() ? "refused" : "served");
     }
   }
 
@@ -183,7 +183,7 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /** Series in Prometheus' text format. */
+  /** Returns the metrics in Prometheus text format. */
   String metrics() {
     return "# TYPE apiserver_audit_event_total counter\napiserver_audit_event_total "
         + events.sum()
@@ -197,7 +197,7 @@ public final class AuditLog implements AutoCloseable {
             : "apiserver_audit_error_total{plugin=\"webhook\"} " + webhook.errors() + "\n");
   }
 
-  /** Writes what still waits, and what requests under way have to say. */
+  /** Waits for in-flight requests and flushes the buffered events. */
   @Override
   public void close() {
     try {

@@ -11,13 +11,13 @@ import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.apiserver.authorization.Attributes;
 
 /**
- * How much of which request is written down: {@code audit.k8s.io/v1 Policy}. The first rule that
- * matches counts; what no rule matches is not written down. Pure; immutable.
+ * An {@code audit.k8s.io/v1 Policy}, which sets the audit level of each request. The first matching
+ * rule wins, and requests that match no rule are not logged. Pure and immutable.
  */
 public record AuditPolicy(List<Rule> rules) {
   private static final String VERSION = "audit.k8s.io/v1";
 
-  /** How much is written down of a request; each level has what those before it have. */
+  /** How much of a request is logged. Each level includes the previous ones. */
   public enum Level {
     NONE("None"),
     METADATA("Metadata"),
@@ -31,7 +31,7 @@ public record AuditPolicy(List<Rule> rules) {
     }
   }
 
-  /** When something is written down. */
+  /** The stages of a request at which an event is logged. */
   public enum Stage {
     REQUEST_RECEIVED("RequestReceived"),
     RESPONSE_STARTED("ResponseStarted"),
@@ -45,12 +45,12 @@ public record AuditPolicy(List<Rule> rules) {
     }
   }
 
-  /** What a rule says of the requests that it matches. */
+  /** The audit settings that a rule assigns to matching requests. */
   public record Verdict(Level level, Set<Stage> omitted, boolean omitManagedFields) {
     static final Verdict NOTHING = new Verdict(Level.NONE, Set.of(), false);
   }
 
-  /** Some resources of one group. */
+  /** A set of resources in one API group. */
   record Resources(String group, List<String> resources, List<String> names) {
     static Resources of(JsonObject resources) {
       return new Resources(
@@ -118,33 +118,33 @@ public record AuditPolicy(List<Rule> rules) {
   }
 
   /**
-   * Reads a policy in YAML or JSON.
+   * Parses a policy in YAML or JSON.
    *
-   * @throws IllegalArgumentException saying what is wrong with it
+   * @throws IllegalArgumentException if the policy is invalid
    */
   public static AuditPolicy parse(byte[] text) {
     JsonObject policy;
     try {
       policy = Yaml.parseObject(text, JsonLimits.REQUEST, AuditPolicy::refuseDuplicate);
     } catch (TreeSyntaxException e) {
-      throw new IllegalArgumentException("not YAML: " + e.getMessage(), e);
+      throw new IllegalArgumentException("invalid YAML: " + e.getMessage(), e);
     }
     String version = policy.string("apiVersion", "");
     if (!version.equals(VERSION) || !policy.string("kind", "").equals("Policy")) {
-      throw new IllegalArgumentException("it must have apiVersion: " + VERSION + ", kind: Policy");
+      throw new IllegalArgumentException("expected apiVersion: " + VERSION + ", kind: Policy");
     }
     List<Rule> rules = new ArrayList<>();
     for (JsonObject rule : policy.objects("rules")) {
       rules.add(rule(policy, rule, "rules[" + rules.size() + "]"));
     }
     if (rules.isEmpty()) {
-      throw new IllegalArgumentException("rules: it has none, so that nothing would be written");
+      throw new IllegalArgumentException("rules: at least one rule is required");
     }
     return new AuditPolicy(List.copyOf(rules));
   }
 
   private static void refuseDuplicate(String field) {
-    throw new IllegalArgumentException(field + ": it is there twice");
+    throw new IllegalArgumentException(field + ": duplicate field");
   }
 
   private static Rule rule(JsonObject policy, JsonObject rule, String at) {
@@ -159,7 +159,7 @@ public record AuditPolicy(List<Rule> rules) {
     boolean ofResources = rule.has("resources") || rule.has("namespaces");
     if (ofResources && !paths.isEmpty()) {
       throw new IllegalArgumentException(
-          at + ".nonResourceURLs: a rule is about resources or about paths, not both");
+          at + ".nonResourceURLs: rules cannot apply to both resources and non-resource URLs");
     }
     return new Rule(
         new Verdict(level(rule, at), omitted, omitFields),
@@ -190,7 +190,7 @@ public record AuditPolicy(List<Rule> rules) {
         found = stage.text.equals(text) ? stage : found;
       }
       if (found == null) {
-        throw new IllegalArgumentException(field + ": \"" + text + "\" is no stage");
+        throw new IllegalArgumentException(field + ": \"" + text + "\" is not a valid stage");
       }
       stages.add(found);
     }

@@ -17,21 +17,21 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is written down of one request, stage by stage: {@code audit.k8s.io/v1 Event}. Belongs to
- * the request's thread. Where the policy says None every method returns at once.
+ * Builds and writes the {@code audit.k8s.io/v1 Event} of one request at each stage. Belongs to the
+ * request's thread. At level None, every method returns immediately.
  */
 public final class AuditTrail {
-  /** Of servers without a policy. */
+  /** The context used when the server has no audit policy. */
   public static final AuditTrail NONE = new AuditTrail();
 
-  /** The trail of the request on whose behalf the current thread works. */
+  /** The context of the request that the current thread is serving. */
   public static final ScopedValue<AuditTrail> CURRENT = ScopedValue.newInstance();
 
   private final @Nullable AuditPolicy policy;
   private final @Nullable AuditLog log;
   private final InstantSource clock;
   private final Instant received;
-  // A request that deletes many objects notes things on several threads.
+  // Concurrent, because a deletecollection request adds annotations from several threads.
   private final SortedMap<String, String> annotations = new ConcurrentSkipListMap<>();
   private Verdict verdict = Verdict.NOTHING;
   private JsonObject event = new JsonObject();
@@ -56,8 +56,8 @@ public final class AuditTrail {
   }
 
   /**
-   * Notes something about the request on whose behalf the current thread works, as admission
-   * plug-ins do; the first value of a key stays.
+   * Adds an annotation to the current thread's request, typically from an admission plugin. The
+   * first value for a key wins.
    */
   public static void annotate(String key, String value) {
     if (CURRENT.isBound()) {
@@ -65,7 +65,7 @@ public final class AuditTrail {
     }
   }
 
-  /** Notes something about the request; the first value of a key stays. */
+  /** Adds an annotation. The first value for a key wins. */
   public void note(String key, String value) {
     if (isKept(Level.METADATA)) {
       annotations.putIfAbsent(key, value);
@@ -77,16 +77,16 @@ public final class AuditTrail {
   }
 
   /**
-   * What the request says of itself.
+   * The ID, URI and client of a request.
    *
-   * @param uri with its query
+   * @param uri includes the query
    */
   public record Origin(String id, String uri, String address, String agent) {}
 
   /**
-   * Begins, once it is known who sends the request.
+   * Starts auditing once the user is known.
    *
-   * @return false where it could not be written down, and may not go on without
+   * @return false if the event could not be written and the request must be rejected
    */
   public boolean begin(Attributes request, Supplier<Origin> from) {
     if (policy == null || log == null) {
@@ -120,7 +120,7 @@ public final class AuditTrail {
     return write(Stage.REQUEST_RECEIVED, 0) || !log.isStrict();
   }
 
-  /** Whether it was begun: not so where nobody knows who sends the request. */
+  /** Returns whether auditing has started, which is not the case if authentication failed. */
   public boolean isBegun() {
     return begun || log == null;
   }
@@ -156,14 +156,17 @@ public final class AuditTrail {
     }
   }
 
-  /** The user as whom the request is carried out, where it is another. */
+  /** Records the impersonated user. */
   public void impersonated(User user) {
     if (isKept(Level.METADATA)) {
       event.put("impersonatedUser", user(user));
     }
   }
 
-  /** The verb that allowed an impersonation for this request alone; empty for none. */
+  /**
+   * Records the constrained impersonation verb that allowed this request. Does nothing if it is
+   * empty.
+   */
   public void constrained(String verb) {
     if (!verb.isEmpty() && isKept(Level.METADATA)) {
       event.put("authenticationMetadata", JsonObject.of("impersonationConstraint", verb));
@@ -176,7 +179,7 @@ public final class AuditTrail {
     }
   }
 
-  /** Whether whoever answers should hand over the whole body. */
+  /** Returns whether the handler should supply the full response body. */
   public boolean wantsResponse() {
     return isKept(Level.REQUEST_RESPONSE);
   }
@@ -187,26 +190,26 @@ public final class AuditTrail {
     }
   }
 
-  /** The request ends with this error. */
+  /** Records the error that the request failed with. */
   public void failed(StatusException error) {
     if (isKept(Level.METADATA)) {
       failure = error.toStatus();
     }
   }
 
-  /** The answer to a request that lasts has begun. */
+  /** Logs the start of the response to a long-running request. */
   public void responseStarted(int code) {
     if (isKept(Level.METADATA)) {
       write(Stage.RESPONSE_STARTED, code);
     }
   }
 
-  /** The server fails in a way that nobody foresaw. */
+  /** Records that the request failed with an unexpected exception. */
   public void panicked() {
     last = Stage.PANIC;
   }
 
-  /** The request is over. */
+  /** Logs the final event of the request. */
   public void complete(int code) {
     if (log != null && isKept(Level.METADATA)) {
       try {

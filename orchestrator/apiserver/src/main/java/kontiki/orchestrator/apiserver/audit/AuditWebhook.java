@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends audit events to another server, many at a time. No request waits for it: of events that
- * come faster than they can be sent, or that the server does not take after some attempts, the loss
- * is counted and said in the log. Thread-safe; a thread of its own sends.
+ * Sends audit events to a webhook in batches, without blocking requests. Events are dropped,
+ * counted and reported in the log if the buffer is full or the retries are exhausted. Thread-safe;
+ * sends on its own thread.
  */
 final class AuditWebhook implements AutoCloseable {
-  /** Events that wait, and that are sent at once, as in the field. */
+  /** The buffer size and batch size, as in Kubernetes. */
   static final int WAITING_MAX = 10_000;
 
   static final int BATCH_MAX = 400;
@@ -49,10 +49,10 @@ final class AuditWebhook implements AutoCloseable {
     sender.start();
   }
 
-  /** Takes an event in JSON. */
+  /** Queues a JSON-encoded event. */
   void offer(byte[] event) {
     if (!waiting.offer(event)) {
-      lost(1, "the server is too slow: " + WAITING_MAX + " events wait for it");
+      lost(1, "the webhook is too slow: the buffer of " + WAITING_MAX + " events is full");
     }
   }
 
@@ -71,7 +71,10 @@ final class AuditWebhook implements AutoCloseable {
     }
   }
 
-  /** Waits for more events, until there are enough or it is time; the end, where it has come. */
+  /**
+   * Adds events until the batch is full or the wait expires. Returns the shutdown marker if it was
+   * reached, otherwise null.
+   */
   private byte @Nullable [] fill(List<byte[]> batch) throws InterruptedException {
     long deadline = System.nanoTime() + waitNanos;
     while (batch.size() < BATCH_MAX) {
@@ -118,14 +121,14 @@ final class AuditWebhook implements AutoCloseable {
 
   private void lost(int events, String why) {
     errors.add(events);
-    LOG.error("audit events are not sent count={} cause=\"{}\"", events, why);
+    LOG.error("failed to send audit events count={} cause=\"{}\"", events, why);
   }
 
   long errors() {
     return errors.sum();
   }
 
-  /** Sends what still waits. */
+  /** Flushes the buffered events. */
   @Override
   public void close() {
     ending = true;

@@ -21,8 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of whole lines that begins anew when it has become too long; the old ones stay beside it
- * with the time in their names. Its owner alone may read it. Not thread-safe.
+ * A line-oriented file that is rotated when it exceeds a size limit. Rotated files stay in the same
+ * directory with a timestamp in their names. Only the owner can read the files. Not thread-safe.
  */
 final class RotatingFile implements AutoCloseable {
   private static final DateTimeFormatter STAMP =
@@ -35,14 +35,14 @@ final class RotatingFile implements AutoCloseable {
   private long length;
 
   /**
-   * @param bytes of one file
-   * @param backups old files that are kept, 0 for all
-   * @param age of the oldest that is kept, 0 for any
+   * @param bytes the maximum size of one file
+   * @param backups the number of rotated files to keep; 0 keeps all
+   * @param age the maximum age of rotated files; 0 for no limit
    */
   record Limits(long bytes, int backups, Duration age) {}
 
   /**
-   * @throws IOException when the file cannot be written
+   * @throws IOException if the file cannot be written
    */
   RotatingFile(Path file, Limits limits, InstantSource clock) throws IOException {
     this.file = file.toAbsolutePath();
@@ -66,9 +66,9 @@ final class RotatingFile implements AutoCloseable {
   }
 
   /**
-   * Writes a line, wholly or not at all.
+   * Writes a line completely or not at all.
    *
-   * @throws IOException when there is no room, or the disk fails; a later call tries anew
+   * @throws IOException if the disk is full or fails; a later call tries again
    */
   void write(byte[] line) throws IOException {
     if (length > 0 && length + line.length > limits.bytes()) {
@@ -108,7 +108,7 @@ final class RotatingFile implements AutoCloseable {
     close();
     Instant now = clock.instant();
     Path old = file.resolveSibling(prefix() + STAMP.format(now) + suffix());
-    // Two files within a millisecond: the name must be a new one.
+    // Keep the name unique if the file is rotated twice within a millisecond.
     while (Files.exists(old)) {
       now = now.plusMillis(1);
       old = file.resolveSibling(prefix() + STAMP.format(now) + suffix());
@@ -128,7 +128,7 @@ final class RotatingFile implements AutoCloseable {
 
   private record Backup(Path file, Instant since) {}
 
-  /** The newest first. */
+  /** Returns the rotated files, newest first. */
   private List<Backup> backups() throws IOException {
     List<Backup> found = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(file.resolveSibling("."))) {
@@ -151,7 +151,7 @@ final class RotatingFile implements AutoCloseable {
     try {
       return STAMP.parse(text, Instant::from);
     } catch (DateTimeParseException e) {
-      // Somebody else's file.
+      // Not one of the rotated files.
       return null;
     }
   }

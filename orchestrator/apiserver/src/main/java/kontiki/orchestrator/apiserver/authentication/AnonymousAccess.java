@@ -3,9 +3,9 @@ package kontiki.orchestrator.apiserver.authentication;
 import java.util.List;
 
 /**
- * Whether requests are let through that do not say who sends them.
+ * Whether anonymous requests are accepted.
  *
- * @param paths to which alone; all where there are none
+ * @param paths the only paths that accept them; empty for all paths
  */
 public record AnonymousAccess(boolean enabled, List<String> paths) {
   public static final AnonymousAccess EVERYWHERE = new AnonymousAccess(true, List.of());

@@ -9,9 +9,9 @@ import kontiki.pki.transport.HttpExchange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says who sends a request: whom a proxy in front names, else the bearer of a client certificate,
- * else of a token, else nobody known. A token that is not good is an error, not anonymity.
- * Thread-safe.
+ * Authenticates a request by proxy headers, then client certificate, then bearer token, and
+ * otherwise treats it as anonymous. An invalid token is an error and does not fall back to
+ * anonymous. Thread-safe.
  */
 public final class Authentication {
   private static final String BEARER = "bearer ";
@@ -22,8 +22,8 @@ public final class Authentication {
   private final AnonymousAccess anonymous;
 
   /**
-   * @param proxy null where there is none in front
-   * @param anonymous where requests are let through that do not say who sends them
+   * @param proxy null if no authenticating proxy is configured
+   * @param anonymous the paths that accept anonymous requests
    */
   public Authentication(
       @Nullable ProxyAuthenticator proxy,
@@ -57,7 +57,7 @@ public final class Authentication {
         .authenticated();
   }
 
-  /** Who sends another kind of authorization, as Basic, has not said who he is. */
+  /** Returns the bearer token. Other authorization schemes, such as Basic, are ignored. */
   private static Optional<String> token(Headers headers) {
     String authorization = headers.first("authorization").orElse("").strip();
     if (authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {

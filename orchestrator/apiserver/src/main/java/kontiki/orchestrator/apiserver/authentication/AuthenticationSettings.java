@@ -8,13 +8,13 @@ import kontiki.orchestrator.apiserver.reload.Reloadable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By what users may show who they are, besides client certificates and service account tokens.
+ * The authentication methods in addition to client certificates and service account tokens.
  *
- * @param anonymous where those are let through that do not say who they are
- * @param tokens whose bearers a file names; null for none
- * @param bootstrapTokens whether new nodes may come with a token
- * @param proxy null where there is none in front of this server
- * @param webhook that is asked about tokens which nobody else knows; null for none
+ * @param anonymous the paths that accept anonymous requests
+ * @param tokens the static token file; null for none
+ * @param bootstrapTokens whether new nodes may use bootstrap tokens
+ * @param proxy null if there is no authenticating proxy
+ * @param webhook verifies tokens that no other authenticator accepts; null for none
  */
 public record AuthenticationSettings(
     AnonymousAccess anonymous,
@@ -23,30 +23,30 @@ public record AuthenticationSettings(
     @Nullable Proxy proxy,
     Reloadable<List<Issuer>> issuers,
     @Nullable TokenWebhook webhook) {
-  /** As without any flag. */
+  /** The settings when no flags are given. */
   public static final AuthenticationSettings DEFAULT =
       new AuthenticationSettings(
           AnonymousAccess.EVERYWHERE, null, false, null, Reloadable.fixed(List.of()), null);
 
   /**
-   * A proxy in front.
+   * An authenticating proxy.
    *
-   * @param authority of the proxies' certificates alone
+   * @param authority the CA file for proxy client certificates only
    */
   public record Proxy(Path authority, ProxyAuthenticator.Trust trust) {}
 
   /**
-   * A server that knows the bearers of tokens.
+   * A token authentication webhook.
    *
-   * @param version of the TokenReviews that it understands
-   * @param cached how long what it said of a token counts
+   * @param version the TokenReview version that it accepts
+   * @param cached how long to cache its responses
    */
   public record TokenWebhook(Kubeconfig server, String version, Duration cached) {}
 
   /**
-   * An issuer, and how it shows that it is the one.
+   * An OIDC issuer and the CA that verifies it.
    *
-   * @param authority of its serving certificate, in PEM; null for those that the JDK trusts
+   * @param authority the PEM CA of its serving certificate; null to use the JDK's trust store
    */
   public record Issuer(OidcIssuer issuer, @Nullable String authority) {}
 }

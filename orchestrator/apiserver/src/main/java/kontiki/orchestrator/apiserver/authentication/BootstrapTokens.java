@@ -16,9 +16,9 @@ import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bearers of bootstrap tokens, by which a new node asks for its certificate: secrets {@code
- * bootstrap-token-ID} in kube-system, of the type bootstrap.kubernetes.io/token, that have not
- * ended and are meant for this. Thread-safe.
+ * Authenticates bootstrap tokens, which new nodes use to request a certificate. A token needs an
+ * unexpired secret {@code bootstrap-token-ID} of type bootstrap.kubernetes.io/token in kube-system
+ * that has authentication usage enabled. Thread-safe.
  */
 public final class BootstrapTokens implements TokenAuthenticator {
   private static final Pattern TOKEN = Pattern.compile("([a-z0-9]{6})\\.([a-z0-9]{16})");
@@ -29,7 +29,7 @@ public final class BootstrapTokens implements TokenAuthenticator {
   private final InstantSource clock;
   private final Secrets secrets;
 
-  /** Finds secrets of kube-system by their names; returns null where there is none. */
+  /** Looks up a secret in kube-system by name. Returns null if it does not exist. */
   @FunctionalInterface
   public interface Secrets {
     @Nullable JsonObject find(String name);
@@ -69,13 +69,12 @@ public final class BootstrapTokens implements TokenAuthenticator {
     return new String(Base64.getDecoder().decode(data.string(key, "")), StandardCharsets.UTF_8);
   }
 
-  /** Takes as long for a wrong secret as for the right one. */
   private static boolean isSame(String given, String kept) {
     return MessageDigest.isEqual(
         given.getBytes(StandardCharsets.UTF_8), kept.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A time that cannot be read has passed. */
+  /** An unparsable expiration is treated as expired. */
   private boolean isOver(String expiration) {
     if (expiration.isEmpty()) {
       return false;

@@ -13,27 +13,27 @@ import kontiki.pki.ca.CertificateSubject;
 import kontiki.pki.ca.PkiException;
 
 /**
- * Users from client certificates that the listener has verified: the common name is the user, the
- * organizations are the groups. A certificate from the authority of the nodes may only be a node's:
- * that authority signs what kubelets ask for, and must not be able to make an administrator.
+ * Authenticates client certificates that the listener has verified. The common name is the user and
+ * the organizations are the groups. A certificate from the node CA is valid only for a node,
+ * because that CA signs kubelet requests and must not be able to create an administrator.
  * Thread-safe.
  */
 public final class CertificateAuthenticator {
-  /** Chains whose user is remembered; when there are more, all are looked at again. */
+  /** The cache is cleared when it reaches this many chains. */
   private static final int KNOWN_MAX = 10_000;
 
   private final Supplier<List<X509Certificate>> clientAuthorities;
   private final Supplier<List<X509Certificate>> nodeAuthorities;
 
-  /** Checking a signature costs more than the rest of most requests. */
+  /** Cached because verifying a signature costs more than the rest of most requests. */
   private final Map<List<X509Certificate>, Known> known = new ConcurrentHashMap<>();
 
-  /** Whose a chain is, as long as these are the authorities. */
+  /** The user of a chain, valid while the CAs are unchanged. */
   private record Known(User user, List<X509Certificate> clients, List<X509Certificate> nodes) {}
 
   /**
-   * @param clientAuthorities may sign for any user
-   * @param nodeAuthorities may sign for nodes alone
+   * @param clientAuthorities CAs that may sign for any user
+   * @param nodeAuthorities CAs that may sign only for nodes
    */
   public CertificateAuthenticator(
       Supplier<List<X509Certificate>> clientAuthorities,
@@ -43,7 +43,7 @@ public final class CertificateAuthenticator {
   }
 
   /**
-   * @param chain the client's own certificate first, verified against all authorities together
+   * @param chain the chain, leaf first, already verified against the union of all CAs
    */
   public User authenticate(List<X509Certificate> chain) {
     List<X509Certificate> clients = clientAuthorities.get();
@@ -74,7 +74,7 @@ public final class CertificateAuthenticator {
       throw new StatusException(
           401,
           "Unauthorized",
-          "a certificate of the node authority is only good for users system:node:* in the group"
+          "a certificate from the node CA is only valid for users system:node:* in the group"
               + " system:nodes, not for "
               + user.name(),
           new JsonObject());
@@ -92,7 +92,7 @@ public final class CertificateAuthenticator {
           certificate.verify(authority.getPublicKey());
           return true;
         } catch (GeneralSecurityException e) {
-          // Another authority of the same name may have signed it.
+          // Another CA with the same subject may have signed it.
           continue;
         }
       }

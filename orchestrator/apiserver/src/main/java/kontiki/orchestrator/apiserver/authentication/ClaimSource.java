@@ -11,16 +11,16 @@ import kontiki.orchestrator.api.cel.IdentityExpressions;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Where something about a user comes from. Immutable. */
+/** Maps a token's claims to one user attribute. Immutable. */
 public sealed interface ClaimSource {
-  /** The texts that a token's claims hold for it; none where it says nothing. */
+  /** Returns the attribute's values, or an empty list if the claims have none. */
   List<String> read(JsonObject claims);
 
-  /** A claim, and what is put before its value so that it can be nobody else's name. */
+  /** A claim, with a prefix that prevents clashes with other users' names. */
   record Claim(String name, String prefix) implements ClaimSource {
     @Override
     public List<String> read(JsonObject claims) {
-      // An address that nobody has checked could be anybody's.
+      // An unverified email address could belong to anyone.
       boolean unverified =
           name.equals("email")
               && claims.has("email_verified")
@@ -31,16 +31,16 @@ public sealed interface ClaimSource {
     }
   }
 
-  /** An expression in CEL. */
+  /** A CEL expression. */
   record Computed(Expression expression) implements ClaimSource {
-    /** Throws {@link EvaluationException} where it has no value. */
+    /** Throws {@link EvaluationException} if the expression fails. */
     @Override
     public List<String> read(JsonObject claims) {
       return texts(expression.tree(IdentityExpressions.claims(claims), Budget.ofMatchConditions()));
     }
   }
 
-  /** A text or the texts of a list, as far as they are any. */
+  /** Returns the non-empty strings in a single value or a list. */
   private static List<String> texts(@Nullable Object value) {
     List<String> texts = new ArrayList<>();
     for (Object each : value instanceof List<?> list ? list : Collections.singletonList(value)) {

@@ -11,8 +11,8 @@ import java.util.Optional;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
- * Bearers of the tokens that a file names, which count until the server ends. Only hashes of the
- * tokens are kept. Thread-safe.
+ * Authenticates the tokens in a static token file, which stay valid until the server stops. Only
+ * token hashes are kept in memory. Thread-safe.
  */
 public final class FixedTokens implements TokenAuthenticator {
   private static final int FIELDS = 3;
@@ -20,9 +20,10 @@ public final class FixedTokens implements TokenAuthenticator {
   private final Map<String, User> bearers = new HashMap<>();
 
   /**
-   * @param text a line of CSV for each token: {@code token,user,uid,"group1,group2"}, the groups as
-   *     may be
-   * @throws IllegalArgumentException naming the line that is wrong, without the token
+   * @param text one CSV line per token: {@code token,user,uid,"group1,group2"}; the groups are
+   *     optional
+   * @throws IllegalArgumentException if a line is invalid; the message has the line number but not
+   *     the token
    */
   public FixedTokens(String text) {
     CsvReader.CsvReaderBuilder csv =
@@ -30,8 +31,8 @@ public final class FixedTokens implements TokenAuthenticator {
     try (CsvReader<CsvRecord> lines = csv.ofCsvRecord(text)) {
       lines.forEach(this::add);
     } catch (CsvParseException e) {
-      // Its message may show part of a token.
-      throw new IllegalArgumentException("it is not CSV: check the quotation marks", null);
+      // Drop the cause, whose message may contain part of a token.
+      throw new IllegalArgumentException("invalid CSV: check the quotation marks", null);
     } catch (IOException e) {
       throw new IllegalArgumentException(e.toString(), e);
     }
@@ -40,8 +41,7 @@ public final class FixedTokens implements TokenAuthenticator {
   private void add(CsvRecord line) {
     String at = "line " + line.getStartingLineNumber() + ": ";
     if (line.getFieldCount() < FIELDS || line.getField(1).isEmpty()) {
-      throw new IllegalArgumentException(
-          at + "it needs a token, a user's name and a uid, which may be empty: token,user,uid");
+      throw new IllegalArgumentException(at + "expected token,user,uid (the uid may be empty)");
     }
     String groups = line.getFieldCount() > FIELDS ? line.getField(FIELDS) : "";
     User user =
@@ -51,7 +51,7 @@ public final class FixedTokens implements TokenAuthenticator {
             groups.isEmpty() ? List.of() : List.of(groups.split(",")),
             Map.of());
     if (line.getField(0).isEmpty() || bearers.put(Sha256.hex(line.getField(0)), user) != null) {
-      throw new IllegalArgumentException(at + "the token is empty, or a line before has the same");
+      throw new IllegalArgumentException(at + "the token is empty or a duplicate");
     }
   }
 

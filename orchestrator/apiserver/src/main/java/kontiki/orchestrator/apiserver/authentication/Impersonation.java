@@ -15,9 +15,8 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.pki.transport.Headers;
 
 /**
- * Lets a user act as another where the headers Impersonate-User, -Group, -Uid and -Extra-* ask for
- * it and authorization allows each of them: for this request ({@link ImpersonationMode}), or for
- * all. Thread-safe.
+ * Handles the Impersonate-User, -Group, -Uid and -Extra-* headers. Each value must be authorized,
+ * either for this request ({@link ImpersonationMode}) or for all requests. Thread-safe.
  */
 public final class Impersonation {
   private static final String EXTRA = "impersonate-extra-";
@@ -29,18 +28,22 @@ public final class Impersonation {
   }
 
   /**
-   * As whom a request is carried out.
+   * The impersonated user.
    *
-   * @param constraint the verb that allowed it for this request; empty where it holds for all
+   * @param constraint the constrained impersonation verb that allowed this request; empty if
+   *     unconstrained
    */
   public record Acting(User user, String constraint) {}
 
-  /** Empty where the sender of a request does not ask to be another. */
+  /**
+   * Authorizes the requested impersonation. Returns empty if the request has no impersonation
+   * headers.
+   */
   public Optional<Acting> decide(Attributes request, Headers headers) {
     return wanted(headers).map(wanted -> acting(request, wanted));
   }
 
-  /** The user as whom any request is carried out: only the verb impersonate counts. */
+  /** Returns the effective user, considering only the unconstrained impersonate verb. */
   public User apply(User caller, Headers headers) {
     return wanted(headers).map(wanted -> unconstrained(caller, wanted)).orElse(caller);
   }
@@ -65,7 +68,7 @@ public final class Impersonation {
     return completed(wanted);
   }
 
-  /** With the groups that such a user has anyway. */
+  /** Adds the groups that the user implicitly belongs to. */
   private static User completed(User wanted) {
     List<String> groups =
         ImpersonationRights.Account.of(wanted)

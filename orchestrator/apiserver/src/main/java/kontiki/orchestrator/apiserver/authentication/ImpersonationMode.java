@@ -7,16 +7,16 @@ import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.apiserver.authorization.Attributes;
 
 /**
- * The ways to act as another for certain requests only, in the order in which they are tried
- * (KEP-5284). Each needs two rights: {@code impersonate:MODE} on the other, and {@code
- * impersonate-on:MODE:VERB} on what is asked for. Pure.
+ * The constrained impersonation modes (KEP-5284), in the order in which they are tried. Each needs
+ * two permissions: {@code impersonate:MODE} on the target identity and {@code
+ * impersonate-on:MODE:VERB} on the requested resource. Pure.
  */
 enum ImpersonationMode {
-  /** A pod's account acts as the node that its token names. */
+  /** A pod's service account impersonates the node named in its token. */
   ASSOCIATED_NODE("associated-node"),
   ARBITRARY_NODE("arbitrary-node"),
   SERVICE_ACCOUNT("serviceaccount"),
-  /** As anybody else; only here may groups, a uid and extras be chosen. */
+  /** Impersonates any other user. Only this mode allows groups, a uid and extras. */
   USER_INFO("user-info");
 
   static final String GROUP = "authentication.k8s.io";
@@ -61,7 +61,7 @@ enum ImpersonationMode {
     return ImpersonationRights.Account.of(user).isPresent();
   }
 
-  /** Its key is a path in lower case below a domain, and no value is empty. */
+  /** Returns whether the key is a lower-case, domain-prefixed path and no value is empty. */
   private static boolean isSound(Map.Entry<String, List<String>> extra) {
     String[] parts = extra.getKey().split("/", 2);
     return parts.length == 2
@@ -70,7 +70,7 @@ enum ImpersonationMode {
         && !extra.getValue().contains("");
   }
 
-  /** All that the sender of a request must be allowed, where this mode applies. */
+  /** Returns all permissions that the caller needs in this mode. */
   List<Attributes> rights(Attributes request, User wanted) {
     User caller = this == ASSOCIATED_NODE ? onAnyNode(request.user()) : request.user();
     ImpersonationRights of = new ImpersonationRights(caller, verb(), GROUP);
@@ -85,7 +85,10 @@ enum ImpersonationMode {
     return rights;
   }
 
-  /** Authorizers decide alike for all pods of an account: they see its extras' keys only. */
+  /**
+   * Exposes only the keys of the extras, so that authorizers decide the same for all pods of a
+   * service account.
+   */
   private static User onAnyNode(User caller) {
     return new User(
         caller.name(),
@@ -94,7 +97,7 @@ enum ImpersonationMode {
         Map.of(KEYS, List.copyOf(caller.extra().keySet())));
   }
 
-  /** With the group that this mode gives. */
+  /** Adds the group that this mode implies. */
   User completed(User wanted) {
     return switch (this) {
       case ASSOCIATED_NODE, ARBITRARY_NODE -> User.of(wanted.name(), User.NODES_GROUP);

@@ -8,16 +8,16 @@ import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.apiserver.authorization.Attributes;
 
 /**
- * The questions to an authorizer whether a caller may be somebody else. Pure.
+ * Builds the authorization attributes that a caller needs to impersonate an identity. Pure.
  *
- * @param group the API group in which users, groups, accounts and nodes are named
+ * @param group the API group of the users, groups, serviceaccounts and nodes resources
  */
 record ImpersonationRights(User caller, String verb, String group) {
   Attributes node(String name) {
     return right(group, "nodes", "", "", name);
   }
 
-  /** One for the name, each group, the uid and each value of an extra. */
+  /** Returns one permission each for the name, every group, the uid and every extra value. */
   List<Attributes> user(User wanted) {
     List<Attributes> rights = new ArrayList<>();
     rights.add(
@@ -40,7 +40,7 @@ record ImpersonationRights(User caller, String verb, String group) {
     return new Attributes(caller, verb, true, of, "v1", resource, part, namespace, name, "");
   }
 
-  /** The service account that a user's name stands for. */
+  /** A service account parsed from a user name. */
   record Account(String namespace, String name) {
     static Optional<Account> of(User user) {
       String[] parts = user.name().split(":", -1);

@@ -11,10 +11,7 @@ import kontiki.orchestrator.apiserver.reload.InUse;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 
-/**
- * Bearers of the id tokens of those OpenID Connect issuers that are believed at present.
- * Thread-safe.
- */
+/** Authenticates ID tokens from the currently trusted OpenID Connect issuers. Thread-safe. */
 public final class IssuedTokens implements TokenAuthenticator, AutoCloseable {
   private static final Duration KEYS_WITHIN = Duration.ofMinutes(1);
 
@@ -46,9 +43,10 @@ public final class IssuedTokens implements TokenAuthenticator, AutoCloseable {
   }
 
   /**
-   * Believes these issuers instead, once it has the keys of each. For one thread at a time.
+   * Switches to new issuers once the keys of each have been fetched. Must not be called
+   * concurrently.
    *
-   * @throws IOException where it does not get them in time; those before are believed as before
+   * @throws IOException if the keys are not fetched in time; the previous issuers then stay in use
    */
   public void replace(List<Issuer> settings) throws IOException, InterruptedException {
     Issuers next = open(settings);

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys by which an OpenID Connect issuer signs. A thread of its own fetches them, and again now
- * and then, or when a token names one that is not known; requests do not wait for it otherwise.
- * Thread-safe.
+ * Caches the signing keys of an OpenID Connect issuer. A background thread refreshes them
+ * periodically and when a token names an unknown key. Requests wait for a refresh only in that
+ * case. Thread-safe.
  */
 final class IssuerKeys implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
@@ -36,10 +36,10 @@ final class IssuerKeys implements AutoCloseable {
   private static final long RENEW_NANOS = TimeUnit.MINUTES.toNanos(10);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Unknown keys are looked for at most so often: anybody can make up a name. */
+  /** Rate limit for refreshes caused by unknown keys, because any client can invent a key ID. */
   private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** How long a token whose key is not known waits for a look. */
+  /** How long a token with an unknown key waits for a refresh. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final int DOCUMENT_MAX_BYTES = 1 << 20;
@@ -56,7 +56,7 @@ final class IssuerKeys implements AutoCloseable {
   private boolean known;
 
   /**
-   * @param client that trusts the issuer's authority; closed with this
+   * @param client a client that trusts the issuer's CA; closed with this object
    */
   IssuerKeys(OidcIssuer issuer, HttpsClient client) {
     this.issuer = issuer;
@@ -64,14 +64,14 @@ final class IssuerKeys implements AutoCloseable {
     this.thread = Thread.ofVirtual().name("oidc-keys").start(this::run);
   }
 
-  /** Keys that may have signed what has this header; several where it does not say which. */
+  /** Returns the keys that match a JWS header. There can be several if the header has no key ID. */
   List<JWK> matching(JWSHeader header) {
     JWKSelector selector = new JWKSelector(JWKMatcher.forJWSHeader(header));
     List<JWK> found = selector.select(keys);
     return found.isEmpty() && look() ? selector.select(keys) : found;
   }
 
-  /** Waits until they have been fetched for the first time; says whether they have. */
+  /** Waits for the first successful fetch. Returns false on timeout. */
   boolean await(long nanos) throws InterruptedException {
     lock.lock();
     try {
@@ -85,7 +85,7 @@ final class IssuerKeys implements AutoCloseable {
     }
   }
 
-  /** Has the keys fetched again, and waits for it a little; says whether they were. */
+  /** Requests a refresh and waits briefly. Returns whether a fetch attempt finished. */
   private boolean look() {
     lock.lock();
     try {
@@ -136,15 +136,20 @@ final class IssuerKeys implements AutoCloseable {
     try {
       JsonObject document = Json.parseObject(get(issuer.discovery()));
       if (!issuer.url().toString().equals(document.string("issuer", ""))) {
-        throw new IOException("it says that it is \"" + document.string("issuer", "") + "\"");
+        throw new IOException(
+            "the discovery document has a different issuer: \""
+                + document.string("issuer", "")
+                + "\"");
       }
       byte[] set = get(URI.create(document.string("jwks_uri", "")));
       keys = JWKSet.parse(new String(set, StandardCharsets.UTF_8)).toPublicJWKSet();
-      LOG.debug("keys fetched issuer={} count={}", issuer.url(), keys.size());
+      LOG.debug("fetched OIDC keys issuer={} count={}", issuer.url(), keys.size());
       return true;
     } catch (IOException | IllegalArgumentException | ParseException | TreeSyntaxException e) {
       LOG.warn(
-          "keys not fetched, the old ones count issuer={} cause={}", issuer.url(), e.toString());
+          "failed to fetch OIDC keys, keeping the old ones issuer={} cause={}",
+          issuer.url(),
+          e.toString());
       return false;
     }
   }
@@ -154,11 +159,11 @@ final class IssuerKeys implements AutoCloseable {
     HttpResponse<InputStream> answer = client.send(request);
     try (InputStream body = answer.body()) {
       if (answer.statusCode() != 200) {
-        throw new IOException(from + " answered " + answer.statusCode());
+        throw new IOException(from + " returned status " + answer.statusCode());
       }
       byte[] document = body.readNBytes(DOCUMENT_MAX_BYTES + 1);
       if (document.length > DOCUMENT_MAX_BYTES) {
-        throw new IOException(from + " answered more than " + DOCUMENT_MAX_BYTES + " bytes");
+        throw new IOException(from + " returned more than " + DOCUMENT_MAX_BYTES + " bytes");
       }
       return document;
     }

@@ -8,20 +8,19 @@ import kontiki.orchestrator.apiserver.authentication.ClaimSource.Claim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose OpenID Connect tokens are believed, and what is read from them.
+ * A trusted OpenID Connect issuer and the rules for its tokens.
  *
- * @param url as it stands in the tokens; https
- * @param discovery where the issuer's configuration is; https
- * @param audiences of which a token must be for one
- * @param algorithms by which tokens may be signed
+ * @param url the https URL in the tokens' issuer claim
+ * @param discovery the https URL of the discovery document
+ * @param audiences a token must have at least one of these
+ * @param algorithms the allowed signing algorithms
  */
 public record OidcIssuer(
     URI url, URI discovery, List<String> audiences, Set<String> algorithms, TokenRules rules) {
   private static final String CONFIGURATION = "/.well-known/openid-configuration";
 
   /**
-   * @throws IllegalArgumentException where the issuer cannot be asked over TLS, or nothing tells
-   *     its tokens for others apart
+   * @throws IllegalArgumentException if a URL is not https or there is no audience
    */
   public OidcIssuer {
     for (URI each : List.of(url, discovery)) {
@@ -30,22 +29,22 @@ public record OidcIssuer(
       }
     }
     if (audiences.isEmpty()) {
-      throw new IllegalArgumentException("a client id is needed, of whom the tokens are");
+      throw new IllegalArgumentException("a client ID (audience) is required");
     }
     audiences = List.copyOf(audiences);
     algorithms = Set.copyOf(algorithms);
   }
 
-  /** Where an issuer's configuration is, unless it says otherwise. */
+  /** Returns the default URL of an issuer's discovery document. */
   public static URI discoveryOf(URI url) {
     return URI.create(url.toString().replaceAll("/+$", "") + CONFIGURATION);
   }
 
   /**
-   * An issuer whose tokens say all in plain claims.
+   * Creates an issuer that maps plain claims, without CEL.
    *
-   * @param groups null where tokens say nothing of groups
-   * @param required values that a token's claims must have
+   * @param groups null if tokens have no groups claim
+   * @param required claims that must have the given values
    */
   public static OidcIssuer of(
       URI url,

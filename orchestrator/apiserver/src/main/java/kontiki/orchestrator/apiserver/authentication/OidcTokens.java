@@ -18,14 +18,14 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.pki.transport.HttpsClient;
 
-/** Bearers of the id tokens of one OpenID Connect issuer. Thread-safe. */
+/** Authenticates the ID tokens of one OpenID Connect issuer. Thread-safe. */
 public final class OidcTokens implements TokenAuthenticator, AutoCloseable {
   private final OidcIssuer issuer;
   private final IssuerKeys keys;
   private final InstantSource clock;
 
   /**
-   * @param client that trusts the issuer's authority; closed with this
+   * @param client a client that trusts the issuer's CA; closed with this object
    */
   public OidcTokens(OidcIssuer issuer, HttpsClient client, InstantSource clock) {
     this.issuer = issuer;
@@ -34,13 +34,13 @@ public final class OidcTokens implements TokenAuthenticator, AutoCloseable {
   }
 
   /**
-   * Waits until the issuer's keys are there.
+   * Waits until the issuer's keys have been fetched.
    *
-   * @throws IOException where they are not in time
+   * @throws IOException on timeout
    */
   void awaitKeys(long nanos) throws IOException, InterruptedException {
     if (!keys.await(nanos)) {
-      throw new IOException(issuer.url() + ": its keys cannot be fetched");
+      throw new IOException(issuer.url() + ": failed to fetch the signing keys");
     }
   }
 
@@ -54,7 +54,7 @@ public final class OidcTokens implements TokenAuthenticator, AutoCloseable {
               && issuer.url().toString().equals(claims.getIssuer())
               && !Collections.disjoint(issuer.audiences(), claims.getAudience())
               && issuer.algorithms().contains(parsed.getHeader().getAlgorithm().getName());
-      // The signature comes last: only what looks like a token of ours may ask for keys.
+      // Verify the signature last, so that only plausible tokens can trigger a key refresh.
       return ours && isInTime(claims) && isSigned(parsed)
           ? issuer
               .rules()

@@ -11,8 +11,9 @@ import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.streams.WebSocketConnection;
 
 /**
- * The token of a browser, which cannot set header fields for a WebSocket: one of the protocols that
- * it offers is {@code base64url.bearer.authorization.k8s.io.TOKEN}.
+ * Extracts a bearer token from the WebSocket subprotocol {@code
+ * base64url.bearer.authorization.k8s.io.TOKEN}. Browsers use it because they cannot set headers on
+ * a WebSocket.
  */
 public final class ProtocolToken {
   private static final String PREFIX = "base64url.bearer.authorization.k8s.io.";
@@ -20,10 +21,10 @@ public final class ProtocolToken {
   private ProtocolToken() {}
 
   /**
-   * The token, empty where there is none.
+   * Returns the token, or empty if there is none.
    *
-   * @throws kontiki.orchestrator.apiserver.status.StatusException 401 where there are several, or
-   *     it is malformed, or no other protocol is offered that the answer could name
+   * @throws kontiki.orchestrator.apiserver.status.StatusException 401 if there are several tokens,
+   *     the token is malformed, or the client offers no other subprotocol for the response
    */
   static Optional<String> of(Headers request) {
     List<String> tokens =
@@ -44,14 +45,14 @@ public final class ProtocolToken {
     }
   }
 
-  /** What else the client offers: only that may be answered. */
+  /** Returns the other offered subprotocols. The response may select only one of these. */
   public static List<String> others(Headers request) {
     return WebSocketConnection.offered(request).stream()
         .filter(protocol -> !protocol.startsWith(PREFIX))
         .toList();
   }
 
-  /** The field {@code sec-websocket-protocol} as others may see it. */
+  /** Removes the token from a {@code sec-websocket-protocol} header so that it can be forwarded. */
   public static String without(String protocols) {
     return Arrays.stream(protocols.split(","))
         .map(String::strip)

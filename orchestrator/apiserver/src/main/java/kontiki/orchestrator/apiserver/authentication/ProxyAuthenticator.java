@@ -13,19 +13,19 @@ import java.util.function.Supplier;
 import kontiki.pki.transport.Headers;
 
 /**
- * Believes a proxy in front of this server that has shown who the user is, and says so in headers.
- * The proxy shows a certificate of an authority that is for proxies alone. Thread-safe.
+ * Authenticates users from request headers set by an authenticating proxy. The proxy must present a
+ * certificate from the proxy CA. Thread-safe.
  */
 public final class ProxyAuthenticator {
   private final Supplier<List<X509Certificate>> authorities;
   private final Trust trust;
 
   /**
-   * Whom and what to believe.
+   * The trusted proxies and headers.
    *
-   * @param names common names of the proxies' certificates; none for any
-   * @param userHeaders the first that is there counts
-   * @param extraPrefixes what headers begin with that say more about the user
+   * @param names the allowed common names of proxy certificates; empty allows any
+   * @param userHeaders the first header that is present wins
+   * @param extraPrefixes the prefixes of headers that carry the user's extras
    */
   public record Trust(
       List<String> names,
@@ -38,7 +38,7 @@ public final class ProxyAuthenticator {
     this.trust = trust;
   }
 
-  /** The user whom the headers name, if it is a proxy that sent them. */
+  /** Returns the user named in the headers if a trusted proxy sent the request. */
   Optional<User> authenticate(List<X509Certificate> chain, Headers headers) {
     Optional<String> name = first(headers);
     if (name.isEmpty()

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bearers of tokens that another server knows, which is asked with a TokenReview. What it says
- * counts for a while; where it cannot be asked, the token is not good this time. Thread-safe.
+ * Authenticates tokens by sending a TokenReview to a webhook, and caches the responses. If the call
+ * fails, the token is rejected for this request only. Thread-safe.
  */
 public final class ReviewedTokens implements TokenAuthenticator, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReviewedTokens.class);
@@ -57,7 +57,7 @@ public final class ReviewedTokens implements TokenAuthenticator, AutoCloseable {
       known.keep(question, bearer, webhook.cached().toNanos());
       return bearer;
     } catch (IOException e) {
-      LOG.warn("token not reviewed cause={}", e.getMessage());
+      LOG.warn("token authentication webhook failed cause={}", e.getMessage());
       return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -41,12 +41,12 @@ import kontiki.pki.ca.Pem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs and checks service account tokens: JWTs whose claims bind them to an account, and to a pod,
- * secret or node where one was asked for. A token is good as long as all it is bound to exists with
- * the same uid. Thread-safe.
+ * Signs and verifies service account tokens. These are JWTs bound to a service account and
+ * optionally to a pod, secret or node. A token is valid only while the objects it is bound to exist
+ * with the same uid. Thread-safe.
  */
 public final class ServiceAccountTokens implements TokenAuthenticator {
-  /** Key of the credential's id in a user's extra. */
+  /** The key of the credential ID in a user's extras. */
   public static final String CREDENTIAL_ID = "authentication.kubernetes.io/credential-id";
 
   public static final String POD_NAME = "authentication.kubernetes.io/pod-name";
@@ -54,16 +54,16 @@ public final class ServiceAccountTokens implements TokenAuthenticator {
   public static final String NODE_NAME = "authentication.kubernetes.io/node-name";
   public static final String NODE_UID = "authentication.kubernetes.io/node-uid";
 
-  /** For so long a pod's own token is asked for that clients from before may never read again. */
+  /** The expiration requested for a pod's default token, which legacy clients may never reload. */
   public static final long RENEWED_SECONDS = 3_607;
 
-  /** What such a token is good for in truth. */
+  /** The actual lifetime of such a token. */
   static final long EXTENDED_SECONDS = 365L * 24 * 3_600;
 
   private static final String PRIVATE_CLAIM = "kubernetes.io";
   private static final long LEEWAY_SECONDS = 10;
 
-  /** Looks up what a token is bound to; returns null when it does not exist. */
+  /** Looks up an object that a token is bound to. Returns null if it does not exist. */
   @FunctionalInterface
   public interface Bound {
     /**
@@ -73,10 +73,10 @@ public final class ServiceAccountTokens implements TokenAuthenticator {
   }
 
   /**
-   * What a token is bound to besides its account.
+   * An object that a token is bound to, in addition to its service account.
    *
    * @param kind Pod, Secret or Node
-   * @param node on which the pod is; null for others, and where it is on none
+   * @param node the pod's node; null for other kinds and for unscheduled pods
    */
   public record Binding(String kind, String name, String uid, @Nullable Binding node) {
     Map<String, String> claim() {
@@ -92,7 +92,7 @@ public final class ServiceAccountTokens implements TokenAuthenticator {
   private final Bound bound;
 
   /**
-   * @param signingKey null where this server does not sign
+   * @param signingKey null if this server does not issue tokens
    */
   public ServiceAccountTokens(
       String issuer,
@@ -112,7 +112,7 @@ public final class ServiceAccountTokens implements TokenAuthenticator {
     return issuer;
   }
 
-  /** The keys that check these tokens, as a JSON Web Key Set. */
+  /** Returns the verification keys as a JSON Web Key Set. */
   public String publicKeys() {
     List<JWK> keys = new ArrayList<>();
     for (PublicKey key : verifyingKeys) {
@@ -128,13 +128,13 @@ public final class ServiceAccountTokens implements TokenAuthenticator {
           Curve curve = Curve.forECParameterSpec(ec.getParams());
           keys.add(new ECKey.Builder(curve, ec).keyID(keyId(ec)).keyUse(KeyUse.SIGNATURE).build());
         }
-        default -> throw new IllegalStateException("a key of type " + key.getAlgorithm());
+        default -> throw new IllegalStateException("unsupported key type " + key.getAlgorithm());
       }
     }
     return new JWKSet(keys).toString(true);
   }
 
-  /** How these tokens may be signed. */
+  /** Returns the supported signing algorithms. */
   public List<String> algorithms() {
     return verifyingKeys.stream()
         .map(key -> key instanceof RSAPublicKey ? "RS256" : "ES256")
@@ -142,12 +142,12 @@ public final class ServiceAccountTokens implements TokenAuthenticator {
         .toList();
   }
 
-  /** As the field derives it from a key: others may know the same key by it. */
+  /** Derives the key ID as Kubernetes does, so that external verifiers see the same ID. */
   private static String keyId(PublicKey key) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(Sha256.of(key.getEncoded()));
   }
 
-  /** The id of the key that signs; null where no verifying key belongs to it. */
+  /** Returns the ID of the signing key, or null if no verification key matches it. */
   private static @Nullable String keyId(@Nullable PrivateKey signing, List<PublicKey> verifying) {
     for (PublicKey key : verifying) {
       if (signing != null && Pem.matches(key, signing)) {
@@ -157,7 +157,7 @@ public final class ServiceAccountTokens implements TokenAuthenticator {
     return null;
   }
 
-  /** What is asked of {@link #sign}. */
+  /** The parameters of {@link #sign}. */
   public record Wanted(
       String namespace,
       String account,
@@ -166,10 +166,10 @@ public final class ServiceAccountTokens implements TokenAuthenticator {
       long expirationSeconds,
       @Nullable Binding binding) {}
 
-  /** A token and when it ends. */
+  /** A token and its expiration time. */
   public record Signed(String token, Instant expires) {}
 
-  /** Makes a token. */
+  /** Issues a token. */
   public Signed sign(Wanted wanted) {
     PrivateKey key = signingKey;
     if (key == null) {
@@ -213,11 +213,12 @@ public final class ServiceAccountTokens implements TokenAuthenticator {
       token.sign(signer);
       return new Signed(token.serialize(), expires);
     } catch (JOSEException e) {
-      throw new IllegalStateException("the service account key cannot sign: " + e.getMessage(), e);
+      throw new IllegalStateException(
+          "failed to sign with the service account key: " + e.getMessage(), e);
     }
   }
 
-  /** Whether it is the token that each pod has for the API server. */
+  /** Returns whether the request is for a pod's default API server token. */
   private boolean isExtended(Wanted wanted) {
     return wanted.binding() != null
         && wanted.binding().kind().equals("Pod")

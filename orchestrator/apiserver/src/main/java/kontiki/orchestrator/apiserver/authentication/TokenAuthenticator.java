@@ -3,28 +3,29 @@ package kontiki.orchestrator.apiserver.authentication;
 import java.util.List;
 import java.util.Optional;
 
-/** Says whose a bearer token is. Thread-safe. */
+/** Authenticates bearer tokens. Thread-safe. */
 public interface TokenAuthenticator {
   /**
-   * A good token's bearer.
+   * The user of a valid token.
    *
-   * @param audiences those asked for that the token is good for
+   * @param audiences the requested audiences that the token is valid for
    */
   record Bearer(User user, List<String> audiences) {}
 
   /**
-   * @param audiences of which the token must be good for one; none stand for the API server's own
-   * @return empty for a token that is not good
+   * @param audiences the token must be valid for at least one; empty means the API server's own
+   *     audience
+   * @return empty if the token is invalid
    */
   Optional<Bearer> authenticate(String token, List<String> audiences);
 
-  /** Knows the bearers whom one of these knows. */
+  /** Returns an authenticator that accepts a token if any of the given ones does. */
   static TokenAuthenticator union(List<TokenAuthenticator> all) {
     List<TokenAuthenticator> authenticators = List.copyOf(all);
     return (token, audiences) -> first(authenticators, token, audiences);
   }
 
-  /** The bearer whom the first of these knows. */
+  /** Returns the result of the first authenticator that accepts the token. */
   static Optional<Bearer> first(
       List<? extends TokenAuthenticator> all, String token, List<String> audiences) {
     return all.stream().flatMap(each -> each.authenticate(token, audiences).stream()).findFirst();

@@ -17,23 +17,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What must hold for the tokens of an issuer and for the users that they name, and who these are.
- * Immutable; thread-safe.
+ * The claim validation rules, claim mappings and user validation rules of an issuer. Immutable and
+ * thread-safe.
  *
- * @param required values that claims must have
- * @param claims must hold for the claims
- * @param users must hold for the user
+ * @param required claims that must have the given values
+ * @param claims rules that the claims must satisfy
+ * @param users rules that the mapped user must satisfy
  */
 public record TokenRules(
     Map<String, String> required, List<Demand> claims, Mappings mappings, List<Demand> users) {
   private static final Logger LOG = LoggerFactory.getLogger(TokenRules.class);
 
   /**
-   * What a user is made of.
+   * Maps claims to user attributes.
    *
-   * @param groups null where tokens say nothing of groups
-   * @param uid null where they say nothing of it
-   * @param extra by key
+   * @param groups null if groups are not mapped
+   * @param uid null if the uid is not mapped
+   * @param extra the mapping for each extra key
    */
   public record Mappings(
       ClaimSource username,
@@ -41,7 +41,7 @@ public record TokenRules(
       @Nullable ClaimSource uid,
       Map<String, ClaimSource> extra) {}
 
-  /** An expression that must be true, and what is said where it is not. */
+  /** An expression that must be true, and the message to log if it is not. */
   public record Demand(Expression expression, String message) {}
 
   public TokenRules {
@@ -50,7 +50,7 @@ public record TokenRules(
     users = List.copyOf(users);
   }
 
-  /** The bearer of a token with these claims; empty where the token or the user is not good. */
+  /** Returns the user for a token's claims, or empty if the claims or the user fail validation. */
   Optional<User> user(JsonObject token) {
     try {
       boolean good =
@@ -59,7 +59,7 @@ public record TokenRules(
               && hold(claims, IdentityExpressions.claims(token));
       return good ? made(token).filter(this::isGood) : Optional.empty();
     } catch (EvaluationException | BudgetException e) {
-      LOG.info("token refused cause={}", e.getMessage());
+      LOG.info("token rejected cause={}", e.getMessage());
       return Optional.empty();
     }
   }
@@ -69,7 +69,7 @@ public record TokenRules(
       if (!demand.expression().test(variables, Budget.ofMatchConditions())) {
         String message = demand.message();
         LOG.info(
-            "token refused cause={}", message.isEmpty() ? demand.expression().text() : message);
+            "token rejected cause={}", message.isEmpty() ? demand.expression().text() : message);
         return false;
       }
     }

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Who sends a request.
+ * The identity of the user who sends a request.
  *
- * @param uid empty where the user has none
- * @param extra what else the authenticator knows, by key
+ * @param uid empty if the user has none
+ * @param extra additional attributes from the authenticator
  */
 public record User(String name, String uid, List<String> groups, Map<String, List<String>> extra) {
   public static final String ANONYMOUS = "system:anonymous";
@@ -34,12 +34,12 @@ public record User(String name, String uid, List<String> groups, Map<String, Lis
     return of(ANONYMOUS, UNAUTHENTICATED_GROUP);
   }
 
-  /** Somebody who could not show who they are. */
+  /** Returns the placeholder user for a request that failed authentication. */
   public static User unknown() {
     return of("");
   }
 
-  /** The API server itself. */
+  /** Returns the API server's own user. */
   public static User apiServer() {
     return of("system:apiserver", MASTERS_GROUP, AUTHENTICATED_GROUP);
   }
@@ -48,7 +48,7 @@ public record User(String name, String uid, List<String> groups, Map<String, Lis
     return name.equals(ANONYMOUS);
   }
 
-  /** The same user, also in the group of all who have shown who they are. */
+  /** Returns this user with the system:authenticated group added. */
   public User authenticated() {
     if (groups.contains(AUTHENTICATED_GROUP) || isAnonymous()) {
       return this;
@@ -58,7 +58,7 @@ public record User(String name, String uid, List<String> groups, Map<String, Lis
     return new User(name, uid, all, extra);
   }
 
-  /** The name of the node that this user is, or empty. */
+  /** Returns the node name if this user is a node, otherwise an empty string. */
   public String nodeName() {
     return name.startsWith(NODE_PREFIX) && groups.contains(NODES_GROUP)
         ? name.substring(NODE_PREFIX.length())

@@ -5,12 +5,13 @@ import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.apiserver.authentication.User;
 
 /**
- * What an authorizer decides about.
+ * The attributes of a request that an authorizer evaluates.
  *
- * @param resourceRequest whether it is about objects; else only user, verb and path count
- * @param namespace empty for cluster-wide requests
+ * @param resourceRequest whether the request is for a resource; if not, only user, verb and path
+ *     apply
+ * @param namespace empty for cluster-scoped requests
  * @param name empty for collections
- * @param fields that the objects of a list are chosen by
+ * @param fields the field selector of a list request
  */
 public record Attributes(
     User user,
@@ -63,7 +64,7 @@ public record Attributes(
     return new Attributes(user, verb, true, group, "*", resource, "", namespace, name, "");
   }
 
-  /** The same objects or path, for another user and verb. */
+  /** Returns a copy with a different user and verb. */
   public Attributes with(User asking, String doing) {
     return new Attributes(
         asking,
@@ -79,12 +80,12 @@ public record Attributes(
         fields);
   }
 
-  /** The resource and, behind a '/', the subresource: as roles name it. */
+  /** Returns {@code resource} or {@code resource/subresource}, as written in RBAC rules. */
   public String combinedResource() {
     return subresource.isEmpty() ? resource : resource + "/" + subresource;
   }
 
-  /** What the user may not do, as the message of a refusal says it. */
+  /** Returns the message for a Forbidden response. */
   public String refusal() {
     StringBuilder text = new StringBuilder();
     text.append("User \"").append(user.name()).append("\" cannot ").append(verb);

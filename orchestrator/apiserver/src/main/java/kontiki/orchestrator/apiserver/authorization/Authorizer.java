@@ -5,8 +5,8 @@ import java.util.List;
 import kontiki.orchestrator.apiserver.authentication.User;
 
 /**
- * Decides whether a request is allowed. Thread-safe; but for webhooks they read caches only, and
- * never wait.
+ * Decides whether a request is allowed. Thread-safe. Except for webhooks, authorizers only read
+ * caches and never block.
  */
 @FunctionalInterface
 public interface Authorizer {
@@ -30,7 +30,7 @@ public interface Authorizer {
     };
   }
 
-  /** Allows everything to members of system:masters. */
+  /** Allows all requests from members of system:masters. */
   static Authorizer masters() {
     return attributes ->
         attributes.user().groups().contains(User.MASTERS_GROUP)
@@ -38,7 +38,7 @@ public interface Authorizer {
             : new Decision.NoOpinion("");
   }
 
-  /** Allows everything to everybody who is known. */
+  /** Allows all requests. */
   static Authorizer alwaysAllow() {
     return attributes -> new Decision.Allow("");
   }

@@ -12,8 +12,8 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * The roles and bindings that exist from the start, read from {@code bootstrap-policy.txt} beside
- * this class. Immutable once read.
+ * The default RBAC roles and bindings, loaded from the resource {@code bootstrap-policy.txt}.
+ * Immutable once loaded.
  */
 public final class BootstrapPolicy {
   private static final String GROUP = "rbac.authorization.k8s.io";
@@ -46,12 +46,12 @@ public final class BootstrapPolicy {
     return policy;
   }
 
-  /** Roles first, then bindings; each with apiVersion, kind and metadata. */
+  /** Returns the roles, then the bindings, each with apiVersion, kind and metadata. */
   public List<JsonObject> objects() {
     return List.copyOf(objects.values());
   }
 
-  /** The rules of a cluster role of this policy. */
+  /** Returns the rules of one of the default cluster roles. */
   public List<Rule> clusterRole(String name) {
     return List.copyOf(rules("ClusterRole//" + name));
   }
@@ -188,8 +188,8 @@ public final class BootstrapPolicy {
   }
 
   /**
-   * Gives an aggregating role the rules of the roles whose labels it selects. One that selects
-   * another aggregating role stands behind it in the file.
+   * Copies into each aggregated role the rules of the roles that it selects by label. A role that
+   * selects another aggregated role must come after it in the file.
    */
   private void aggregate() {
     aggregates.forEach((key, labels) -> {

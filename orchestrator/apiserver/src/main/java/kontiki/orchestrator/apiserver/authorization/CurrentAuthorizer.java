@@ -3,14 +3,14 @@ package kontiki.orchestrator.apiserver.authorization;
 import java.util.List;
 import kontiki.orchestrator.apiserver.reload.InUse;
 
-/** Asks those who decide at present; others may take their place at any time. Thread-safe. */
+/** Delegates to an authorizer chain that can be replaced at any time. Thread-safe. */
 public final class CurrentAuthorizer implements Authorizer, AutoCloseable {
   private final InUse<Deciders> deciders;
 
   /**
-   * Who decides.
+   * An authorizer chain.
    *
-   * @param all in the order in which they are asked
+   * @param all the union of the authorizers, in evaluation order
    */
   public record Deciders(Authorizer all, List<ReviewAuthorizer> webhooks) implements InUse.Part {
     public static Deciders of(List<Authorizer> all) {
@@ -22,7 +22,7 @@ public final class CurrentAuthorizer implements Authorizer, AutoCloseable {
               .toList());
     }
 
-    /** Ends the connections to those who decide elsewhere. */
+    /** Closes the webhook connections. */
     @Override
     public void close() {
       webhooks.forEach(ReviewAuthorizer::close);
@@ -33,7 +33,7 @@ public final class CurrentAuthorizer implements Authorizer, AutoCloseable {
     this.deciders = new InUse<>(first);
   }
 
-  /** For one thread at a time. */
+  /** Must not be called concurrently. */
   public void replace(Deciders next) {
     deciders.replace(next);
   }

@@ -1,14 +1,14 @@
 package kontiki.orchestrator.apiserver.authorization;
 
-/** What an authorizer says; the reason is for people. */
+/** The decision of an authorizer, with a human-readable reason. */
 public sealed interface Decision {
   String reason();
 
   record Allow(String reason) implements Decision {}
 
-  /** Refused, whatever other authorizers say. */
+  /** Denies the request regardless of other authorizers. */
   record Deny(String reason) implements Decision {}
 
-  /** Another authorizer may decide; when none allows it, it is refused. */
+  /** Defers to the next authorizer. The request is denied if none allows it. */
   record NoOpinion(String reason) implements Decision {}
 }

@@ -4,12 +4,12 @@ import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.User;
 
-/** Answers expressions of policies and match conditions that ask {@code authorizer}. */
+/** Backs the {@code authorizer} CEL variable in admission policies and match conditions. */
 public final class ExpressionAuthorizer {
   private ExpressionAuthorizer() {}
 
   /**
-   * @param user who makes the request: a question that names nobody is about this one
+   * @param user the requesting user, who is the subject of checks that name no other
    */
   public static kontiki.orchestrator.api.cel.Authorizer of(Authorizer authorizer, User user) {
     return question -> {

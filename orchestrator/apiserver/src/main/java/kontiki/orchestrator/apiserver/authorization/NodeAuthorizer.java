@@ -5,10 +5,10 @@ import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.apiserver.authentication.User;
 
 /**
- * What a kubelet may do: read its own node, the pods that are bound to it, and what these refer to;
- * and use its own lease and CSINode. All else it may do stands in the bootstrap role system:node,
- * which this class applies to nodes alone. What a node says in a write is looked at by admission.
- * Thread-safe; reads caches only.
+ * Authorizes kubelets. A node may read itself, its pods and the objects they reference, and use its
+ * own Lease and CSINode. Its other permissions come from the bootstrap role system:node, which this
+ * class applies only to nodes. Admission checks the content of writes. Thread-safe; only reads
+ * caches.
  */
 public final class NodeAuthorizer implements Authorizer {
   private static final List<String> READS = List.of("get", "list", "watch");
@@ -17,7 +17,7 @@ public final class NodeAuthorizer implements Authorizer {
   private final List<Rule> nodeRules;
 
   /**
-   * @param nodeRules what every node may do
+   * @param nodeRules the permissions of every node
    */
   public NodeAuthorizer(NodeRelations relations, List<Rule> nodeRules) {
     this.relations = relations;
@@ -59,7 +59,7 @@ public final class NodeAuthorizer implements Authorizer {
           request.name().equals(node)
               ? new Decision.Allow("")
               : no(node, request, "can only read its own node");
-      default -> no(node, request, "this verb is not for nodes");
+      default -> no(node, request, "cannot use this verb");
     };
   }
 
@@ -71,11 +71,11 @@ public final class NodeAuthorizer implements Authorizer {
           relations.hasPod(node, request.namespace(), request.name())
               ? new Decision.Allow("")
               : noRelation(node, request);
-      default -> no(node, request, "this verb is not for nodes");
+      default -> no(node, request, "cannot use this verb");
     };
   }
 
-  /** On creation admission looks whose it will be. */
+  /** For a create, admission checks the node name. */
   private Decision ownSlices(String node, Attributes request) {
     return switch (request.verb()) {
       case "create" -> new Decision.Allow("");
@@ -84,7 +84,7 @@ public final class NodeAuthorizer implements Authorizer {
           relations.hasSlice(node, request.name())
               ? new Decision.Allow("")
               : noRelation(node, request);
-      default -> no(node, request, "this verb is not for nodes");
+      default -> no(node, request, "cannot use this verb");
     };
   }
 
@@ -100,7 +100,7 @@ public final class NodeAuthorizer implements Authorizer {
         : new Decision.NoOpinion("");
   }
 
-  /** What a pod on the node refers to. */
+  /** Allows access to an object that a pod on the node references. */
   private Decision needed(String node, Attributes request, List<String> verbs) {
     if (!verbs.contains(request.verb())
         || request.name().isEmpty()
@@ -132,8 +132,8 @@ public final class NodeAuthorizer implements Authorizer {
       case "get", "update", "patch", "delete" ->
           request.name().equals(node)
               ? new Decision.Allow("")
-              : no(node, request, "can only access the object of its own name");
-      default -> no(node, request, "this verb is not for nodes");
+              : no(node, request, "can only access the object with the same name as the node");
+      default -> no(node, request, "cannot use this verb");
     };
   }
 
@@ -146,7 +146,10 @@ public final class NodeAuthorizer implements Authorizer {
     return new Decision.NoOpinion("node '" + node + "' " + why + ": " + request.resource());
   }
 
-  /** Whether a user is a node, whom role bindings to the group of nodes do not concern. */
+  /**
+   * Returns whether a user is a node. Role bindings for the system:nodes group do not apply to
+   * nodes.
+   */
   public static boolean isNode(User user) {
     return !user.nodeName().isEmpty();
   }

@@ -9,17 +9,18 @@ import kontiki.orchestrator.apiserver.cache.WatchCache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which objects have to do with a node: what is on it, and what the pods there refer to. Mirror
- * pods do not count, since a node makes them itself. Thread-safe; reads caches only.
+ * Determines which objects are related to a node: those bound to it and those that its pods
+ * reference. Mirror pods are ignored because the node creates them itself. Thread-safe; only reads
+ * caches.
  */
 public final class NodeRelations {
-  /** Where a volume's source names what a kubelet needs to mount it. */
+  /** The volume source fields that reference secrets a kubelet needs for mounting. */
   private static final List<String> SECRETS =
       List.of("secretRef", "nodeStageSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef");
 
   private final Caches caches;
 
-  /** What is looked at. */
+  /** The caches that the lookups read. */
   public record Caches(
       WatchCache pods,
       WatchCache claims,
@@ -31,7 +32,10 @@ public final class NodeRelations {
     this.caches = caches;
   }
 
-  /** Whether a pod is on the node; true of one that is gone, for a kubelet has to hear of that. */
+  /**
+   * Returns whether a pod is on the node. Also true if the pod does not exist, so that the kubelet
+   * can see it was deleted.
+   */
   boolean hasPod(String node, String namespace, String name) {
     CachedObject pod = caches.pods().named(namespace + "/" + name);
     return pod == null || node.equals(pod.fields().get("spec.nodeName"));
@@ -50,16 +54,16 @@ public final class NodeRelations {
   }
 
   /**
-   * Whether a pod on the node needs an object of its namespace.
+   * Returns whether a pod on the node references a namespaced object.
    *
-   * @param resource as {@link PodReferences#refersTo} knows it
+   * @param resource a resource that {@link PodReferences#refersTo} supports
    */
   boolean needs(String node, String resource, String namespace, String name) {
     return anyPod(node, namespace + "/", pod -> PodReferences.refersTo(pod, resource, name))
         || (resource.equals("secrets") && needsForVolume(node, namespace, name));
   }
 
-  /** Whether a pod on the node uses a claim that is bound to the volume. */
+  /** Returns whether a pod on the node uses a PVC that is bound to the PV. */
   boolean needsVolume(String node, String volume) {
     return anyVolume(node, volume::equals);
   }
@@ -106,7 +110,7 @@ public final class NodeRelations {
   }
 
   /**
-   * @param below the beginning of their keys: empty for the pods of all namespaces
+   * @param below the key prefix of the pods; empty for all namespaces
    */
   private boolean anyPod(String node, String below, Predicate<JsonObject> test) {
     for (CachedObject pod : caches.pods().snapshot(below).objects()) {

@@ -7,21 +7,21 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** What a pod refers to. Pure. */
+/** Finds the API objects that a pod references. Pure. */
 public final class PodReferences {
   private static final List<String> CONTAINERS =
       List.of("initContainers", "containers", "ephemeralContainers");
 
   private PodReferences() {}
 
-  /** Whether a kubelet has made the pod, of a manifest on its machine. */
+  /** Returns whether the pod is the mirror of a static pod. */
   public static boolean isMirror(JsonObject pod) {
     return pod.at("metadata", "annotations", "kubernetes.io/config.mirror") != null;
   }
 
   /**
-   * The first kind of object of the cluster that the pod refers to, in the plural; null where there
-   * is none.
+   * Returns the resource name of the first kind of object that the pod references, or null if it
+   * references none.
    */
   public static @Nullable String anyReference(JsonObject pod) {
     JsonObject spec = pod.ensureObject("spec");
@@ -36,7 +36,7 @@ public final class PodReferences {
     return spec.objects("resourceClaims").isEmpty() ? null : "resourceclaims";
   }
 
-  /** The names of the claims that the pod's volumes are. */
+  /** Returns the names of the PVCs that the pod's volumes use. */
   public static List<String> claims(JsonObject pod) {
     List<String> names = new ArrayList<>();
     refersTo(
@@ -53,13 +53,13 @@ public final class PodReferences {
     return refersTo(pod, "secrets", name -> true);
   }
 
-  /** Whether a volume of the pod holds a token of its account. */
+  /** Returns whether the pod has a projected service account token. */
   public static boolean hasToken(JsonObject pod) {
     return hasToken(pod, audience -> true);
   }
 
   /**
-   * The same, of a token for one audience.
+   * Returns whether the pod has a projected token for an audience.
    *
    * @param audience empty for the API server
    */
@@ -141,7 +141,7 @@ public final class PodReferences {
     return false;
   }
 
-  /** The claims that the pod names, and those that were made for it. */
+  /** Checks the ResourceClaims that the pod names and those generated for it. */
   private static boolean devices(JsonObject pod, JsonObject spec, Predicate<String> name) {
     JsonObject status = pod.ensureObject("status");
     return Stream.concat(
@@ -150,7 +150,7 @@ public final class PodReferences {
         .anyMatch(claim -> is(claim.string("resourceClaimName"), name));
   }
 
-  /** Volume plugins that name a secret have it in secretRef or nodePublishSecretRef. */
+  /** Volume plugins reference secrets in secretRef or nodePublishSecretRef. */
   private static boolean volumePlugin(JsonObject volume, Predicate<String> name) {
     for (String plugin : volume.keys()) {
       JsonObject source = volume.object(plugin);

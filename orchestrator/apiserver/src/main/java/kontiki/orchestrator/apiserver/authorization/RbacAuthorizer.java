@@ -11,8 +11,8 @@ import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 
 /**
- * Role-based access control on the roles and bindings in the watch caches. Keeps an index that is
- * made anew when one of them has changed. Thread-safe.
+ * Implements RBAC using the roles and bindings in the watch caches. Keeps an index that is rebuilt
+ * when any of them changes. Thread-safe.
  */
 public final class RbacAuthorizer implements Authorizer, RuleResolver {
   private static final String NO_MATCH = "";
@@ -38,7 +38,7 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
   private record Binding(String name, String role, List<JsonObject> subjects, List<Rule> rules) {}
 
   /**
-   * @param changes how many changes the caches had seen
+   * @param changes the caches' total change count when the index was built
    */
   private record Index(
       long changes, List<Binding> clusterBindings, Map<String, List<Binding>> namespaceBindings) {}

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves the decision to another server, which is asked with a SubjectAccessReview. What it says
- * counts for a while. Thread-safe; a request whose answer is not known waits for it.
+ * Authorizes requests by sending a SubjectAccessReview to a webhook, and caches the responses.
+ * Thread-safe; blocks on a cache miss.
  */
 public final class ReviewAuthorizer implements Authorizer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReviewAuthorizer.class);
@@ -30,11 +30,11 @@ public final class ReviewAuthorizer implements Authorizer, AutoCloseable {
   private final Remembered<JsonObject, Decision> known = new Remembered<>();
 
   /**
-   * Whom to ask, and about what.
+   * The webhook and the requests to send to it.
    *
-   * @param version of the reviews that the server understands
-   * @param conditions of which each must hold for a request that it is asked about
-   * @param denies whether a request is refused where the server or a condition cannot tell
+   * @param version the SubjectAccessReview version that the webhook accepts
+   * @param conditions match conditions that must all hold for a request to be sent
+   * @param denies whether to deny a request if the webhook or a condition fails
    */
   public record Settings(
       Kubeconfig server,
@@ -48,10 +48,10 @@ public final class ReviewAuthorizer implements Authorizer, AutoCloseable {
   }
 
   /**
-   * How long to wait for an answer, and how long it counts.
+   * The request timeout and the cache TTLs.
    *
-   * @param allowed answers that allow something
-   * @param others all other answers
+   * @param allowed the TTL of responses that allow a request
+   * @param others the TTL of all other responses
    */
   public record Patience(Duration answer, Duration allowed, Duration others) {}
 
@@ -66,7 +66,8 @@ public final class ReviewAuthorizer implements Authorizer, AutoCloseable {
     try {
       return concerns(spec) ? ask(spec) : new Decision.NoOpinion("");
     } catch (EvaluationException | BudgetException | IOException e) {
-      LOG.warn("request not reviewed by={} cause={}", settings.server().url(), e.getMessage());
+      LOG.warn(
+          "authorization webhook failed url={} cause={}", settings.server().url(), e.getMessage());
       return unknown();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -75,7 +76,7 @@ public final class ReviewAuthorizer implements Authorizer, AutoCloseable {
   }
 
   private Decision unknown() {
-    String reason = "the authorization webhook could not be asked";
+    String reason = "failed to call the authorization webhook";
     return settings.denies() ? new Decision.Deny(reason) : new Decision.NoOpinion(reason);
   }
 
@@ -111,7 +112,7 @@ public final class ReviewAuthorizer implements Authorizer, AutoCloseable {
             "kind", "SubjectAccessReview", "apiVersion", GROUP + settings.version(), "spec", sent);
     JsonObject status = server.complete(review, settings.patience().answer()).object("status");
     if (status == null) {
-      throw new IOException("the answer has no status");
+      throw new IOException("the response has no status");
     }
     String reason = status.string("reason", "");
     Decision decision =

@@ -84,9 +84,9 @@ public record Rule(
     return values.contains(ALL) || values.contains(wanted);
   }
 
-  /** Whether everything that a narrower rule allows is allowed by one of these. */
+  /** Returns whether the held rules allow everything that the requested rule allows. */
   public static boolean covers(List<Rule> owner, Rule wanted) {
-    // Each distinct item once: the cost is the product of the lists' lengths.
+    // Deduplicate first, because the cost is the product of the list lengths.
     Set<String> paths = Set.copyOf(wanted.paths);
     Set<String> groups = Set.copyOf(wanted.groups);
     Set<String> resources = Set.copyOf(wanted.resources);

@@ -3,8 +3,11 @@ package kontiki.orchestrator.apiserver.authorization;
 import java.util.List;
 import kontiki.orchestrator.apiserver.authentication.User;
 
-/** Says which rules somebody has. */
+/** Resolves the RBAC rules that apply to a user. */
 public interface RuleResolver {
-  /** All rules of a user in a namespace (empty: those that hold everywhere). */
+  /**
+   * Returns all of a user's rules in a namespace. An empty namespace returns only the cluster-wide
+   * rules.
+   */
   List<Rule> rulesFor(User user, String namespace);
 }

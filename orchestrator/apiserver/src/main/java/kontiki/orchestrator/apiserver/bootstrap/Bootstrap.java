@@ -22,10 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes what must exist from the start: the system's namespaces, priority classes, roles and
- * bindings, and the service kubernetes. What is there already is kept; roles get the rules and
- * bindings the subjects that they lack, as long as nobody has turned that off. Several API servers
- * may do this at once.
+ * Creates the objects that every cluster needs: the system namespaces, priority classes, roles,
+ * bindings and the kubernetes service. Existing objects are kept, but missing rules and subjects
+ * are added unless autoupdate is disabled. Safe to run in several API servers at once.
  */
 public final class Bootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
@@ -43,10 +42,9 @@ public final class Bootstrap {
   private final ServiceNetwork network;
   private final Endpoint endpoint;
 
-  /** Where clients in pods reach this API server in the end. */
+  /** The address and port behind the kubernetes service for this API server. */
   public record Endpoint(String address, int port) {}
 
-  /** */
   public Bootstrap(
       ResourceRegistry registry,
       BootstrapPolicy policy,
@@ -93,8 +91,8 @@ public final class Bootstrap {
   }
 
   /**
-   * Makes many objects at once: the store gathers what comes together into few log entries, and
-   * each alone would wait for its own.
+   * Creates objects in parallel, so that the datastore batches them into a few log entries instead
+   * of committing each one separately.
    */
   private static <T> void together(Collection<T> objects, Consumer<T> action)
       throws InterruptedException {
@@ -135,7 +133,7 @@ public final class Bootstrap {
     }
   }
 
-  /** Adds rules and subjects that a new version of the policy has and the stored object lacks. */
+  /** Adds the rules and subjects that the default policy has and the stored object lacks. */
   private void complete(String groupResource, String namespace, JsonObject wanted) {
     StoredResource resource = registry.resource(groupResource);
     Call call = Call.internal(resource, namespace, ObjectMeta.name(wanted));
@@ -151,7 +149,7 @@ public final class Bootstrap {
         || (missingRules(present, wanted).isEmpty() && missingSubjects(present, wanted).isEmpty());
   }
 
-  /** A role that aggregates others gets its rules from them, by a control loop. */
+  /** An aggregated role gets its rules from a controller instead. */
   private static List<Rule> missingRules(JsonObject present, JsonObject wanted) {
     if (present.has("aggregationRule")) {
       return List.of();

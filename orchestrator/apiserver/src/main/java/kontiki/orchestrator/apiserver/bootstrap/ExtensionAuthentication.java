@@ -10,9 +10,8 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
- * Keeps the config map {@code extension-apiserver-authentication} in kube-system, by which API
- * servers behind this one learn whose certificates to believe. Several API servers may do this at
- * once.
+ * Maintains the ConfigMap {@code extension-apiserver-authentication} in kube-system, which tells
+ * extension API servers which CAs to trust. Safe to run in several API servers at once.
  */
 public final class ExtensionAuthentication {
   private static final String NAME = "extension-apiserver-authentication";
@@ -21,7 +20,7 @@ public final class ExtensionAuthentication {
   private final Supplier<JsonObject> data;
 
   /**
-   * @param data of the config map, as it should be now
+   * @param data supplies the desired data of the ConfigMap
    */
   public ExtensionAuthentication(ResourceRegistry registry, Supplier<JsonObject> data) {
     this.registry = registry;
@@ -44,7 +43,7 @@ public final class ExtensionAuthentication {
     try {
       registry.writer().create(call, registry.forms().accept(call, map, List.of()));
     } catch (StatusException e) {
-      // Another API server was faster.
+      // Another API server created it first.
       if (e.code() != 409) {
         throw e;
       }

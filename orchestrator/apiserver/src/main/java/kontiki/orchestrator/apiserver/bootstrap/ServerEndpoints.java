@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the endpoints of the service {@code kubernetes}: the API servers that live. Each adds
- * itself, renews a Lease, and takes out those whose Lease it has not seen renewed for {@link
- * #SILENCE}; nobody adds another, so that servers with different views do not write in circles.
- * Clocks of machines are not compared.
+ * Keeps the endpoints of the {@code kubernetes} service in sync with the live API servers. Each
+ * server adds itself, renews a Lease, and removes servers whose Lease it has not seen renewed for
+ * {@link #SILENCE}. No server adds another, so servers with different views do not undo each
+ * other's writes. Clocks of different hosts are never compared.
  */
 public final class ServerEndpoints implements AutoCloseable {
   static final Duration RENEWAL = Duration.ofSeconds(15);
@@ -37,17 +37,17 @@ public final class ServerEndpoints implements AutoCloseable {
   private static final String SLICES = "endpointslices.discovery.k8s.io";
   private static final String ADDRESSES = "addresses";
 
-  /** Since when each server has given no new sign of life. For one thread at a time. */
+  /** Tracks when each server's Lease was last seen to change. Not thread-safe. */
   static final class Signs {
     private record Sign(long revision, Instant since) {}
 
     private final Map<String, Sign> last = new HashMap<>();
 
     /**
-     * Takes note of a server's Lease.
+     * Records the state of a server's Lease.
      *
-     * @param revision of its last write; 0 where it has none
-     * @return whether it lives, as far as one can know
+     * @param revision the Lease's revision; 0 if it does not exist
+     * @return whether the server is presumed alive
      */
     boolean lives(String address, long revision, Instant now) {
       Sign seen = last.get(address);
@@ -73,11 +73,11 @@ public final class ServerEndpoints implements AutoCloseable {
     this.isLocal = InetAddress.ofLiteral(own.address()).isLoopbackAddress();
   }
 
-  /** Writes them for the first time, and goes on until it is closed. */
+  /** Reconciles once, then continues in the background until closed. */
   public void start() {
     if (isLocal) {
-      // An address that only this machine reaches is none for pods, and not allowed there.
-      LOG.info("service kubernetes has no endpoint: only this machine reaches {}", own);
+      // Pods cannot reach a loopback address, and endpoints may not contain one.
+      LOG.info("service kubernetes has no endpoint: {} is a loopback address", own);
       return;
     }
     maintain();
@@ -93,7 +93,7 @@ public final class ServerEndpoints implements AutoCloseable {
         try {
           maintain();
         } catch (StorageException | StatusException e) {
-          LOG.warn("endpoints of the API servers not maintained cause={}", e.getMessage());
+          LOG.warn("failed to reconcile the API server endpoints cause={}", e.getMessage());
         }
       }
     } catch (InterruptedException e) {
@@ -101,7 +101,7 @@ public final class ServerEndpoints implements AutoCloseable {
     }
   }
 
-  /** One step. One thread at a time. */
+  /** Reconciles once. Must not be called concurrently. */
   void maintain() {
     renew();
     write("endpoints", this::subsets);
@@ -132,7 +132,7 @@ public final class ServerEndpoints implements AutoCloseable {
     }
   }
 
-  /** A change of an object that holds endpoints, given those that it is to have. */
+  /** Writes the desired addresses into an Endpoints or EndpointSlice object. */
   private interface Form {
     void fill(JsonObject object, List<String> addresses);
   }
@@ -176,7 +176,7 @@ public final class ServerEndpoints implements AutoCloseable {
       return true;
     } catch (StatusException e) {
       if (e.code() == 409) {
-        // Another API server was faster.
+        // Another API server created it first.
         return false;
       }
       throw e;
@@ -211,7 +211,7 @@ public final class ServerEndpoints implements AutoCloseable {
         && holder.objects("ports").stream().allMatch(one -> one.integer("port", 0) == own.port());
   }
 
-  /** The addresses in Endpoints, or in a slice of them. */
+  /** Returns the addresses in an Endpoints or EndpointSlice object. */
   private static List<String> addresses(JsonObject object) {
     List<String> all = new ArrayList<>();
     for (JsonObject subset : object.objects("subsets")) {
@@ -221,7 +221,7 @@ public final class ServerEndpoints implements AutoCloseable {
     return all;
   }
 
-  /** Those that are there and live, and this one. */
+  /** Returns the listed addresses that are still alive, plus this server's. */
   private List<String> living(JsonObject object) {
     TreeSet<String> living = new TreeSet<>(addresses(object));
     Instant now = clock.instant();
@@ -230,7 +230,7 @@ public final class ServerEndpoints implements AutoCloseable {
     return List.copyOf(living);
   }
 
-  /** 0 where it has none. */
+  /** Returns 0 if the server has no Lease. */
   private long leaseRevision(String address) {
     StoredResource leases = registry.resource(LEASES);
     CachedObject lease =

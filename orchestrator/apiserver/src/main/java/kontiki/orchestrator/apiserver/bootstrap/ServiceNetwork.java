@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the ServiceCIDR of the ranges that servers are started with, and IPAddress objects that fit
- * the services. Several API servers may do this at once.
+ * Maintains the default ServiceCIDR from the server's flags, and keeps IPAddress objects consistent
+ * with the services. Safe to run in several API servers at once.
  */
 public final class ServiceNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceNetwork.class);
@@ -42,7 +42,7 @@ public final class ServiceNetwork {
     allocations.repairAddresses(registry.cache("services").snapshot("").objects());
   }
 
-  /** Makes the object where it is missing, and says once that it is ready. */
+  /** Creates the default ServiceCIDR if it is missing, and sets its Ready condition once. */
   void keepRange() {
     StoredResource resource = registry.resource(ServiceRanges.RESOURCE);
     Call call = Call.internal(resource, "", ServiceRanges.DEFAULT);
@@ -56,7 +56,7 @@ public final class ServiceNetwork {
     if (known != null && !wanted.equals(present.at("spec", "cidrs"))) {
       if (warned.compareAndSet(false, true)) {
         LOG.warn(
-            "the ServiceCIDR {} has {}, and this server was started with {}: the object counts",
+            "the ServiceCIDR {} has {}, but this server was started with {}: using the ServiceCIDR",
             ServiceRanges.DEFAULT,
             present.at("spec", "cidrs"),
             wanted);
@@ -74,7 +74,7 @@ public final class ServiceNetwork {
     try {
       registry.writer().create(call, registry.forms().accept(call, object, List.of()));
     } catch (StatusException e) {
-      // Another API server was faster.
+      // Another API server created it first.
       if (e.code() != 409) {
         throw e;
       }

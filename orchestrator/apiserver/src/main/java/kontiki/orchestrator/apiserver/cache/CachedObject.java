@@ -16,20 +16,20 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stored object as the API server hands it out: its JSON with the resource version in it, made
- * once, and beside it what selectors look at, read from it when somebody asks first. Immutable; the
- * byte array is shared and never changed.
+ * A stored object in the form that the API server returns: its JSON with the resource version,
+ * built once, plus the labels and fields for selectors, parsed on first use. Immutable; the byte
+ * array is shared and never modified.
  *
- * <p>Stored bytes are canonical: they begin with apiVersion, kind and metadata in this order, and
- * hold no resource version. That lets the resource version be spliced in without parsing, and lets
- * a typed list leave out apiVersion and kind of its items by starting at {@link #bodyOffset}.
+ * <p>Stored bytes are canonical: they begin with apiVersion, kind and metadata, in that order, and
+ * contain no resource version. The resource version can therefore be spliced in without parsing,
+ * and a typed list can omit its items' apiVersion and kind by starting at {@link #bodyOffset}.
  */
 public final class CachedObject {
   private static final byte[] METADATA = ascii("\"metadata\":{");
   private static final byte[] VERSION = ascii("\"resourceVersion\":\"");
   private static final byte[] API_VERSION = ascii("\"apiVersion\":\"");
 
-  /** The pods of one owner have the same labels, and those of one node name it. */
+  /** Interned because pods of one owner share their labels, and pods on one node share its name. */
   private static final Lately<JsonObject> LABELS = new Lately<>();
 
   private static final Lately<String> TEXTS = new Lately<>();
@@ -43,7 +43,7 @@ public final class CachedObject {
   private volatile @Nullable Selected selected;
   private volatile @Nullable SoftReference<byte[]> protobuf;
 
-  /** What selectors look at. */
+  /** The labels and fields that selectors match. */
   private record Selected(JsonObject labels, Map<String, String> fields) {}
 
   private CachedObject(String key, long revision, byte[] json, int bodyOffset, FieldIndex index) {
@@ -59,13 +59,13 @@ public final class CachedObject {
             : new String(json, version, end(json, version) - version, StandardCharsets.UTF_8);
   }
 
-  /** An object from its stored form. */
+  /** Creates an object from its stored form. */
   public static CachedObject of(Storage.Entry entry, FieldIndex index) {
     byte[] stored = index.shown(entry.value());
     int metadata = find(stored, METADATA, 0, stored.length);
     if (metadata < 0) {
       throw new IllegalStateException(
-          "the value of " + entry.key() + " in the store is not an object");
+          "the value of " + entry.key() + " in the datastore is not an object");
     }
     int at = metadata + METADATA.length;
     byte[] version = ascii("\"resourceVersion\":\"" + entry.revision() + "\",");
@@ -73,14 +73,14 @@ public final class CachedObject {
     return new CachedObject(entry.key(), entry.revision(), json, metadata, index);
   }
 
-  /** The object as the store has it: the same bytes without the resource version. */
+  /** Returns the stored form: the same bytes without the resource version. */
   public Storage.Entry stored() {
     int from = bodyOffset + METADATA.length;
-    int to = end(json, from + VERSION.length) + 2; // behind the value's quote and the comma
+    int to = end(json, from + VERSION.length) + 2; // skip the closing quote and the comma
     return new Storage.Entry(key, splice(json, from, to, new byte[0]), revision);
   }
 
-  /** The same object, as it was last seen before it was deleted at a revision. */
+  /** Returns the object's last state with the revision of its deletion. */
   public CachedObject deletedAt(long deletionRevision) {
     int from = bodyOffset + METADATA.length + VERSION.length;
     byte[] now = splice(json, from, end(json, from), ascii(Long.toString(deletionRevision)));
@@ -91,12 +91,15 @@ public final class CachedObject {
     return key;
   }
 
-  /** The version in which it is stored. */
+  /** Returns the API version in which the object is stored. */
   public String apiVersion() {
     return apiVersion;
   }
 
-  /** Empty where it has none: keys are the root, group, resource, namespace if any, and name. */
+  /**
+   * Returns the namespace, or an empty string if there is none. A key consists of the root, group,
+   * resource, optional namespace and name.
+   */
   public String namespace() {
     int group = key.indexOf('/', StoreFeed.ROOT.length());
     int resource = key.indexOf('/', group + 1);
@@ -112,13 +115,13 @@ public final class CachedObject {
     return revision;
   }
 
-  /** The whole object as JSON; never to be changed. */
+  /** Returns the whole object as JSON. The array must not be modified. */
   public byte[] json() {
     return json;
   }
 
   /**
-   * Where in {@link #json} the key metadata begins: what comes before it is apiVersion and kind.
+   * Returns the offset of the metadata key in {@link #json}. Only apiVersion and kind precede it.
    */
   public int bodyOffset() {
     return bodyOffset;
@@ -128,7 +131,7 @@ public final class CachedObject {
     return selected().labels();
   }
 
-  /** The fields that field selectors of this resource may name, with their values. */
+  /** Returns the selectable fields and their values. */
   public Map<String, String> fields() {
     return selected().fields();
   }
@@ -147,8 +150,8 @@ public final class CachedObject {
   }
 
   /**
-   * The object's protobuf message, never to be changed: made by the first reader who asks for it,
-   * shared by all others, and given back when memory is short. Only built-in kinds have one.
+   * Returns the protobuf encoding, which must not be modified. It is built on first use, shared,
+   * and released under memory pressure. Only built-in kinds have one.
    */
   public byte[] protobuf() {
     SoftReference<byte[]> known = protobuf;
@@ -165,12 +168,12 @@ public final class CachedObject {
     return message;
   }
 
-  /** A tree of its own for the caller to change. */
+  /** Returns a newly parsed tree that the caller may modify. */
   public JsonObject tree() {
     return Json.parseObject(json, JsonLimits.TRUSTED);
   }
 
-  /** The bytes with others in place of those from {@code from} to {@code to}. */
+  /** Returns a copy with the bytes from {@code from} to {@code to} replaced. */
   private static byte[] splice(byte[] old, int from, int to, byte[] insert) {
     byte[] whole = new byte[old.length - (to - from) + insert.length];
     System.arraycopy(old, 0, whole, 0, from);
@@ -179,7 +182,7 @@ public final class CachedObject {
     return whole;
   }
 
-  /** Where a text begins, -1 where it is not between the two places. */
+  /** Returns the index of the text within the range, or -1 if it is not found. */
   private static int find(byte[] json, byte[] text, int from, int to) {
     for (int i = from; i <= to - text.length; i++) {
       if (Arrays.equals(json, i, i + text.length, text, 0, text.length)) {
@@ -189,7 +192,7 @@ public final class CachedObject {
     return -1;
   }
 
-  /** Where a string that has no escapes ends. */
+  /** Returns the end of a JSON string that contains no escapes. */
   private static int end(byte[] json, int from) {
     int end = from;
     while (json[end] != '"') {

@@ -3,14 +3,13 @@ package kontiki.orchestrator.apiserver.cache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of one object.
+ * A change to one object.
  *
- * @param object the object after the change; for a deletion its last state with the deletion's
- *     revision
- * @param previous the object before the change, null where it was created
+ * @param object the new state; for a deletion, the last state with the deletion's revision
+ * @param previous the previous state; null for a create
  */
 public record Change(Type type, CachedObject object, @Nullable CachedObject previous) {
-  /** As it is named in a watch event. */
+  /** The watch event type. */
   public enum Type {
     ADDED,
     MODIFIED,

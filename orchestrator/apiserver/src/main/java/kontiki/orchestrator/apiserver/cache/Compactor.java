@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops history of the store that is older than a given time, once in that time: else it would grow
- * for ever. Several API servers may do so: the later one finds nothing to do. One virtual thread of
- * its own.
+ * Compacts datastore history older than the retention time, once per retention interval, so that it
+ * does not grow forever. Safe to run in several API servers at once. Runs on its own virtual
+ * thread.
  */
 public final class Compactor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -25,7 +25,7 @@ public final class Compactor implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param history zero for ever
+   * @param history the retention time; zero disables compaction
    */
   public Compactor(Storage storage, StoreFeed feed, Duration history) {
     this.storage = storage;
@@ -55,7 +55,7 @@ public final class Compactor implements AutoCloseable {
     }
   }
 
-  /** Waits for the next turn; false when there is none. */
+  /** Waits for one interval. Returns false if the compactor was closed. */
   private boolean pause() {
     lock.lock();
     try {

@@ -3,15 +3,15 @@ package kontiki.orchestrator.apiserver.cache;
 import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Which fields of a kind its field selectors may name, and their values in one object. */
+/** Extracts the fields of a kind that field selectors can match. */
 @FunctionalInterface
 public interface FieldIndex {
-  /** Always holds metadata.name, and metadata.namespace where the object has one. */
+  /** The result always contains metadata.name, and metadata.namespace if the object has one. */
   Map<String, String> fieldsOf(JsonObject object);
 
   /**
-   * A stored object's JSON as clients see it, its keys in the same order: the same bytes for all
-   * kinds whose schema never changes.
+   * Returns a stored object's JSON as served to clients, with the keys in the same order. The bytes
+   * are unchanged for kinds whose schema is fixed.
    */
   default byte[] shown(byte[] stored) {
     return stored;

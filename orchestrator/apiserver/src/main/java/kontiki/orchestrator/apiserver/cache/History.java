@@ -5,16 +5,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last changes of one resource in revision order, each with a sequence number that grows by
- * one. At {@link #LIMIT} changes the oldest is dropped for each new one, and earlier where objects
- * are large: they are kept for their watchers although nobody can read them any more. Not
- * thread-safe: guarded by its cache's lock.
+ * The recent changes of one resource in revision order, with consecutive sequence numbers. The
+ * oldest is dropped at {@link #LIMIT} changes, or earlier for large objects, because the buffer
+ * retains old versions only for watchers. Not thread-safe: guarded by the cache's lock.
  */
 final class History {
-  /** How far a watcher may fall behind before it must list again. */
+  /** How far a watcher may fall behind before it must relist. */
   static final int LIMIT = 8_192;
 
-  /** So large a part of the heap may the past of one resource take. */
+  /** The history of one resource may use the maximum heap size divided by this value. */
   private static final int PART_OF_HEAP = 32;
 
   private static final int INITIAL = 64;
@@ -27,7 +26,7 @@ final class History {
   private long next;
   private long completeAfter;
 
-  /** Everything after this revision is here; what came before is gone. */
+  /** Creates a buffer that holds the changes after the given revision. */
   History(long completeAfter) {
     this(completeAfter, Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
   }
@@ -61,7 +60,7 @@ final class History {
     first++;
   }
 
-  /** What a change keeps from being collected: before a deletion the object was there twice. */
+  /** Returns the memory that a change retains. A deletion holds two copies of the object. */
   private static long bytes(Change change) {
     int size = change.object().json().length;
     return change.type() == Change.Type.DELETED ? 2L * size : size;
@@ -84,12 +83,12 @@ final class History {
     return Objects.requireNonNull(ring[index(sequence)]);
   }
 
-  /** The sequence number that the next change will get. */
+  /** Returns the sequence number of the next change. */
   long next() {
     return next;
   }
 
-  /** The smallest sequence number that is still here. */
+  /** Returns the oldest retained sequence number. */
   long first() {
     return first;
   }
@@ -98,7 +97,7 @@ final class History {
     return completeAfter;
   }
 
-  /** The sequence number of the first change after a revision. */
+  /** Returns the sequence number of the first change after a revision. */
   long firstAfter(long revision) {
     long low = first;
     long high = next;

@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps every watch cache up to date from one watch of the whole registry. One stream for all
- * resources means that a write to any of them moves the known revision of all: a list that needs
- * the newest state seldom has to wait, and bookmarks are fresh.
+ * Keeps all watch caches up to date from a single watch on the whole registry. With one stream, a
+ * write to any resource advances the known revision of all, so consistent lists rarely wait and
+ * bookmarks stay fresh.
  *
- * <p>One thread of its own fills the caches, the watch's thread keeps them up to date. When the
- * connection breaks it goes on after the last revision it saw; when the store no longer has that
- * revision, it starts anew and the watchers list again.
+ * <p>A dedicated thread populates the caches, and the watch's thread updates them. After a
+ * disconnect, the watch resumes from the last revision seen. If that revision has been compacted,
+ * the caches are reloaded and watchers must relist.
  */
 public final class StoreFeed implements AutoCloseable {
   public static final String ROOT = "/registry/";
@@ -48,9 +48,9 @@ public final class StoreFeed implements AutoCloseable {
   private long revision;
   private volatile boolean filled;
   private volatile boolean closed;
-  private volatile @Nullable String problem = "the caches have not been filled yet";
+  private volatile @Nullable String problem = "the caches have not synced yet";
 
-  /** Caches of all resources; each prefix is the root and two path segments. */
+  /** Takes the caches of all resources. Each cache's prefix is the root plus two path segments. */
   public StoreFeed(Storage storage, Iterable<WatchCache> caches) {
     this.storage = storage;
     for (WatchCache cache : caches) {
@@ -71,7 +71,7 @@ public final class StoreFeed implements AutoCloseable {
     thread.start();
   }
 
-  /** Keeps one more cache up to date; returns when it is complete. */
+  /** Adds a cache and blocks until it has synced. */
   public void add(WatchCache cache) throws InterruptedException {
     lock.lockInterruptibly();
     try {
@@ -85,7 +85,7 @@ public final class StoreFeed implements AutoCloseable {
     }
   }
 
-  /** Lets a cache go and closes it. */
+  /** Removes a cache and closes it. */
   public void remove(WatchCache cache) {
     cachesByPrefix.computeIfPresent(
         cache.prefix(),
@@ -96,22 +96,22 @@ public final class StoreFeed implements AutoCloseable {
     cache.close();
   }
 
-  /** Whether every cache holds a complete state. */
+  /** Returns whether all caches have synced. */
   public boolean isFilled() {
     return filled;
   }
 
-  /** What keeps the caches from following the store now, or null. */
+  /** Returns the error that currently prevents the caches from following the datastore, or null. */
   public @Nullable String problem() {
     return problem;
   }
 
-  /** Completes if the store is not this server's to use. The caches then stay empty. */
+  /** Completes if the datastore belongs to kube-apiserver. The caches then stay empty. */
   public CompletionStage<ForeignStoreException> refusal() {
     return refusal;
   }
 
-  /** The revision up to which all caches are complete. */
+  /** Returns the revision up to which all caches are current. */
   public long revision() {
     lock.lock();
     try {
@@ -122,9 +122,9 @@ public final class StoreFeed implements AutoCloseable {
   }
 
   /**
-   * Waits until all caches are complete up to a revision.
+   * Waits until all caches have reached a revision.
    *
-   * @return whether they are
+   * @return false on timeout
    */
   public boolean await(long wanted, long timeoutMillis) throws InterruptedException {
     long left = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -159,7 +159,7 @@ public final class StoreFeed implements AutoCloseable {
       } catch (StorageException e) {
         problem = e.getMessage();
         if (!closed && failures++ % FAILURES_PER_LOG_LINE == 0) {
-          LOG.warn("store feed interrupted, retry_ms={} cause={}", retryMillis, e.getMessage());
+          LOG.warn("datastore watch failed retry_ms={} cause={}", retryMillis, e.getMessage());
         }
       } catch (ForeignStoreException e) {
         problem = e.getMessage();
@@ -208,10 +208,10 @@ public final class StoreFeed implements AutoCloseable {
     }
     filled = true;
     moveTo(at);
-    LOG.info("caches filled revision={} resources={}", at, caches.size());
+    LOG.info("caches synced revision={} resources={}", at, caches.size());
   }
 
-  /** Fills caches that join, one after the other, until the watch has ended. */
+  /** Syncs newly added caches one at a time until the watch ends. */
   private void joinUntil(CompletableFuture<Storage.WatchEnd> end) throws InterruptedException {
     for (WatchCache cache = nextJoining(end); cache != null; cache = nextJoining(end)) {
       register(cache);
@@ -225,7 +225,7 @@ public final class StoreFeed implements AutoCloseable {
     }
   }
 
-  /** The next cache that has no state yet, waited for; null when the watch has ended. */
+  /** Waits for the next unsynced cache. Returns null when the watch has ended. */
   private @Nullable WatchCache nextJoining(CompletableFuture<Storage.WatchEnd> end)
       throws InterruptedException {
     lock.lockInterruptibly();
@@ -256,7 +256,7 @@ public final class StoreFeed implements AutoCloseable {
     }
   }
 
-  /** Follows the store until the watch ends; says whether the caches are still complete. */
+  /** Watches the datastore until the watch ends. Returns false if the caches must be reloaded. */
   private boolean follow() throws InterruptedException {
     CompletableFuture<Storage.WatchEnd> end = new CompletableFuture<>();
     Storage.Watch watch = storage.watch(ROOT, revision(), new Applier(end));
@@ -265,17 +265,22 @@ public final class StoreFeed implements AutoCloseable {
       joinUntil(end);
       return switch (end.get()) {
         case Storage.WatchEnd.Compacted compacted -> {
-          LOG.warn("store history is gone, refilling oldest={}", compacted.oldestRevision());
+          LOG.warn(
+              "watch revision was compacted, reloading the caches oldest={}",
+              compacted.oldestRevision());
           yield false;
         }
         case Storage.WatchEnd.Failed failed -> throw failed.cause();
       };
     } catch (ExecutionException e) {
-      throw new StorageException("a change of the store cannot be read: " + e.getCause(), e);
+      throw new StorageException("failed to apply a datastore event: " + e.getCause(), e);
     }
   }
 
-  /** Applies changes on the watch's own thread: nothing more is read from the store meanwhile. */
+  /**
+   * Applies events on the watch's thread, which reads nothing more from the datastore in the
+   * meantime.
+   */
   private final class Applier implements Storage.Listener {
     private final CompletableFuture<Storage.WatchEnd> end;
 

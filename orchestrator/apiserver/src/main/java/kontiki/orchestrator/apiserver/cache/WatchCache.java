@@ -12,15 +12,14 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of one resource as the store has them, and their last changes. Written by the store
- * feed's thread alone, read by any thread. Under the lock there is neither I/O nor a callback.
+ * Caches the objects of one resource and their recent changes. Only the updater's thread writes;
+ * any thread may read. No I/O or callback runs under the lock.
  *
- * <p>Watchers have no queues of their own: each is a {@link Cursor} on the shared history, so a
- * slow watcher costs nothing and holds nobody back. One that the history has left behind is told
- * so.
+ * <p>Watchers have no queues. Each is a {@link Cursor} into the shared history, so a slow watcher
+ * costs nothing and blocks no other. A watcher that falls behind the history is told to relist.
  */
 public final class WatchCache {
-  /** Changes kept at most while a cache that joined late waits for its first state. */
+  /** The maximum number of events buffered while a newly added cache waits for its initial list. */
   static final int EARLY_MAX = 10_000;
 
   private final String prefix;
@@ -37,7 +36,7 @@ public final class WatchCache {
   private final AtomicLong changes = new AtomicLong();
 
   /**
-   * @param prefix of the resource's keys in the store, ending in '/'
+   * @param prefix the resource's key prefix in the datastore, ending in '/'
    */
   public WatchCache(String prefix, FieldIndex index) {
     this.prefix = prefix;
@@ -55,7 +54,7 @@ public final class WatchCache {
     return index;
   }
 
-  /** Starts anew from a complete state; every cursor is out of date from here on. */
+  /** Replaces the contents with a complete list and invalidates all cursors. */
   void reset(List<CachedObject> state, long atRevision) {
     lock.lock();
     try {
@@ -75,10 +74,10 @@ public final class WatchCache {
   }
 
   /**
-   * Takes the first state of a cache that changes were given to before it had one: those that came
-   * after the state was read are applied to it.
+   * Sets the initial state of a cache that has already been receiving events, and applies those
+   * that are newer than the list.
    *
-   * @return whether it is complete; not so when too many changes came, and another state is needed
+   * @return false if the event buffer overflowed and a new list is needed
    */
   boolean begin(List<CachedObject> state, long atRevision) {
     lock.lock();
@@ -97,7 +96,9 @@ public final class WatchCache {
     }
   }
 
-  /** Ends a cache whose resource is served no more, or by another one: its watchers list again. */
+  /**
+   * Closes a cache whose resource is no longer served or has a new cache. Its watchers must relist.
+   */
   public void close() {
     lock.lock();
     try {
@@ -109,7 +110,7 @@ public final class WatchCache {
     }
   }
 
-  /** Takes over changes in revision order; they are of whole revisions. */
+  /** Applies events in revision order. The events must cover whole revisions. */
   void apply(List<Storage.Event> events, long upToRevision) {
     List<CachedObject> parsed = new ArrayList<>(events.size());
     for (Storage.Event event : events) {
@@ -153,7 +154,7 @@ public final class WatchCache {
     }
   }
 
-  /** Says that nothing of this resource changed up to a revision. */
+  /** Records that the resource did not change up to a revision. */
   void advance(long toRevision) {
     lock.lock();
     try {
@@ -163,12 +164,15 @@ public final class WatchCache {
     }
   }
 
-  /** Grows whenever an object may have changed: what was derived from the objects is then stale. */
+  /**
+   * Returns a counter that increases whenever an object may have changed, for invalidating derived
+   * data.
+   */
   public long changes() {
     return changes.get();
   }
 
-  /** How many objects there are. */
+  /** Returns the number of objects. */
   public int size() {
     lock.lock();
     try {
@@ -197,9 +201,9 @@ public final class WatchCache {
   }
 
   /**
-   * The objects whose keys lie below the resource's prefix and {@code below}.
+   * Returns the objects in one namespace or in all.
    *
-   * @param below a namespace with a '/' behind it, or empty for all
+   * @param below a namespace followed by '/', or empty for all
    */
   public Snapshot snapshot(String below) {
     String from = prefix + below;
@@ -218,13 +222,13 @@ public final class WatchCache {
   }
 
   /**
-   * @param below the resource's prefix: a name, or a namespace, a '/' and a name
+   * @param below the key without the resource's prefix: {@code name} or {@code namespace/name}
    */
   public @Nullable CachedObject named(String below) {
     return get(prefix + below);
   }
 
-  /** The object under a key as far as this cache knows. */
+  /** Returns the cached object for a key, or null. */
   public @Nullable CachedObject get(String key) {
     lock.lock();
     try {
@@ -234,7 +238,10 @@ public final class WatchCache {
     }
   }
 
-  /** The key of the object so many places after a key; empty where there are fewer. */
+  /**
+   * Returns the key that is a number of positions after the given key, or an empty string if there
+   * are too few.
+   */
   public String keyAfter(String key, int places) {
     lock.lock();
     try {
@@ -252,9 +259,9 @@ public final class WatchCache {
   }
 
   /**
-   * A cursor that delivers every change after a revision.
+   * Returns a cursor that delivers every change after a revision.
    *
-   * @return null when changes after that revision are no longer known
+   * @return null if the revision is too old
    */
   public @Nullable Cursor cursorAfter(long afterRevision) {
     lock.lock();
@@ -267,7 +274,7 @@ public final class WatchCache {
     }
   }
 
-  /** From which revision on a watch may start. */
+  /** Returns the oldest revision from which a watch can start. */
   public long oldestRevision() {
     lock.lock();
     try {
@@ -277,22 +284,22 @@ public final class WatchCache {
     }
   }
 
-  /** What a cursor found. */
+  /** The result of polling a cursor. */
   public sealed interface Delivery {
     /**
-     * Changes in revision order, none when the wait ended without one.
+     * Changes in revision order; empty if the poll timed out.
      *
-     * @param revision everything up to here has been delivered
+     * @param revision all changes up to this revision have been delivered
      */
     record Changes(List<Change> changes, long revision) implements Delivery {}
 
-    /** The cursor has been left behind; its watcher must list again. */
+    /** The cursor has fallen behind the history, so its watcher must relist. */
     record LeftBehind(long oldestRevision) implements Delivery {}
   }
 
-  /** One watcher's place in the history. Used by one thread. */
+  /** A watcher's position in the history. Used by one thread. */
   public final class Cursor {
-    /** Changes handed out at once. */
+    /** The maximum number of changes per poll. */
     public static final int BATCH = 256;
 
     private final long ofEpoch;
@@ -305,7 +312,7 @@ public final class WatchCache {
       this.startRevision = startRevision;
     }
 
-    /** Waits for changes at most so long. */
+    /** Waits for changes until the timeout. */
     public Delivery poll(long timeoutMillis) throws InterruptedException {
       long left = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
       lock.lockInterruptibly();
@@ -314,7 +321,7 @@ public final class WatchCache {
           if (ofEpoch != epoch || next < history.first()) {
             return new Delivery.LeftBehind(history.completeAfter());
           }
-          // The cache may have known less than the client when the cursor was made.
+          // The cache may have been behind the client when the cursor was created.
           while (next < history.next() && history.at(next).revision() <= startRevision) {
             next++;
           }

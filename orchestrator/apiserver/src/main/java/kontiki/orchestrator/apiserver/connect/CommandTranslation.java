@@ -18,17 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The streams of a command between a client, for whom each is a channel of a WebSocket, and a
- * kubelet, for whom each is a stream of SPDY. How the command ended is said on one of them. What
- * comes from the client has a thread of its own, which ends with either connection.
+ * Translates the streams of an exec or attach session between a client's WebSocket channels and a
+ * kubelet's SPDY streams. The error stream carries the exit status. Client input is copied on a
+ * separate thread, which exits when either connection closes.
  */
 final class CommandTranslation {
   private static final Logger LOG = LoggerFactory.getLogger(CommandTranslation.class);
 
-  /** Begins a message of the client that says of which channel there will be no more. */
+  /** The first byte of a client message that closes a channel. */
   private static final int CLOSE = 255;
 
-  /** In the order of their numbers in a WebSocket. */
+  /** Ordered by WebSocket channel number. */
   private enum Channel {
     STDIN,
     STDOUT,
@@ -55,23 +55,23 @@ final class CommandTranslation {
   }
 
   /**
-   * @param options of exec or attach, which say what streams there are
+   * @param options the exec or attach options, which select the streams
    */
   void run(JsonObject options) throws IOException {
     Set<Channel> outputs = EnumSet.of(Channel.ERROR);
     boolean ended;
     try {
       open(options, outputs);
-      // An empty message: the client may begin.
+      // An empty message tells the client that it may start.
       client.send(outputs.iterator().next().number());
       Thread.startVirtualThread(this::fromClient);
       ended = fromKubelet(outputs);
     } catch (IOException e) {
-      LOG.debug("a command's connection has failed cause={}", e.getMessage());
+      LOG.debug("exec stream failed cause={}", e.getMessage());
       ended = false;
     }
     if (!ended) {
-      JsonObject failure = Failures.internal("the connection to the kubelet has ended").toStatus();
+      JsonObject failure = Failures.internal("the connection to the kubelet was closed").toStatus();
       client.send(Channel.ERROR.number(), Json.writeText(failure).getBytes(StandardCharsets.UTF_8));
     }
     client.close();
@@ -97,9 +97,9 @@ final class CommandTranslation {
   }
 
   /**
-   * Passes on what the command writes.
+   * Forwards the command's output.
    *
-   * @return whether the kubelet has said how it ended
+   * @return whether the kubelet sent an exit status
    */
   private boolean fromKubelet(Set<Channel> outputs) throws IOException {
     boolean told = false;
@@ -143,7 +143,7 @@ final class CommandTranslation {
         send(channel, Arrays.copyOfRange(content, from, content.length), false);
       }
     } catch (IOException e) {
-      LOG.debug("a command's client has gone cause={}", e.getMessage());
+      LOG.debug("exec client disconnected cause={}", e.getMessage());
     }
     Passage.close(kubelet);
   }
@@ -154,7 +154,7 @@ final class CommandTranslation {
     }
   }
 
-  /** What the client sends on channels that are not there, or not its own, is for nobody. */
+  /** Discards data on channels that are not open or are not input channels. */
   private void send(@Nullable Channel channel, byte[] content, boolean last) throws IOException {
     boolean own = channel == Channel.STDIN || channel == Channel.RESIZE;
     Integer stream = own ? streams.get(channel) : null;

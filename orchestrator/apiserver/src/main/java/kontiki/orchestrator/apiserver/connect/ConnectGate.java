@@ -12,7 +12,9 @@ import kontiki.orchestrator.apiserver.registry.Call;
 import kontiki.orchestrator.apiserver.registry.WriteOptions;
 import kontiki.orchestrator.apiserver.status.Failures;
 
-/** What a connection into the cluster must pass after it was authorized. Thread-safe. */
+/**
+ * Runs the additional checks for an authorized connect request, such as exec or proxy. Thread-safe.
+ */
 final class ConnectGate {
   private static final WriteOptions OPTIONS =
       new WriteOptions(false, "", WriteOptions.FieldValidation.IGNORE, false, false, false, false);
@@ -26,9 +28,9 @@ final class ConnectGate {
   }
 
   /**
-   * Asks admission, which sees the options of the connection as the object of an operation CONNECT.
+   * Runs admission with the connect options as the object of a CONNECT operation.
    *
-   * @param options may be changed
+   * @param options may be mutated
    */
   void admit(ApiRequest request, Call call, JsonObject options) {
     if (request.query().has("dryRun")) {
@@ -51,8 +53,8 @@ final class ConnectGate {
   }
 
   /**
-   * Refuses a user who may not create: a WebSocket begins with GET, and who may only read must not
-   * run commands by it.
+   * Requires the create verb. A WebSocket starts with a GET, and read-only users must not be able
+   * to run commands through it.
    */
   void requireCreate(ApiRequest request) {
     RequestInfo info = request.info();

@@ -10,7 +10,7 @@ import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.UnprovenClient;
 import org.jspecify.annotations.Nullable;
 
-/** Puts together what serves connections into the cluster. Thread-safe. */
+/** Wires together the log, exec, attach, portforward and proxy subresources. Thread-safe. */
 public final class ConnectRoutes implements AutoCloseable {
   private final UnprovenClient unproven = new UnprovenClient();
   private final LogRoute logs;
@@ -19,7 +19,7 @@ public final class ConnectRoutes implements AutoCloseable {
   private final Destinations destinations;
 
   /**
-   * @param kubeletClient null where the server was not given a certificate for kubelets
+   * @param kubeletClient null if no kubelet client certificate is configured
    */
   public ConnectRoutes(
       ResourceRegistry registry,
@@ -34,7 +34,7 @@ public final class ConnectRoutes implements AutoCloseable {
     this.destinations = new Destinations(registry, kubelets, unproven, random);
   }
 
-  /** Serves these subresources from now on. */
+  /** Registers the subresource handlers. */
   public void addTo(Subresources subresources) {
     subresources
         .with("pods/log", logs)
@@ -46,7 +46,7 @@ public final class ConnectRoutes implements AutoCloseable {
         .with("nodes/proxy", new ProxyRoute(destinations::node, gate));
   }
 
-  /** Ends the requests to pods that are under way. */
+  /** Aborts in-flight requests to pods. */
   @Override
   public void close() {
     unproven.close();

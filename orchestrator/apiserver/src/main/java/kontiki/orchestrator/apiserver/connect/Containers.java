@@ -6,11 +6,14 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.registry.ObjectMeta;
 import kontiki.orchestrator.apiserver.status.Failures;
 
-/** Which container of a pod a request means, and on which node it is. */
+/** Resolves the container that a request targets and the node that its pod runs on. */
 final class Containers {
   private Containers() {}
 
-  /** The container of this name; where none is wanted the pod must have only one. */
+  /**
+   * Validates the requested container name. If it is empty, the pod must have exactly one
+   * container.
+   */
   static String choose(String wanted, JsonObject pod) {
     JsonObject spec = pod.ensureObject("spec");
     List<String> names = new ArrayList<>();

@@ -10,14 +10,14 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.pki.transport.HttpRequester;
 
 /**
- * A server in the cluster that a proxy leads to.
+ * A backend in the cluster that a proxy request is forwarded to.
  *
- * @param host a name or an address
- * @param port -1 for that of the scheme
- * @param via how it is asked
+ * @param host a host name or IP address
+ * @param port -1 for the scheme's default
+ * @param via the client that sends the requests
  */
 record Destination(String scheme, String host, int port, HttpRequester via) {
-  /** What a URL may have in its query without an escape (RFC 3986), and the escape itself. */
+  /** The characters allowed unescaped in a URL query (RFC 3986), plus the percent sign. */
   private static final String QUERY_CHARACTERS = "-._~!$&'()*+,;=:@/?%[]";
 
   static int port(String text) {
@@ -31,8 +31,8 @@ record Destination(String scheme, String host, int port, HttpRequester via) {
   }
 
   /**
-   * Refuses what only this machine means: whoever may ask for pods may not ask for what listens
-   * beside the API server.
+   * Rejects loopback, link-local and other non-routable addresses, so that permission to proxy to
+   * pods does not expose services on the API server's host.
    */
   static void requireAllowed(InetAddress address) {
     boolean broadcast =
@@ -47,8 +47,8 @@ record Destination(String scheme, String host, int port, HttpRequester via) {
   }
 
   /**
-   * The IP address to connect to, of those that a name resolved to. The name itself must not be
-   * used again: a second lookup could return an address that was not checked.
+   * Checks the addresses that a name resolved to and returns the one to connect to. The name must
+   * not be used again, because a second lookup could return an unchecked address.
    */
   static String checked(List<InetAddress> addresses) {
     addresses.forEach(Destination::requireAllowed);
@@ -56,15 +56,15 @@ record Destination(String scheme, String host, int port, HttpRequester via) {
   }
 
   /**
-   * @param path decoded, beginning with a slash
-   * @param query as the client sent it, who may have left out escapes
+   * @param path the decoded path, starting with a slash
+   * @param query the raw query from the client, which may lack escapes
    */
   URI at(String path, String query) {
     try {
       String text = new URI(scheme, null, host, port, path, null, null).toASCIIString();
       return new URI(query.isEmpty() ? text : text + "?" + escaped(query));
     } catch (URISyntaxException e) {
-      throw Failures.badRequest("the address cannot be written: " + e.getMessage());
+      throw Failures.badRequest("invalid proxy URL: " + e.getMessage());
     }
   }
 

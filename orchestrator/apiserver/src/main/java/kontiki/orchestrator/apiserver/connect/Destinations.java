@@ -15,7 +15,7 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.pki.transport.HttpRequester;
 
-/** Finds the servers that the proxies of pods, services and nodes lead to. Thread-safe. */
+/** Resolves the backend of a pod, service or node proxy request. Thread-safe. */
 final class Destinations {
   private final ResourceRegistry registry;
   private final Kubelets kubelets;
@@ -23,8 +23,8 @@ final class Destinations {
   private final RandomGenerator random;
 
   /**
-   * @param unproven asks all but kubelets
-   * @param random chooses among the endpoints of a service
+   * @param unproven the client for all backends except kubelets
+   * @param random picks one of a service's endpoints
    */
   Destinations(
       ResourceRegistry registry,
@@ -37,7 +37,7 @@ final class Destinations {
     this.random = random;
   }
 
-  /** A port of a pod: where none is named, the first that its containers declare. */
+  /** Resolves a pod's port. Defaults to the first port that its containers declare. */
   Destination pod(Call call) throws InterruptedException {
     ProxiedName wanted = ProxiedName.parse("pod", call.name());
     JsonObject pod = find("pods", call, wanted.name());
@@ -73,7 +73,7 @@ final class Destinations {
         .toList();
   }
 
-  /** A ready pod behind a port of a service, which may be named or numbered. */
+  /** Resolves a service port, given by name or number, to a ready pod. */
   Destination service(Call call) throws InterruptedException {
     ProxiedName wanted = ProxiedName.parse("service", call.name());
     JsonObject service = find("services", call, wanted.name());
@@ -118,8 +118,8 @@ final class Destinations {
   }
 
   /**
-   * The ready endpoints that are pods of the namespace: who writes endpoints could else lead this
-   * server anywhere.
+   * Returns the ready endpoints that are pods in the same namespace. Otherwise a user who can write
+   * endpoints could direct this server to any address.
    */
   private List<String> readyPods(JsonObject slice, Call call) {
     List<String> found = new ArrayList<>();
@@ -143,7 +143,7 @@ final class Destinations {
     return found;
   }
 
-  /** A node's kubelet, or another port of the node. */
+  /** Resolves a node's kubelet or another port on the node. */
   Destination node(Call call) {
     ProxiedName wanted = ProxiedName.parse("node", call.name());
     URI kubelet = kubelets.address(wanted.name(), "");
@@ -158,7 +158,7 @@ final class Destinations {
       throw new StatusException(
           400,
           "BadRequest",
-          "the node's address is not known: " + e.getMessage(),
+          "failed to resolve the node's address: " + e.getMessage(),
           new JsonObject());
     }
   }

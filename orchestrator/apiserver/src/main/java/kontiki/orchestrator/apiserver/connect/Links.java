@@ -4,19 +4,19 @@ import java.net.URI;
 import java.net.URISyntaxException;
 
 /**
- * Keeps links that a server behind a proxy gives to itself within the proxy. Immutable.
+ * Rewrites a backend's links to itself so that they go through the proxy. Immutable.
  *
- * @param prefix the path of the proxy
- * @param requested host and port that the client asked
- * @param server host and port of the server behind
+ * @param prefix the proxy's path
+ * @param requested the host and port that the client requested
+ * @param server the backend's host and port
  */
 record Links(String prefix, String requested, String server) {
   /**
-   * Whether a client that follows a redirect stays within the proxy. False where clients could read
-   * the location in different ways.
+   * Returns whether a client that follows a redirect stays within the proxy. Returns false if
+   * clients could interpret the location differently.
    *
    * @param from the raw path that the client requested
-   * @param location as {@link #fromOutside} returned it
+   * @param location as returned by {@link #fromOutside}
    */
   boolean staysInside(String from, String location) {
     String withoutQuery = location.split("[?#]", 2)[0];
@@ -37,7 +37,7 @@ record Links(String prefix, String requested, String server) {
         && !path.contains("/../");
   }
 
-  /** The link as it leads to the same place from outside; as it is where it leads elsewhere. */
+  /** Rewrites a link to go through the proxy. Links to other hosts are unchanged. */
   String fromOutside(String link) {
     URI target;
     try {

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a log over a WebSocket, as web pages want it: an empty message first, then the log's bytes
- * as they come, in the protocol {@code base64.binary.k8s.io} as Base64.
+ * Streams a container log over a WebSocket for browsers: an empty message first, then the log bytes
+ * as they arrive. The {@code base64.binary.k8s.io} subprotocol encodes them as Base64.
  */
 final class LogMessages {
   private static final String BINARY = "binary.k8s.io";
@@ -27,7 +27,7 @@ final class LogMessages {
   private LogMessages() {}
 
   /**
-   * @param log is closed when the client has closed, who may be the only one to end it
+   * @param log closed when the client disconnects, which may be the only way a followed log ends
    */
   static void send(ApiRequest request, InputStream log) throws IOException {
     Headers asked = request.exchange().headers();
@@ -36,7 +36,7 @@ final class LogMessages {
         offered.stream().filter(List.of(BINARY, BASE64)::contains).findFirst().orElse("");
     if (protocol.isEmpty() && !offered.isEmpty()) {
       throw Failures.badRequest(
-          "logs come in the protocols " + BINARY + " and " + BASE64 + ", not in " + offered);
+          "logs support the subprotocols " + BINARY + " and " + BASE64 + ", not " + offered);
     }
     try (WebSocketConnection client =
         new WebSocketConnection(request.upgrade(WebSocketConnection.accept(asked, protocol)))) {
@@ -64,7 +64,7 @@ final class LogMessages {
     try {
       log.close();
     } catch (IOException e) {
-      LOG.debug("closing a log that nobody reads cause={}", e.getMessage());
+      LOG.debug("failed to close the log stream cause={}", e.getMessage());
     }
   }
 }

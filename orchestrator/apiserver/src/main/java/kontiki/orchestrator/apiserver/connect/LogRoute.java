@@ -22,7 +22,7 @@ import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.streams.WebSocketConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code pods/log}: passes the log on from the kubelet, as it comes. */
+/** Serves {@code pods/log} by streaming the log from the kubelet. */
 final class LogRoute implements Subresources.Handler {
   private static final int ERROR_MAX_BYTES = 4 * 1024;
   private static final List<String> OPTIONS =
@@ -81,7 +81,7 @@ final class LogRoute implements Subresources.Handler {
     return switch (code) {
       case 400 -> Failures.badRequest(text);
       case 404 -> new StatusException(404, "NotFound", text, new JsonObject());
-      default -> Failures.internal("the kubelet answered " + code + ": " + text);
+      default -> Failures.internal("the kubelet returned status " + code + ": " + text);
     };
   }
 

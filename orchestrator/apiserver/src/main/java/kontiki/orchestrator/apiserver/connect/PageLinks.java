@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Changes the links of an HTML page, and nothing else of it. Comments, scripts and styles stay as
- * they are. One page, one thread.
+ * Rewrites the links in an HTML page and leaves everything else unchanged, including comments,
+ * scripts and styles. Each instance handles one page on one thread.
  */
 final class PageLinks {
-  /** Attributes whose value is a URL, wherever the standard has them. */
+  /** The standard attributes whose value is a URL. */
   private static final Set<String> URLS =
       Set.of(
           "action",
@@ -30,10 +30,10 @@ final class PageLinks {
           "src",
           "usemap");
 
-  /** Elements whose content is no markup. */
+  /** Elements whose content is not markup. */
   private static final List<String> VERBATIM = List.of("script", "style", "textarea", "title");
 
-  /** A name, and a value with or without quotes. */
+  /** Matches an attribute name and its quoted or unquoted value. */
   private static final Pattern ATTRIBUTE =
       Pattern.compile("([^\\s\"'>/=]++)\\s*+=\\s*+(\"[^\"]*+\"|'[^']*+'|[^\\s\"'>]++)");
 
@@ -77,7 +77,7 @@ final class PageLinks {
     return found < 0 ? page.length() : found + text.length();
   }
 
-  /** Behind the next '>' that stands in no quotes. */
+  /** Returns the index after the next unquoted '>'. */
   private int tagEnd(int open) {
     char quote = 0;
     for (int i = open; i < page.length(); i++) {

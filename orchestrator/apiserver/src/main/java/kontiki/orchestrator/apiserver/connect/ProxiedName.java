@@ -4,16 +4,16 @@ import java.util.List;
 import kontiki.orchestrator.apiserver.status.Failures;
 
 /**
- * What a request to a proxy names: {@code name}, {@code name:port} or {@code scheme:name:port}.
+ * The target of a proxy request: {@code name}, {@code name:port} or {@code scheme:name:port}.
  *
- * @param scheme http or https; empty where it is not given
- * @param port a number or a name; empty where it is not given
+ * @param scheme http or https; empty if omitted
+ * @param port a number or a name; empty if omitted
  */
 record ProxiedName(String scheme, String name, String port) {
   private static final List<String> SCHEMES = List.of("", "http", "https");
 
   /**
-   * @param what pod, service or node, for the message of a refusal
+   * @param what pod, service or node, for the error message
    */
   static ProxiedName parse(String what, String text) {
     String[] parts = text.split(":", -1);
@@ -30,7 +30,7 @@ record ProxiedName(String scheme, String name, String port) {
     return parsed;
   }
 
-  /** The scheme that is spoken: in the clear, unless asked otherwise. */
+  /** Returns the scheme, which defaults to http. */
   String spoken() {
     return scheme.isEmpty() ? "http" : scheme;
   }

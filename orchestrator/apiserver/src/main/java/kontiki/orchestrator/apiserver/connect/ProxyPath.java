@@ -1,14 +1,14 @@
 package kontiki.orchestrator.apiserver.connect;
 
 /**
- * The path of a request to a proxy, decoded.
+ * The decoded path of a proxy request.
  *
- * @param prefix up to {@code proxy}, without a slash behind it
- * @param rest what the server behind is asked for: empty, or with a slash before it
+ * @param prefix the path up to and including {@code proxy}, without a trailing slash
+ * @param rest the path on the backend: empty, or starting with a slash
  */
 record ProxyPath(String prefix, String rest) {
   /**
-   * @param parts how many parts the prefix has
+   * @param parts the number of segments in the prefix
    */
   static ProxyPath of(String path, int parts) {
     int at = 0;

@@ -25,22 +25,24 @@ import kontiki.pki.transport.UpgradedConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code pods/proxy}, {@code services/proxy} and {@code nodes/proxy}: passes any request on
- * to a server in the cluster, and its answer back. Links by which the server leads to itself lead
- * through the proxy, and a redirect that leads elsewhere is refused. Who the user is, the server is
- * not told.
+ * Serves {@code pods/proxy}, {@code services/proxy} and {@code nodes/proxy} by forwarding requests
+ * to a backend in the cluster. The backend's links to itself are rewritten to go through the proxy,
+ * and redirects that leave the proxy are rejected. The user's identity is not forwarded.
  */
 final class ProxyRoute implements Subresources.Handler {
-  /** Longer pages go through with the links that they have. */
+  /** Larger pages are forwarded without rewriting their links. */
   private static final int PAGE_MAX_BYTES = 4 << 20;
 
   private static final List<String> METHODS =
       List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS");
 
-  /** Whom a page may talk to is this server's business: a browser takes the page for its own. */
+  /**
+   * The backend's CORS headers are dropped, because browsers treat the page as coming from the API
+   * server.
+   */
   private static final String CROSS_ORIGIN = "access-control-allow-";
 
-  /** Finds out where a proxy leads. */
+  /** Resolves the backend of a proxy request. */
   interface Finder {
     Destination find(Call call) throws InterruptedException;
   }
@@ -77,7 +79,7 @@ final class ProxyRoute implements Subresources.Handler {
     }
     boolean reads = request.method().equals("GET") || request.method().equals("HEAD");
     if (path.rest().isEmpty() && reads) {
-      // Relative links of the first page would else lead out of the proxy.
+      // Without the trailing slash, relative links on the root page would leave the proxy.
       String location = path.prefix() + "/" + (query.isEmpty() ? "" : "?" + query);
       request.respond(301, Headers.of("location", location), new byte[0]);
       return;
@@ -170,12 +172,14 @@ final class ProxyRoute implements Subresources.Handler {
     try {
       content = changes ? page(body, encoding, links) : body;
     } catch (IOException e) {
-      throw Failures.badGateway("the backend's page cannot be read: " + e.getMessage());
+      throw Failures.badGateway("failed to read the backend's page: " + e.getMessage());
     }
     Passage.answer(request, answer.statusCode(), headers.build(), content);
   }
 
-  /** A page with its links changed; byte for byte, in whatever way its text is encoded. */
+  /**
+   * Rewrites a page's links and preserves all other bytes, regardless of the character encoding.
+   */
   private static InputStream page(InputStream body, String encoding, Links links)
       throws IOException {
     InputStream plain = encoding.isEmpty() ? body : new GZIPInputStream(body);

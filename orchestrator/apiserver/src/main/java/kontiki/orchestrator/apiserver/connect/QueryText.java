@@ -3,7 +3,10 @@ package kontiki.orchestrator.apiserver.connect;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** Builds the query of a URL, with its question mark; empty without parameters. One thread. */
+/**
+ * Builds a URL query string, including the question mark. The result is empty if there are no
+ * parameters. Not thread-safe.
+ */
 final class QueryText {
   private final StringBuilder text = new StringBuilder();
 

@@ -7,8 +7,8 @@ import kontiki.orchestrator.apiserver.http.Query;
 import kontiki.orchestrator.apiserver.status.Failures;
 
 /**
- * The options of {@code exec}, {@code attach} and {@code portforward}: read from the query of a
- * client, shown to admission as an object, and written as the query that kubelets know.
+ * Converts the options of {@code exec}, {@code attach} and {@code portforward} from the client's
+ * query to an object for admission, and from that to the kubelet's query.
  */
 final class StreamOptions {
   private static final List<String> STREAMS = List.of("stdin", "stdout", "stderr", "tty");
@@ -64,7 +64,7 @@ final class StreamOptions {
     return query.toString();
   }
 
-  /** As kubelets have it since their first day. */
+  /** Returns the kubelet's legacy parameter name for a stream. */
   private static String name(String stream) {
     return switch (stream) {
       case "stdin" -> "input";

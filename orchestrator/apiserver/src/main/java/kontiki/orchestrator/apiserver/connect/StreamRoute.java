@@ -23,12 +23,12 @@ import kontiki.pki.transport.streams.WebSocketConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code pods/exec}, {@code pods/attach} and {@code pods/portforward}: connects the client
- * with the kubelet of the pod's node. What both speak goes through as it is, SPDY/3.1 or a
- * WebSocket; the WebSockets that only newer clients know become SPDY here.
+ * Serves {@code pods/exec}, {@code pods/attach} and {@code pods/portforward} by connecting the
+ * client to the pod's kubelet. SPDY/3.1 and the WebSocket protocols that the kubelet supports pass
+ * through unchanged. Newer WebSocket protocols are translated to SPDY.
  */
 final class StreamRoute implements Subresources.Handler {
-  /** Of Kubernetes' protocols for commands, the first that can close stdin over a WebSocket. */
+  /** The first remote command protocol that can close stdin over a WebSocket. */
   private static final String CLOSABLE = "v5.channel.k8s.io";
 
   private static final String COMMAND_OVER_SPDY = "v4.channel.k8s.io";
@@ -74,7 +74,7 @@ final class StreamRoute implements Subresources.Handler {
   }
 
   /**
-   * @param command how a command is to run; null for ports
+   * @param command the exec or attach options; null for port forwarding
    */
   private void connect(ApiRequest request, URI address, @Nullable JsonObject command)
       throws IOException, InterruptedException {

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bytes of a connection inside the messages of a WebSocket, whose borders mean nothing. What comes
- * from the client has a thread of its own, which ends with either connection.
+ * Tunnels a byte stream through WebSocket messages, ignoring message boundaries. Client input is
+ * copied on a separate thread, which exits when either connection closes.
  */
 record Tunnel(WebSocketConnection client, UpgradedConnection server) {
   private static final Logger LOG = LoggerFactory.getLogger(Tunnel.class);
@@ -25,12 +25,12 @@ record Tunnel(WebSocketConnection client, UpgradedConnection server) {
     client.close();
   }
 
-  /** A connection that is closed, by whomever, has nothing more. */
+  /** Returns -1 once either side has closed the connection. */
   private int fromServer(byte[] buffer) {
     try {
       return server.in().read(buffer);
     } catch (IOException e) {
-      LOG.debug("a tunnel has ended cause={}", e.getMessage());
+      LOG.debug("tunnel closed cause={}", e.getMessage());
       return -1;
     }
   }
@@ -42,7 +42,7 @@ record Tunnel(WebSocketConnection client, UpgradedConnection server) {
         server.out().flush();
       }
     } catch (IOException e) {
-      LOG.debug("a tunnel has ended cause={}", e.getMessage());
+      LOG.debug("tunnel closed cause={}", e.getMessage());
     }
     Passage.close(server);
   }

@@ -1,4 +1,2 @@
-/**
- * Connections into the cluster: logs, commands, ports and web pages of pods, services and nodes.
- */
+/** The log, exec, attach, portforward and proxy subresources of pods, services and nodes. */
 package kontiki.orchestrator.apiserver.connect;

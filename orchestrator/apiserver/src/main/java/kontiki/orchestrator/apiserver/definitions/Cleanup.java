@@ -14,8 +14,8 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends definitions that are being deleted: first their objects, whose own finalizers count, then
- * the finalizer that holds the definition. Safe to run in several API servers at once.
+ * Finalizes CRDs that are being deleted: deletes their custom resources, honoring their finalizers,
+ * and then removes the CRD's cleanup finalizer. Safe to run in several API servers at once.
  */
 final class Cleanup {
   private final ResourceRegistry registry;
@@ -27,12 +27,12 @@ final class Cleanup {
   }
 
   /**
-   * Goes on with the end of a definition.
+   * Continues finalizing a CRD.
    *
-   * @param objects null where none are served
-   * @param stopServing is run when the last object is gone, before the definition goes: whoever
-   *     learns of its end finds nothing served
-   * @return whether it waits for nothing of this any more
+   * @param objects the custom resources; null if they are not served
+   * @param stopServing run after the last object is gone and before the CRD is removed, so that a
+   *     client that sees the deletion finds the resource no longer served
+   * @return whether finalization is complete
    */
   boolean finish(JsonObject definition, @Nullable StoredResource objects, Runnable stopServing)
       throws InterruptedException {
@@ -65,7 +65,10 @@ final class Cleanup {
     return true;
   }
 
-  /** Whether it is not gone yet, nor another one of its name made: that one's objects stay. */
+  /**
+   * Returns whether this CRD still exists. The objects of a recreated CRD with the same name must
+   * not be deleted.
+   */
   private boolean isStillThere(JsonObject definition) throws InterruptedException {
     String uid = ObjectMeta.uid(definition);
     return registry.reader().newest(definitions, "").objects().stream()
@@ -82,7 +85,7 @@ final class Cleanup {
                 Call.internal(objects, object.namespace(), object.name()),
                 DeleteOptions.of(new JsonObject()));
       } catch (StatusException e) {
-        // Somebody else deleted it first, which is what was wanted.
+        // The object is already deleted.
         if (e.code() != 404) {
           throw e;
         }

@@ -16,11 +16,11 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
- * Leaves the conversion of a definition's objects to a webhook ({@code apiextensions.k8s.io
- * ConversionReview}), which may change all but their identity: of their metadata only labels and
- * annotations count. Thread-safe.
+ * Converts custom resources by sending an {@code apiextensions.k8s.io ConversionReview} to a
+ * webhook. The webhook must not change an object's identity, and its metadata changes are limited
+ * to labels and annotations. Thread-safe.
  *
- * @param reviewVersion the version of ConversionReview that it understands
+ * @param reviewVersion the ConversionReview version that the webhook accepts
  */
 record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
     implements VersionConverter {
@@ -28,11 +28,11 @@ record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
   private static final List<String> IDENTITY = List.of("name", "namespace", "uid");
   private static final List<String> CHANGEABLE = List.of("labels", "annotations");
 
-  /** For a whole list, which may be long. */
+  /** Sized for converting a whole list. */
   private static final Callouts.Limits LIMITS =
       new Callouts.Limits(Duration.ofSeconds(30), 256L << 20);
 
-  /** What is wrong with an answer. */
+  /** The webhook's response is invalid. */
   private static final class UnusableAnswerException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -42,7 +42,7 @@ record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
   }
 
   /**
-   * @param webhook of a definition's {@code spec.conversion}
+   * @param webhook the webhook field of a CRD's {@code spec.conversion}
    */
   static ConversionWebhook of(JsonObject webhook, Callouts callouts) {
     String version =
@@ -147,7 +147,7 @@ record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
     return "";
   }
 
-  /** As Kubernetes has it: code 500 without a reason. */
+  /** Returns a 500 error without a reason, as Kubernetes does. */
   private static StatusException failure(JsonObject object, String what) {
     GroupVersion version = GroupVersion.parse(object.string("apiVersion", ""));
     String kind = version.apiVersion() + ", Kind=" + object.string("kind", "");

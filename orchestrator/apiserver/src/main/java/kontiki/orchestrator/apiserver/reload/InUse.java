@@ -5,8 +5,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What requests use at present. Another may take its place at any time: requests that have begun
- * with the old one still have a minute to end with it. Thread-safe.
+ * Holds a closeable resource that can be replaced at any time. The old resource is closed after one
+ * minute, so that in-flight requests can finish. Thread-safe.
  */
 public final class InUse<T extends InUse.Part> implements AutoCloseable {
   private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
@@ -17,7 +17,7 @@ public final class InUse<T extends InUse.Part> implements AutoCloseable {
     this.part = first;
   }
 
-  /** Something that holds connections or threads. */
+  /** A resource that holds connections or threads. */
   public interface Part extends AutoCloseable {
     @Override
     void close();
@@ -27,7 +27,7 @@ public final class InUse<T extends InUse.Part> implements AutoCloseable {
     return part;
   }
 
-  /** For one thread at a time. */
+  /** Must not be called concurrently. */
   public void replace(T next) {
     T before = part;
     part = next;

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import kontiki.orchestrator.api.value.Sha256;
 
-/** How reading one file again went, under the names that Kubernetes' metrics have. Thread-safe. */
+/** The reload metrics of one configuration file, with Kubernetes' metric names. Thread-safe. */
 final class ReloadCounters {
   private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -29,8 +29,8 @@ final class ReloadCounters {
   private String inUse;
 
   /**
-   * @param what is configured, as in {@code authentication}
-   * @param server by which its series are told from those of others; only a hash is shown
+   * @param what the type of configuration, such as {@code authentication}
+   * @param server identifies this API server; only its hash is exposed
    */
   ReloadCounters(String what, String server, byte[] content, InstantSource clock) {
     this.prefix = "apiserver_" + what + "_config_controller_";
@@ -57,7 +57,7 @@ final class ReloadCounters {
     return "sha256:" + Sha256.hex(content);
   }
 
-  /** All series in Prometheus' text format. */
+  /** Returns the metrics in Prometheus text format. */
   synchronized String text() {
     String id = "{apiserver_id_hash=\"" + server + "\",";
     StringBuilder counts = new StringBuilder();

@@ -5,17 +5,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings that may change while the server runs.
+ * Settings that can change while the server runs.
  *
- * @param first what counts at the start
- * @param source null where they stay as they are
+ * @param first the settings at startup
+ * @param source null if the settings are fixed
  */
 public record Reloadable<T>(T first, @Nullable Source<T> source) {
   /**
-   * The file that they come from.
+   * The file that the settings come from.
    *
-   * @param content as it was when the first settings were read
-   * @param reader of later contents; throws an IllegalArgumentException that says what is wrong
+   * @param content the file's content at startup
+   * @param reader parses new content; throws IllegalArgumentException if it is invalid
    */
   public record Source<T>(Path file, byte[] content, Function<byte[], T> reader) {}
 

@@ -1,2 +1,2 @@
-/** Configuration that comes from files, and counts anew when they change. */
+/** Automatic reloading of configuration files. */
 package kontiki.orchestrator.apiserver.reload;

@@ -6,20 +6,23 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 
 /**
- * The errors of the Kubernetes API, with the codes, reasons and words that its clients know
- * (package {@code k8s.io/apimachinery/pkg/api/errors}). Each method makes an exception for the
- * caller to throw.
+ * Creates Kubernetes API errors with the codes, reasons and messages that clients expect (see
+ * {@code k8s.io/apimachinery/pkg/api/errors}). Each method returns an exception for the caller to
+ * throw.
  */
 public final class Failures {
   /**
-   * Key of the details under which {@link #expiredContinue} carries its token; it is sent in the
-   * Status' own metadata.
+   * The details key in which {@link #expiredContinue} carries its token. The token is sent in the
+   * Status metadata.
    */
   public static final String CONTINUE = "continue";
 
   private Failures() {}
 
-  /** A resource as messages name it: {@code deployments.apps}, for core {@code pods}. */
+  /**
+   * Returns a resource's name for messages: {@code deployments.apps}, or {@code pods} for the core
+   * group.
+   */
   public static String qualified(String group, String resource) {
     return group.isEmpty() ? resource : resource + "." + group;
   }
@@ -46,7 +49,7 @@ public final class Failures {
         details(name, group, resource));
   }
 
-  /** For a path that is served by nothing. */
+  /** No handler serves the path. */
   public static StatusException noSuchPath() {
     return new StatusException(
         404, "NotFound", "the server could not find the requested resource", new JsonObject());
@@ -86,7 +89,7 @@ public final class Failures {
         details(name, group, resource));
   }
 
-  /** Somebody else changed the object since it was read. */
+  /** The object was modified since the client read it. */
   public static StatusException modified(String group, String resource, String name) {
     return conflict(
         group,
@@ -113,7 +116,7 @@ public final class Failures {
         details(name, group, kind).put("causes", causes));
   }
 
-  /** For parameters of a list or a watch that contradict each other. */
+  /** The list or watch parameters conflict. */
   public static StatusException invalidListOptions(String forbidden) {
     return invalidListOptions(FieldError.forbidden("resourceVersionMatch", forbidden));
   }
@@ -133,7 +136,7 @@ public final class Failures {
         403, "Forbidden", what + " is forbidden: " + message, details(name, group, resource));
   }
 
-  /** For a path that is no resource. */
+  /** Access to a non-resource URL is forbidden. */
   public static StatusException forbiddenPath(String message) {
     return new StatusException(403, "Forbidden", "forbidden: " + message, new JsonObject());
   }
@@ -175,7 +178,7 @@ public final class Failures {
         new JsonObject());
   }
 
-  /** The client took too long for its request. */
+  /** The client took too long to send its request. */
   public static StatusException timeout() {
     return new StatusException(
         504,
@@ -184,12 +187,15 @@ public final class Failures {
         new JsonObject());
   }
 
-  /** The wanted resource version is no longer known. */
+  /** The requested resource version is too old. */
   public static StatusException expired(String message) {
     return new StatusException(410, "Expired", message, new JsonObject());
   }
 
-  /** An expired continue token, and one that goes on with newer objects. */
+  /**
+   * The continue token has expired. The error carries a new token that continues at a newer
+   * revision.
+   */
   public static StatusException expiredContinue(String freshToken) {
     return new StatusException(
         410,
@@ -203,7 +209,7 @@ public final class Failures {
         JsonObject.of(CONTINUE, freshToken));
   }
 
-  /** The wanted resource version lies ahead of the store. */
+  /** The requested resource version is newer than the datastore's. */
   public static StatusException revisionTooLarge(long wanted, long current) {
     JsonObject cause =
         JsonObject.of("reason", "ResourceVersionTooLarge", "message", "Too large resource version");
@@ -223,12 +229,15 @@ public final class Failures {
     return new StatusException(503, "ServiceUnavailable", message, new JsonObject());
   }
 
-  /** A server behind the API server sent a response that cannot be passed on. */
+  /** A backend sent a response that cannot be forwarded. */
   public static StatusException badGateway(String message) {
     return new StatusException(502, "InternalError", message, new JsonObject());
   }
 
-  /** Nothing but fewer objects or more memory helps, so clients need not try again. */
+  /**
+   * The heap is full. Clients should not retry, because only deleting objects or adding memory
+   * helps.
+   */
   public static StatusException noRoom(long usedMegabytes, long limitMegabytes) {
     return new StatusException(
         507,
@@ -240,7 +249,7 @@ public final class Failures {
         new JsonObject());
   }
 
-  /** For an applied configuration that cannot be merged; Kubernetes gives no reason for it. */
+  /** An apply configuration cannot be merged. Kubernetes sets no reason for this error. */
   public static StatusException notMergeable(String message) {
     return new StatusException(500, "", message, new JsonObject());
   }

@@ -3,8 +3,8 @@ package kontiki.orchestrator.apiserver.status;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * A request that ends with an error the client is told about, as a {@code meta/v1 Status}. It is
- * expected, so it carries no stack trace.
+ * An error that is returned to the client as a {@code meta/v1 Status}. It is expected, so it has no
+ * stack trace.
  */
 public final class StatusException extends RuntimeException {
   private final int code;
@@ -12,8 +12,8 @@ public final class StatusException extends RuntimeException {
   private final JsonObject details;
 
   /**
-   * @param reason a {@code metav1.StatusReason}, empty where there is none
-   * @param details empty where there are none; not changed any more
+   * @param reason a {@code metav1.StatusReason}; empty for none
+   * @param details empty for none; must not be modified afterwards
    */
   public StatusException(int code, String reason, String message, JsonObject details) {
     super(message, null, false, false);
@@ -38,7 +38,7 @@ public final class StatusException extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
-  /** The Status object that is sent. */
+  /** Returns the Status object for the response. */
   public JsonObject toStatus() {
     JsonObject status =
         JsonObject.of(

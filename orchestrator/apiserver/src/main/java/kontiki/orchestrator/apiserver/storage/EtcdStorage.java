@@ -30,18 +30,18 @@ import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 
 /**
- * {@link Storage} on any server of the etcd v3 protocol. Every write is one Txn with one compare on
- * the modification revision, whose failure branch reads the current value: a lost race costs no
+ * Implements {@link Storage} on any etcd v3 server. Every write is one Txn that compares the
+ * modification revision and reads the current value in its failure branch, so a conflict needs no
  * second round trip. Thread-safe.
  */
 public final class EtcdStorage implements Storage {
-  /** Keys that {@link #list} reads in one call. */
+  /** The number of keys that {@link #list} reads per call. */
   public static final int LIST_CHUNK = 2_000;
 
   private final KvClient client;
   private final SharedLeases leases;
 
-  /** Takes over the channel: closing the storage shuts it down. */
+  /** Takes ownership of the channel and shuts it down on close. */
   public EtcdStorage(ManagedChannel channel) {
     this.client = new KvClient(new RequestIdChannel(channel));
     this.leases = new SharedLeases(ttlSeconds -> client.leaseGrant(ttlSeconds, 0).getID());
@@ -126,7 +126,10 @@ public final class EtcdStorage implements Storage {
     }
   }
 
-  /** One stream; pages from servers that have none, which count what is left for each page. */
+  /**
+   * Uses one range stream. Falls back to paging on servers without it, which count the remaining
+   * keys for every page.
+   */
   @Override
   public long scan(String prefix, Consumer<Entry> each) {
     RangeRequest request =
@@ -152,7 +155,7 @@ public final class EtcdStorage implements Storage {
       }
       throw failure("list " + prefix, e);
     } finally {
-      // The store keeps its state of that revision for as long as the stream is open.
+      // Cancel the stream, because the datastore pins the revision while it is open.
       call.detach(before);
       call.close();
     }
@@ -172,7 +175,8 @@ public final class EtcdStorage implements Storage {
       if (revision == 0 || e.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
         throw failure("list " + prefix, e);
       }
-      // etcd has one code for both: a revision that is ahead can be told by the store's own.
+      // etcd uses one code for compacted and future revisions, so compare with the current
+      // revision.
       throw revision > currentRevision()
           ? new FutureRevisionException(revision)
           : new RevisionCompactedException(revision);
@@ -183,7 +187,7 @@ public final class EtcdStorage implements Storage {
   public long currentRevision() {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(bytes("/registry")).setCountOnly(true).build();
-    return call("tell its revision", () -> client.range(request)).getHeader().getRevision();
+    return call("return its revision", () -> client.range(request)).getHeader().getRevision();
   }
 
   @Override
@@ -205,7 +209,7 @@ public final class EtcdStorage implements Storage {
     try {
       client.compact(request);
     } catch (StatusRuntimeException e) {
-      // Another API server was faster, which is what we wanted.
+      // Another API server already compacted this revision.
       if (e.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
         throw failure("compact", e);
       }
@@ -227,7 +231,7 @@ public final class EtcdStorage implements Storage {
 
   private static StorageException failure(String what, StatusRuntimeException cause) {
     return new StorageException(
-        "the store could not " + what + ": " + describe(cause.getStatus()), cause);
+        "the datastore could not " + what + ": " + describe(cause.getStatus()), cause);
   }
 
   private static String describe(Status status) {
@@ -259,7 +263,7 @@ public final class EtcdStorage implements Storage {
         byte[] value = event.getType() == EventType.DELETE ? null : kv.getValue().toByteArray();
         changes.add(new Event(kv.getKey().toStringUtf8(), value, kv.getModRevision()));
       }
-      // The revision sent along may be ahead of what was sent.
+      // The header revision may be ahead of the events that were sent.
       listener.changed(changes, changes.getLast().revision());
     }
 
@@ -278,7 +282,7 @@ public final class EtcdStorage implements Storage {
       listener.ended(
           new WatchEnd.Failed(
               new StorageException(
-                  "the store ended the watch of " + prefix + ": " + describe(reason),
+                  "the datastore closed the watch on " + prefix + ": " + describe(reason),
                   reason.getCause())));
     }
   }

@@ -1,8 +1,8 @@
 package kontiki.orchestrator.apiserver.storage;
 
 /**
- * The store holds a cluster that kube-apiserver wrote. The two servers share the keys of custom
- * resources but not those of built-in kinds, so the garbage collector would miss the owners of
+ * The datastore holds a cluster written by kube-apiserver. The two servers use the same keys for
+ * custom resources but not for built-in kinds, so the garbage collector would miss the owners of
  * custom resources and delete them.
  */
 public final class ForeignStoreException extends IllegalStateException {
@@ -13,13 +13,16 @@ public final class ForeignStoreException extends IllegalStateException {
 
   private ForeignStoreException() {
     super(
-        "the store holds a cluster of kube-apiserver (it has the key "
+        "the datastore holds a kube-apiserver cluster (it has the key "
             + THEIR_NAMESPACE
-            + "). Kontiki uses other keys, and its controllers would delete objects there. Nothing"
-            + " was changed. Point --etcd-servers at an empty store");
+            + "). Kontiki uses different keys, and its controllers would delete objects there."
+            + " Nothing was changed. Point --etcd-servers at an empty datastore");
   }
 
-  /** Throws if only kube-apiserver has used the store. One that Kontiki has used keeps opening. */
+  /**
+   * Throws if only kube-apiserver has used the datastore. A datastore that Kontiki has used is
+   * always accepted.
+   */
   public static void check(Storage storage) {
     if (has(storage, THEIR_NAMESPACE) && !has(storage, OUR_NAMESPACE)) {
       throw new ForeignStoreException();

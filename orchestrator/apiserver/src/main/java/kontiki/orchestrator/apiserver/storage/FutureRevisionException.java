@@ -1,10 +1,10 @@
 package kontiki.orchestrator.apiserver.storage;
 
-/** The wanted revision is greater than the store's. */
+/** The requested revision is newer than the datastore's current revision. */
 public final class FutureRevisionException extends StorageException {
   private static final long serialVersionUID = 1L;
 
   public FutureRevisionException(long revision) {
-    super("revision " + revision + " is not reached yet", null);
+    super("revision " + revision + " is a future revision", null);
   }
 }

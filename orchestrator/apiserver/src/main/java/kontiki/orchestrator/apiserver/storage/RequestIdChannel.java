@@ -9,7 +9,7 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.RequestId;
 
-/** A channel that adds the id of the current request ({@link RequestScope}) to every call. */
+/** A channel that adds the current request's ID ({@link RequestScope}) to every call. */
 final class RequestIdChannel extends ManagedChannel {
   private final ManagedChannel channel;
 

@@ -3,15 +3,15 @@ package kontiki.orchestrator.apiserver.storage;
 import kontiki.kvstore.api.RequestId;
 
 /**
- * The id of the request on whose behalf the current thread works. It is bound by the request chain
- * and sent to the store as gRPC metadata, so that one request can be followed through the house.
+ * Holds the ID of the request that the current thread is serving. The request chain binds it, and
+ * it is sent to the datastore as gRPC metadata so that a request can be traced across components.
  */
 public final class RequestScope {
   public static final ScopedValue<String> REQUEST_ID = ScopedValue.newInstance();
 
   private RequestScope() {}
 
-  /** Whether an id that a client gave is one that the store will log too. */
+  /** Returns whether a client-supplied ID is one that the datastore will also log. */
   public static boolean isUsable(String id) {
     return RequestId.isUsable(id);
   }

@@ -1,6 +1,6 @@
 package kontiki.orchestrator.apiserver.storage;
 
-/** The wanted revision is no longer kept by the store. */
+/** The requested revision has been compacted. */
 public final class RevisionCompactedException extends StorageException {
   private static final long serialVersionUID = 1L;
 

@@ -6,9 +6,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Leases for keys that expire, shared by keys that are written about the same time: an event storm
- * must not make a lease per event. A key lives at least its time to live and at most {@link
- * #SHARED_SECONDS} longer, and a lease carries at most {@link #KEYS_PER_LEASE} keys. Thread-safe.
+ * Reuses leases for expiring keys that are written at about the same time, so that an event storm
+ * does not create a lease per event. A key lives at least its TTL and at most {@link
+ * #SHARED_SECONDS} longer. A lease has at most {@link #KEYS_PER_LEASE} keys. Thread-safe.
  */
 final class SharedLeases {
   static final int SHARED_SECONDS = 60;
@@ -21,7 +21,7 @@ final class SharedLeases {
   private final TreeMap<Integer, Shared> byTtl = new TreeMap<>();
 
   /**
-   * @param grant makes a lease of so many seconds and returns its id
+   * @param grant grants a lease with the given TTL in seconds and returns its ID
    */
   SharedLeases(LongUnaryOperator grant) {
     this.grant = grant;

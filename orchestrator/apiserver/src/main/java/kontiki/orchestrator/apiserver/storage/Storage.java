@@ -6,112 +6,116 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A revisioned key-value store of opaque bytes: what the API server needs of etcd and nothing more.
+ * A revisioned key-value store of opaque bytes: the subset of etcd that the API server needs.
  *
- * <p>Guarantees: every write is a compare-and-set on the key's modification revision; revisions are
- * positive and grow with every write of the whole store; {@link #get} and a {@link #list} at
- * revision 0 are linearizable. Byte arrays that were handed over or received are never changed by
- * either side. Methods block the calling (virtual) thread and may be called from any thread.
+ * <p>Every write is a compare-and-set on the key's modification revision. Revisions are positive
+ * and increase with every write to any key. {@link #get}, and {@link #list} at revision 0, are
+ * linearizable. Neither side modifies byte arrays that were passed or returned. Methods block the
+ * calling (virtual) thread and are thread-safe.
  *
- * @throws StorageException (every method) when the store does not answer as it should
+ * @throws StorageException from every method, if the datastore request fails
  */
 public interface Storage extends AutoCloseable {
-  /** No time to live: the key stays until it is deleted. */
+  /** The key has no TTL and stays until it is deleted. */
   int FOREVER = 0;
 
-  /** Keys that {@link #scan} reads at once where it reads pages. */
+  /** The page size that {@link #scan} uses when it reads in pages. */
   int SCAN_PAGE = 2_000;
 
   /** One stored value and the revision of its last write. */
   record Entry(String key, byte[] value, long revision) {}
 
   /**
-   * What was found under a key, and how far the store was: the entry is null when there is none.
+   * The result of a get and the datastore's revision. The entry is null if the key does not exist.
    */
   record Lookup(@Nullable Entry entry, long storeRevision) {}
 
   /**
-   * Part of a range in key order.
+   * One page of a range, in key order.
    *
    * @param revision the revision at which the range was read
-   * @param remaining how many keys of the range come after the last entry
+   * @param remaining the number of keys in the range after the last entry
    */
   record Page(List<Entry> entries, long revision, long remaining) {}
 
-  /** What became of a compare-and-set. */
+  /** The result of a compare-and-set. */
   sealed interface WriteResult {
-    /** The write took place at this revision. */
+    /** The write succeeded at this revision. */
     record Written(long revision) implements WriteResult {}
 
-    /** The key was not at the expected revision; null when it does not exist. */
+    /**
+     * The key was not at the expected revision. The current entry is null if the key does not
+     * exist.
+     */
     record Conflict(@Nullable Entry current) implements WriteResult {}
   }
 
-  /** A change of one key; a deletion has no value. */
+  /** A change to one key. A deletion has no value. */
   record Event(String key, byte @Nullable [] value, long revision) {
     public boolean isDeletion() {
       return value == null;
     }
   }
 
-  /** Receives what a watch sees, in revision order, on a thread of the store's client. */
+  /** Receives watch events in revision order, on a thread of the datastore client. */
   interface Listener {
-    /** All changes of one or more whole revisions, up to and including {@code revision}. */
+    /**
+     * Delivers all changes of one or more whole revisions, up to and including {@code revision}.
+     */
     void changed(List<Event> events, long revision);
 
-    /** The watch is over and will report nothing more. */
+    /** Called when the watch has ended. No more events follow. */
     void ended(WatchEnd end);
   }
 
   /** Why a watch ended. */
   sealed interface WatchEnd {
-    /** The start revision is no longer in the store; the first that is. */
+    /** The start revision has been compacted. Holds the oldest available revision. */
     record Compacted(long oldestRevision) implements WatchEnd {}
 
     /** The connection or the server failed. */
     record Failed(StorageException cause) implements WatchEnd {}
   }
 
-  /** A running watch; closing it ends it without a further report. */
+  /** An open watch. Closing it does not notify the listener. */
   interface Watch extends AutoCloseable {
     @Override
     void close();
   }
 
   /**
-   * Writes a key that must not exist.
+   * Creates a key that must not exist yet.
    *
-   * @param ttlSeconds after how many seconds the key disappears (at the earliest), or {@link
-   *     #FOREVER}
+   * @param ttlSeconds the minimum lifetime of the key, or {@link #FOREVER}
    */
   WriteResult create(String key, byte[] value, int ttlSeconds);
 
   Lookup get(String key);
 
   /**
-   * Reads keys that start with {@code prefix}.
+   * Lists the keys that start with {@code prefix}.
    *
-   * @param startAfter only keys greater than this one; empty for the beginning
-   * @param limit at most so many entries, 0 for all
-   * @param revision at which to read, 0 for the latest
-   * @throws RevisionCompactedException when the revision is no longer kept
-   * @throws FutureRevisionException when the store has not reached the revision
+   * @param startAfter returns only keys greater than this one; empty to start at the beginning
+   * @param limit the maximum number of entries; 0 for all
+   * @param revision the revision to read at; 0 for the latest
+   * @throws RevisionCompactedException if the revision has been compacted
+   * @throws FutureRevisionException if the datastore has not reached the revision
    */
   default Page list(String prefix, String startAfter, int limit, long revision) {
     return list(prefix, startAfter, "", limit, revision);
   }
 
   /**
-   * The same for a part of them. What remains is counted, so that it costs as much as the part has
-   * keys, whatever the limit.
+   * Lists a subrange of the keys. The remaining keys are counted, so the cost depends on the size
+   * of the subrange, not on the limit.
    *
-   * @param last no key greater than this one; empty for the end
+   * @param last the inclusive upper bound; empty for none
    */
   Page list(String prefix, String startAfter, String last, int limit, long revision);
 
   /**
-   * Hands over every key that starts with {@code prefix}, in key order and as they are at one
-   * revision, without holding them all.
+   * Streams every key that starts with {@code prefix}, in key order and at one revision, without
+   * holding them all in memory.
    *
    * @return that revision
    */
@@ -129,18 +133,18 @@ public interface Storage extends AutoCloseable {
     }
   }
 
-  /** Replaces the value of a key whose modification revision is the expected one. */
+  /** Replaces a key's value if its modification revision matches. */
   WriteResult replace(String key, byte[] value, long expectedRevision, int ttlSeconds);
 
-  /** Deletes a key whose modification revision is the expected one. */
+  /** Deletes a key if its modification revision matches. */
   WriteResult delete(String key, long expectedRevision);
 
   /**
-   * Replaces the value of a key by a function of the current value, as often as others come in
-   * between. The function must not have side effects; an exception of it ends the attempt.
+   * Updates a key by applying a function to its current value, and retries on conflict. The
+   * function must have no side effects. If it throws, the update is aborted.
    *
-   * @param known a value believed to be current, which saves a read, or null
-   * @return the entry as written, or null when the key does not exist
+   * @param known the presumed current entry, which saves a read; may be null
+   * @return the written entry, or null if the key does not exist
    */
   default @Nullable Entry guaranteedUpdate(
       String key, @Nullable Entry known, int ttlSeconds, UnaryOperator<Entry> change) {
@@ -158,23 +162,20 @@ public interface Storage extends AutoCloseable {
   }
 
   /**
-   * Whether the value of a key lies in the store as a write of the same value would leave it there:
-   * not so when it was encrypted with an earlier key.
+   * Returns whether rewriting a key's value would leave its stored form current. False if it was
+   * encrypted with an old key.
    */
   default boolean isCurrent(String key) {
     return true;
   }
 
-  /** The store's revision now; linearizable. */
+  /** Returns the current revision. Linearizable. */
   long currentRevision();
 
-  /**
-   * Reports every change of keys with the prefix whose revision is greater than {@code
-   * afterRevision}.
-   */
+  /** Watches the keys with a prefix for changes after {@code afterRevision}. */
   Watch watch(String prefix, long afterRevision, Listener listener);
 
-  /** Drops history up to the revision; reads and watches before it fail from then on. */
+  /** Compacts the history up to a revision. Later reads and watches of older revisions fail. */
   void compact(long revision);
 
   @Override

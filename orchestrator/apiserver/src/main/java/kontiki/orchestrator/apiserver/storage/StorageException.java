@@ -3,8 +3,8 @@ package kontiki.orchestrator.apiserver.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store did not do what was asked, and whether it did part of it is unknown: a write may or may
- * not have taken place. The message says what failed in one line.
+ * A datastore request failed with an unknown outcome: a write may or may not have been applied. The
+ * message is one line.
  */
 public class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1L;

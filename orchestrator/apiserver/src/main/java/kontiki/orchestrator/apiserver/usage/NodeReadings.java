@@ -26,17 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks kubelets what is used on their nodes: when somebody wants to know, side by side, and each
- * node once for all who want to know at that time. Thread-safe.
+ * Scrapes resource usage from kubelets on demand and in parallel. Concurrent callers share one
+ * scrape per node. Thread-safe.
  */
 final class NodeReadings {
-  /** How long an answer counts, and that there was none: less than an autoscaler's period. */
+  /** How long a result or a failure is cached. Shorter than the HPA sync period. */
   static final Duration KEPT = Duration.ofSeconds(8);
 
-  /** A reading that is older says nothing about the present: another is taken to begin with. */
+  /** An older summary is too stale to use as a baseline, so a new one is fetched first. */
   static final Duration WINDOW_MAX = Duration.ofMinutes(1);
 
-  /** Between the first two readings of a node. */
+  /** The delay between the first two scrapes of a node. */
   static final Duration FIRST_WINDOW = Duration.ofSeconds(1);
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -49,13 +49,13 @@ final class NodeReadings {
   private final Semaphore turns = new Semaphore(ASKED_AT_ONCE);
   private final Map<String, Asked> nodes = new ConcurrentHashMap<>();
 
-  /** Two readings of a node, one after the other. */
+  /** Two consecutive summaries of a node. */
   record Pair(Reading before, Reading now, long takenNanos) {}
 
   /**
-   * A question to a node.
+   * A running or completed scrape.
    *
-   * @param answer empty where there was none
+   * @param answer empty if the scrape failed
    */
   private record Asked(CompletableFuture<Optional<Pair>> answer, long sinceNanos) {
     boolean counts() {
@@ -67,7 +67,7 @@ final class NodeReadings {
     this.kubelets = kubelets;
   }
 
-  /** The readings of nodes; those that do not answer in time are left out. */
+  /** Returns the summaries of the given nodes, omitting those that do not respond in time. */
   Map<String, Pair> of(Collection<String> names) throws InterruptedException {
     Map<String, Asked> asked = new HashMap<>();
     for (String name : names) {
@@ -81,13 +81,13 @@ final class NodeReadings {
       try {
         each.getValue().answer().get().ifPresent(pair -> found.put(each.getKey(), pair));
       } catch (ExecutionException e) {
-        throw new IllegalStateException("a node could not be asked", e.getCause());
+        throw new IllegalStateException("failed to scrape a node", e.getCause());
       }
     }
     return found;
   }
 
-  /** Forgets all nodes but these. */
+  /** Evicts all other nodes from the cache. */
   void keep(Set<String> names) {
     nodes.keySet().retainAll(names);
   }
@@ -118,7 +118,7 @@ final class NodeReadings {
       }
       return Optional.of(new Pair(before, get(node), System.nanoTime()));
     } catch (IOException | StatusException | TreeSyntaxException e) {
-      LOG.info("a node does not say what it uses: node={} cause={}", node, e.toString());
+      LOG.info("failed to scrape resource usage node={} cause={}", node, e.toString());
       return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -135,7 +135,7 @@ final class NodeReadings {
     try {
       HttpResponse<byte[]> answer = send(request);
       if (answer.statusCode() != 200) {
-        throw new IOException("the kubelet answered " + answer.statusCode());
+        throw new IOException("the kubelet returned status " + answer.statusCode());
       }
       JsonObject summary = Json.parseObject(answer.body(), LIMITS);
       return Reading.of(summary);
@@ -155,11 +155,11 @@ final class NodeReadings {
     try {
       return answer.get(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      throw new IOException("no answer within " + PATIENCE.toSeconds() + " s", e);
+      throw new IOException("no response within " + PATIENCE.toSeconds() + " s", e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException failed ? failed : new IOException(e.getCause());
     } finally {
-      // Without effect where the answer is there; else nothing of the question goes on.
+      // Aborts the request. Has no effect if the response has arrived.
       answer.cancel(true);
     }
   }

@@ -7,13 +7,13 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a kubelet said once.
+ * One stats summary from a kubelet.
  *
- * @param node null where it did not say that
- * @param pods by namespace and name, with a slash between; in them the containers by name
+ * @param node null if the summary has no node stats
+ * @param pods the samples by {@code namespace/name} and then by container name
  */
 record Reading(@Nullable Sample node, Map<String, Map<String, Sample>> pods) {
-  /** Reads the answer to {@code /stats/summary}. Leaves out pods with a container without usage. */
+  /** Parses a {@code /stats/summary} response. Omits pods in which any container has no stats. */
   static Reading of(JsonObject summary) {
     Map<String, Map<String, Sample>> pods = new HashMap<>();
     for (JsonObject pod : summary.objects("pods")) {

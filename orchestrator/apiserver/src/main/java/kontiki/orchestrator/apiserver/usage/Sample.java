@@ -6,14 +6,14 @@ import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node or a container has used up to a moment.
+ * The resource usage of a node or container at one point in time.
  *
- * @param since when it started
- * @param cpuNanos of processor time since then
- * @param memoryBytes in use at this moment, without what can be given back at once
+ * @param since when the node or container started
+ * @param cpuNanos the cumulative CPU time since the start
+ * @param memoryBytes the current working set
  */
 record Sample(Instant at, Instant since, long cpuNanos, long memoryBytes) {
-  /** Reads a node or a container of a kubelet's summary; null where something is missing. */
+  /** Parses the stats of a node or container. Returns null if a field is missing. */
   static @Nullable Sample of(JsonObject stats) {
     String time = stats.stringAt("cpu", "time");
     Instant at = time == null ? null : Timestamps.parse(time);

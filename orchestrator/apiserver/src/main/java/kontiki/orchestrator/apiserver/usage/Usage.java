@@ -6,23 +6,23 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What something uses.
+ * CPU and memory usage over a time window.
  *
  * @param at the end of the window
- * @param window in which the processors were watched
- * @param nanoCores of processors, on average over the window
+ * @param window the period over which CPU usage was measured
+ * @param nanoCores the average CPU usage over the window
  */
 record Usage(Instant at, Duration window, long nanoCores, long memoryBytes) {
-  /** Over less time the clocks of samples say too little. */
+  /** Sample timestamps are too imprecise for a shorter window. */
   private static final Duration WINDOW_MIN = Duration.ofMillis(500);
 
   private static final long SECOND_NANOS = 1_000_000_000;
 
   /**
-   * The usage between two samples. What has started after the first, or was not there, is watched
-   * from its start on.
+   * Computes the usage between two samples. If the first is missing or predates a restart, measures
+   * from the start time.
    *
-   * @return null where the window would be too short
+   * @return null if the window would be too short
    */
   static @Nullable Usage between(@Nullable Sample before, Sample now) {
     Sample from =
@@ -38,7 +38,7 @@ record Usage(Instant at, Duration window, long nanoCores, long memoryBytes) {
     return new Usage(now.at(), window, nanoCores, now.memoryBytes());
   }
 
-  /** As the API has it, in nanocores and kibibytes. */
+  /** Returns the usage in the API's format, in nanocores and kibibytes. */
   JsonObject amounts() {
     return JsonObject.of("cpu", nanoCores + "n", "memory", memoryBytes / 1024 + "Ki");
   }

@@ -9,7 +9,7 @@ import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import org.jspecify.annotations.Nullable;
 
-/** Puts what was read into the form of the resource metrics API. Thread-safe. */
+/** Builds NodeMetrics and PodMetrics objects from kubelet stats. Thread-safe. */
 final class UsageDocuments {
   private final InstantSource clock;
 
@@ -18,7 +18,7 @@ final class UsageDocuments {
   }
 
   /**
-   * The metrics of a node, or of a pod on it, without kind and version; null where there are none.
+   * Returns the metrics of a node or pod, without kind and apiVersion, or null if there are none.
    */
   @Nullable JsonObject of(CachedObject object, NodeReadings.Pair pair) {
     return object.namespace().isEmpty() ? node(object, pair) : pod(object, pair);
@@ -30,7 +30,7 @@ final class UsageDocuments {
     return usage == null ? null : head(node, usage).put("usage", usage.amounts());
   }
 
-  /** A pod has the time of the container that was looked at first. */
+  /** A pod uses the timestamp of its earliest container sample. */
   private @Nullable JsonObject pod(CachedObject pod, NodeReadings.Pair pair) {
     String key = pod.namespace() + "/" + pod.name();
     Map<String, Sample> before = pair.before().pods().getOrDefault(key, Map.of());

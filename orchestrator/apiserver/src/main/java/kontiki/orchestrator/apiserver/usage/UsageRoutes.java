@@ -26,15 +26,15 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.Failures;
 
 /**
- * Serves {@code metrics.k8s.io/v1beta1}, the resource metrics API: what nodes and running pods use,
- * as their kubelets say when somebody asks. Thread-safe.
+ * Serves the resource metrics API, {@code metrics.k8s.io/v1beta1}, by scraping the usage of nodes
+ * and running pods from kubelets on demand. Thread-safe.
  */
 public final class UsageRoutes implements Dispatcher.PathRoute {
   private static final GroupVersion VERSION = new GroupVersion("metrics.k8s.io", "v1beta1");
   private static final ResourceType NODES = type("nodes", "NodeMetrics", false);
   private static final ResourceType PODS = type("pods", "PodMetrics", true);
 
-  /** What is served here. */
+  /** The resource types that this class serves. */
   public static final List<ResourceType> TYPES = List.of(NODES, PODS);
 
   private final ResourceRegistry registry;
@@ -77,7 +77,7 @@ public final class UsageRoutes implements Dispatcher.PathRoute {
     if (!type.allows(info.verb())) {
       throw Failures.methodNotAllowed();
     }
-    // Where it has no certificate for kubelets, this says so.
+    // Throws a clear error if no kubelet client certificate is configured.
     var unused = kubelets.client();
     if (info.verb().equals("get")) {
       get(request, type);
@@ -146,7 +146,7 @@ public final class UsageRoutes implements Dispatcher.PathRoute {
     return field.equals("metadata.name") ? object.name() : object.namespace();
   }
 
-  /** The metrics of nodes or pods, as far as there are any. */
+  /** Returns the available metrics of the given nodes or pods. */
   private List<JsonObject> used(ResourceType type, List<CachedObject> objects)
       throws InterruptedException {
     Set<String> nodes = new HashSet<>();
@@ -169,7 +169,9 @@ public final class UsageRoutes implements Dispatcher.PathRoute {
         .toList();
   }
 
-  /** The node to ask about a node or a pod; empty for a pod that does not run. */
+  /**
+   * Returns the node to scrape for a node or pod, or an empty string for a pod that is not running.
+   */
   private static String node(ResourceType type, CachedObject object) {
     if (type == NODES) {
       return object.name();

@@ -1,2 +1,2 @@
-/** What nodes and pods use, as the resource metrics API (metrics.k8s.io) has it. */
+/** The resource metrics API (metrics.k8s.io): CPU and memory usage of nodes and pods. */
 package kontiki.orchestrator.apiserver.usage;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Admission and validation see every way in which an object can be written. */
+/** Tests that admission and validation cover every way to write an object. */
 class AdmissionCoverageTest extends SharedServer {
   private static final String WEBHOOKS =
       "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
@@ -163,7 +163,10 @@ class AdmissionCoverageTest extends SharedServer {
     assertThat(hooks.asked("/target")).isEmpty();
   }
 
-  /** CVE-2025-5187: the garbage collector would delete the node, which returns without taints. */
+  /**
+   * CVE-2025-5187: the garbage collector would delete the node, which could then re-register
+   * without taints.
+   */
   @Test
   void aNodeCannotGiveItselfAnOwner() throws Exception {
     String patch = "{'metadata':{" + OWNER + "}}";

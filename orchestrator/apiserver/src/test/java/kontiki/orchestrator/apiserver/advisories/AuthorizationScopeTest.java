@@ -13,7 +13,7 @@ class AuthorizationScopeTest extends SharedServer {
   private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
   private static final String GROUP = "/apis/example.com/v1";
 
-  /** May do everything in the namespace default, and nothing outside it. */
+  /** A user with full access to the default namespace and none outside it. */
   private TestClient tenant;
 
   @BeforeAll
@@ -104,7 +104,7 @@ class AuthorizationScopeTest extends SharedServer {
         .contains("\"name\":\"default\"");
   }
 
-  /** CVE-2022-3162 and CVE-2015-5305: dots in a path must not move within the store's keys. */
+  /** CVE-2022-3162 and CVE-2015-5305: dots in a path must not traverse the datastore's keys. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -128,7 +128,7 @@ class AuthorizationScopeTest extends SharedServer {
         .contains("metadata.name");
   }
 
-  /** CVE-2021-25740: endpoints written by hand could lead a gateway into another namespace. */
+  /** CVE-2021-25740: manually written endpoints could route a gateway into another namespace. */
   @ParameterizedTest
   @ValueSource(strings = {"edit", "admin"})
   void theDefaultRolesCannotWriteEndpoints(String role) throws Exception {

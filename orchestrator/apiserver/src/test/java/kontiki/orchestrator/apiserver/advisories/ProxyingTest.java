@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The API server in front of a kubelet and an aggregated API server that misbehave. */
+/** Tests the API server as a proxy for a misbehaving kubelet and aggregated API server. */
 class ProxyingTest extends SharedServer {
   private static final String API_SERVICES = "/apis/apiregistration.k8s.io/v1/apiservices";
   private static final String GROUP = "/apis/sample.example.com/v1";
@@ -90,7 +90,7 @@ class ProxyingTest extends SharedServer {
     received.clear();
   }
 
-  /** Redirects to the query's {@code to} or {@code command}; refuses every other upgrade. */
+  /** Redirects to the query's {@code to} or {@code command}, and rejects every other upgrade. */
   private void serve(HttpExchange exchange) {
     if (exchange.path().equals(GROUP) || exchange.path().startsWith("/openapi")) {
       String list = "{\"kind\":\"APIResourceList\",\"resources\":[]}";
@@ -196,7 +196,7 @@ class ProxyingTest extends SharedServer {
     assertThat(response.statusCode()).isEqualTo(502);
   }
 
-  /** CVE-2020-8559 without an upgrade: clients send their credentials wherever they are sent. */
+  /** CVE-2020-8559 without an upgrade: clients send their credentials to any redirect target. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -255,7 +255,7 @@ class ProxyingTest extends SharedServer {
     assertThat(received).isEmpty();
   }
 
-  /** CVE-2022-3294: the address must not choose the path that the API server asks for. */
+  /** CVE-2022-3294: the address must not control the path that the API server requests. */
   @Test
   void aNodeAddressIsOnlyAHost() throws Exception {
     node("forged", "::ffff:127.0.0.1]:" + port(kubelet) + "/chosen?rest=[", 1);

@@ -93,7 +93,7 @@ class RequestCostTest extends SharedServer {
     }
   }
 
-  /** CVE-2020-8552: RBAC ignores the version, so a user who may watch can make versions up. */
+  /** CVE-2020-8552: RBAC ignores the version, so a user who may watch can invent versions. */
   @Test
   void aClientCannotAddMetricSeries() throws Exception {
     TestClient user = userWith("viewer", "{'apiGroups':[''],'resources':['*'],'verbs':['*']}");

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One API server on loopback for all tests of a class. In JSON texts, ' stands for ". */
+/**
+ * Base class that runs one API server on loopback for all tests of a class. JSON strings use single
+ * quotes in place of double quotes.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class SharedServer {
   static final String DEFAULT = "/api/v1/namespaces/default";
@@ -51,14 +54,14 @@ abstract class SharedServer {
     return path;
   }
 
-  /** A user whose only permission is one rule in the namespace default. */
+  /** Returns a user whose only permission is one rule in the default namespace. */
   TestClient userWith(String name, String rule) throws IOException, InterruptedException {
     String role = "{'metadata':{'name':'%s'},'rules':[%s]}".formatted(name, rule);
     admin.post(RBAC + "/namespaces/default/roles", role).ok();
     return bind(name, "Role", name);
   }
 
-  /** A user who is bound to a role in the namespace default. */
+  /** Returns a user who is bound to a role in the default namespace. */
   TestClient bind(String user, String kind, String role) throws IOException, InterruptedException {
     String binding =
         """

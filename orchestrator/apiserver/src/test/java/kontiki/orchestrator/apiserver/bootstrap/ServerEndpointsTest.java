@@ -23,7 +23,7 @@ class ServerEndpointsTest {
     }
   }
 
-  /** Two questions may lie between its end and the moment when it is seen. */
+  /** Up to two reconcile intervals can pass before a stopped server is noticed. */
   @Test
   void aDeadOneIsOutWithinAMinute() {
     ServerEndpoints.Signs signs = new ServerEndpoints.Signs();
@@ -35,7 +35,7 @@ class ServerEndpointsTest {
         .isLessThanOrEqualTo(Duration.ofMinutes(1));
   }
 
-  /** One whose Lease is not seen yet has its time, too. */
+  /** A server whose Lease has not been seen yet also gets a grace period. */
   @Test
   void aServerWithoutALeaseIsNotAtOnceADeadOne() {
     ServerEndpoints.Signs signs = new ServerEndpoints.Signs();

@@ -13,8 +13,8 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage whose newest state and changes are read from a watch cache, as clients' lists and
- * watches are. What is written goes to the storage below it, each value inside of an object.
+ * A storage that serves current reads and watches from a watch cache, as the API server does.
+ * Writes go to the underlying storage, with each value wrapped in an object.
  */
 final class CachedStorage implements Storage {
   private static final long WAIT_MILLIS = 20_000;
@@ -31,7 +31,7 @@ final class CachedStorage implements Storage {
     start();
   }
 
-  /** A cache that fills later would know nothing of the first changes. */
+  /** Waits for the cache to sync, or it would miss the first changes. */
   private void start() {
     cache = new WatchCache(prefix, _ -> Map.of());
     feed = new StoreFeed(store, List.of(cache));
@@ -67,7 +67,7 @@ final class CachedStorage implements Storage {
         : result;
   }
 
-  /** The cache, once it has all that the store has now. */
+  /** Returns the cache once it has caught up with the datastore. */
   private WatchCache newest() {
     try {
       assertThat(feed.await(store.currentRevision(), WAIT_MILLIS)).isTrue();
@@ -156,7 +156,9 @@ final class CachedStorage implements Storage {
     return Stream.of(new Event(now.key(), value, change.revision()));
   }
 
-  /** The cache keeps changes that the store has dropped: one that begins now does not know them. */
+  /**
+   * The cache retains changes that the datastore has compacted, so start a new cache without them.
+   */
   @Override
   public void compact(long revision) {
     store.compact(revision);

@@ -5,7 +5,7 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.StorageContract;
 import org.junit.jupiter.api.AfterEach;
 
-/** The watch cache says the same as the store below it. */
+/** Tests that the watch cache is consistent with the underlying storage. */
 class CachedStorageTest extends StorageContract {
   private static final String PREFIX = "/registry/test/things/";
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Service accounts, their tokens, and who may do what. */
+/** Tests service accounts, their tokens and access reviews. */
 @ExtendWith(ConformanceServer.class)
 class AccountsTest {
   @Test
@@ -63,7 +63,7 @@ class AccountsTest {
     assertThat(refused.objectAt("status").bool("authenticated")).isFalse();
   }
 
-  /** As in Kubernetes, which has given passwords up. */
+  /** Kubernetes no longer supports basic authentication either. */
   @Test
   void aPasswordSaysNothing(Api api) throws Exception {
     HttpRequest request =
@@ -115,7 +115,7 @@ class AccountsTest {
         .isEqualTo(List.of("Name", "Age"));
   }
 
-  /** Clients from before tokens ended read theirs once: it is good for a year. */
+  /** Legacy clients read their token only once, so it is valid for a year. */
   @Test
   void thePodsOwnTokenNamesItsNodeAndLasts(Api api) throws Exception {
     String node = api.namespace();

@@ -12,10 +12,12 @@ import kontiki.orchestrator.apiserver.TestClient;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.pki.ca.CertificateSet;
 
-/** The API server as one test sees it: as its administrator, with a namespace of its own. */
+/** Gives one test admin access to the API server and its own namespace. */
 record Api(
     TestApiServer server, Storage storage, TestClient client, Path folder, String namespace) {
-  /** The path of the test's objects of a kind, as of {@code apps/v1/deployments}. */
+  /**
+   * Returns the path of a resource, such as {@code apps/v1/deployments}, in the test's namespace.
+   */
   String in(String resource) {
     int plural = resource.lastIndexOf('/');
     return root(resource.substring(0, plural))
@@ -24,7 +26,9 @@ record Api(
         + resource.substring(plural);
   }
 
-  /** The path of all objects of a kind, as of {@code storage.k8s.io/v1/storageclasses}. */
+  /**
+   * Returns the cluster-wide path of a resource, such as {@code storage.k8s.io/v1/storageclasses}.
+   */
   static String all(String resource) {
     int plural = resource.lastIndexOf('/');
     return root(resource.substring(0, plural)) + resource.substring(plural);
@@ -35,7 +39,7 @@ record Api(
   }
 
   /**
-   * @param fields of the object, with ' for "
+   * @param fields the object's fields, as JSON with single quotes
    */
   JsonObject create(String path, String fields) throws IOException, InterruptedException {
     return client.post(path, "{" + fields + "}").ok();
@@ -45,12 +49,12 @@ record Api(
     return client.get(path).ok();
   }
 
-  /** The names of what a path lists. */
+  /** Returns the names of the objects listed at a path. */
   List<String> names(String path) throws IOException, InterruptedException {
     return get(path).objects("items").stream().map(Api::name).toList();
   }
 
-  /** Makes three objects of which two have a label, and deletes those two by it. */
+  /** Creates three objects, two of them labelled, and deletes those two by label selector. */
   void deletesTogether(String resource, String fields) throws IOException, InterruptedException {
     String path = in(resource);
     for (String name : List.of("a", "b", "c")) {
@@ -76,7 +80,7 @@ record Api(
     return object.stringAt("metadata", "annotations", key);
   }
 
-  /** The newest kubectl that is there, in the test's namespace. */
+  /** Returns the newest installed kubectl, set to the test's namespace. */
   Kubectl kubectl() throws IOException {
     Path admin = server.kubeconfig(CertificateSet.API_SERVER, "admin");
     return new Kubectl(Kubectl.oldestAndNewest().getLast(), admin, folder, namespace);

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The kinds whose conformance test goes through all verbs, and no further. */
+/** Tests the kinds whose conformance test only exercises every verb. */
 @ExtendWith(ConformanceServer.class)
 class ApiOperationsTest {
   private static final String CONDITION =

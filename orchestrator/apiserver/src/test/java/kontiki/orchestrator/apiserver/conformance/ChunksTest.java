@@ -10,7 +10,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Long lists, read in chunks. */
+/** Tests reading long lists in chunks. */
 @ExtendWith(ConformanceServer.class)
 class ChunksTest {
   private static final int TEMPLATES = 40;

@@ -14,7 +14,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What clients in the field do and look for. */
+/** Tests behavior that real clients depend on. */
 @ExtendWith(ConformanceServer.class)
 class ClientHabitsTest {
   @Test
@@ -28,7 +28,7 @@ class ClientHabitsTest {
         .containsExactly(replaced.stringAt("spec", "clusterIP"));
   }
 
-  /** {@code kubectl apply} with and without {@code --server-side}, by turns. */
+  /** Alternates {@code kubectl apply} with and without {@code --server-side}. */
   @Test
   void kubectlTakesOverFromItself(Api api) throws Exception {
     String map = api.in("v1/configmaps") + "/m";
@@ -119,7 +119,7 @@ class ClientHabitsTest {
         .contains("spec.replicas");
   }
 
-  /** As the servers of the field have it. */
+  /** Matches kube-apiserver. */
   @Test
   void discoveryNamesTheStoredVersion(Api api) throws Exception {
     assertThat(hash(api, "/api/v1", "pods")).isEqualTo("xPOwRZ+Yhw8=");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What kubectl tells of the server as a whole. */
+/** Tests the kubectl commands that report on the whole server. */
 @ExtendWith(ConformanceServer.class)
 class CommandLineTest {
   @Test
@@ -45,7 +45,7 @@ class CommandLineTest {
     api.kubectl().run("version").ok().says("Client Version", "Server Version");
   }
 
-  /** Starts a proxy and gives what it says first. */
+  /** Starts kubectl proxy and passes on its first line of output. */
   private interface Use {
     void accept(String firstLine) throws Exception;
   }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Config maps, secrets and pod templates: objects that nothing acts on. */
+/** Tests ConfigMaps, Secrets and PodTemplates, which no controller acts on. */
 @ExtendWith(ConformanceServer.class)
 class ConfigTest {
   private static final String TEMPLATE =

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Keeps docs/conformance.md: which of Kubernetes' conformance tests that need nothing but an API
- * server are shown here, and by which test. A test shows a row by bearing its name.
+ * Keeps docs/conformance.md up to date. The page lists which API-server-only Kubernetes conformance
+ * tests are covered here, and by which test. A test covers a row by using its name.
  */
 class ConformanceListTest {
   private static final Path PAGE =
@@ -26,7 +26,7 @@ class ConformanceListTest {
   private static final String BEGIN = "<!-- made by ConformanceListTest -->\n";
   private static final String TESTS = "kontiki.orchestrator.apiserver";
 
-  /** Tests by the name that they bear. */
+  /** Returns the tests by display name. */
   private static Map<String, String> tests() {
     Map<String, String> tests = new TreeMap<>();
     for (Class<?> type :
@@ -46,7 +46,9 @@ class ConformanceListTest {
     return tests;
   }
 
-  /** The first word: Kubernetes has tests by such names that its conformance does not ask for. */
+  /**
+   * Returns the first word of a name. Kubernetes also has non-conformance tests with such names.
+   */
   private static String area(String name) {
     return name.split(" ")[0];
   }

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * One API server for all classes that are extended with this; a test with an {@link Api} as its
- * parameter has it in a namespace of its own. No controllers run: what is checked is what the API
- * server itself does.
+ * A JUnit extension that shares one API server among all test classes. A test with an {@link Api}
+ * parameter gets its own namespace. No controllers run, so only the API server's own behavior is
+ * checked.
  */
 final class ConformanceServer implements ParameterResolver {
   private static final ExtensionContext.Namespace STORE =

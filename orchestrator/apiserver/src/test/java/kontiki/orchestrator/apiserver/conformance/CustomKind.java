@@ -5,14 +5,14 @@ import java.util.Locale;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * A kind that a test has defined, in a group of the test's own.
+ * A CRD that a test creates in its own API group.
  *
- * @param name of the kind; its plural is the same in small letters with an s
+ * @param name the kind; the plural is its lower-case form plus "s"
  */
 record CustomKind(Api api, String group, String name) {
   static final String DEFINITIONS = Api.all("apiextensions.k8s.io/v1/customresourcedefinitions");
 
-  /** A schema that takes everything. */
+  /** A schema that accepts any object. */
   static final String ANYTHING = "'type':'object','x-kubernetes-preserve-unknown-fields':true";
 
   /** A schema with a required field, a list and a description. */
@@ -24,20 +24,20 @@ record CustomKind(Api api, String group, String name) {
           + "'required':['name'],'properties':{'name':{'type':'string','description':'Name of"
           + " Bar.'},'age':{'type':'string','description':'Age of Bar.'}}}}}}}";
 
-  /** A kind whose name and group are the test's own, so that kubectl finds no other. */
+  /** Returns a CRD with a kind and group unique to the test, so that kubectl finds no other. */
   static CustomKind of(Api api, String name) {
     String number = api.namespace().replaceAll("[^0-9]", "");
     return new CustomKind(api, api.namespace() + ".example.com", name + number);
   }
 
-  /** Defines it, and waits until it is served. */
+  /** Creates the CRD and waits until it is served. */
   CustomKind define(String... versions) throws Exception {
     api.create(DEFINITIONS, definition(versions));
     awaitServed(1);
     return this;
   }
 
-  /** The fields of its definition. */
+  /** Returns the fields of the CRD. */
   String definition(String... versions) {
     return ("'metadata':{'name':'%1$s.%2$s','labels':{'test':'%4$s'}},'spec':{'group':'%2$s',"
             + "'scope':'Namespaced','names':{'plural':'%1$s','kind':'%3$s'},'versions':[%5$s]}")
@@ -57,18 +57,18 @@ record CustomKind(Api api, String group, String name) {
     return DEFINITIONS + "/" + plural() + "." + group;
   }
 
-  /** Where its objects are. */
+  /** Returns the path of its custom resources. */
   String path(String version) {
     return api.in(group + "/" + version + "/" + plural());
   }
 
-  /** An object with further fields, with ' for ". */
+  /** Returns a custom resource with additional fields, given as JSON with single quotes. */
   String object(String version, String object, String fields) {
     return "{'apiVersion':'%s/%s','kind':'%s','metadata':{'name':'%s'}%s}"
         .formatted(group, version, name, object, fields);
   }
 
-  /** Waits until the server has taken up a generation of the definition. */
+  /** Waits until the server serves a generation of the CRD. */
   void awaitServed(long generation) throws Exception {
     api.client()
         .await(

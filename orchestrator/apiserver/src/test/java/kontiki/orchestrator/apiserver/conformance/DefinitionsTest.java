@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Definitions of custom resources, as objects of their own. */
+/** Tests operations on CRD objects themselves. */
 @ExtendWith(ConformanceServer.class)
 class DefinitionsTest {
   private static final String ANY = CustomKind.version("v1", true, CustomKind.ANYTHING);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What the server says that it serves. */
+/** Tests API discovery. */
 @ExtendWith(ConformanceServer.class)
 class DiscoveryTest {
   private static final String AGGREGATED =

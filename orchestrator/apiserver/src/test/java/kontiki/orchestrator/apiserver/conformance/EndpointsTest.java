@@ -11,16 +11,16 @@ import kontiki.orchestrator.apiserver.TestClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The endpoints that Kubernetes' conformance tests touch, one by one. */
+/** Checks each API endpoint that the Kubernetes conformance tests use. */
 @ExtendWith(ConformanceServer.class)
 class EndpointsTest {
-  /** What a server says of a path that it does not know, unlike of an object that is not there. */
+  /** The message for an unknown path, as opposed to a missing object. */
   private static final String NO_SUCH_PATH = "the server could not find the requested resource";
 
   static final int ALL = 563;
   static final int MISSING = 0;
 
-  /** Lines of {@code endpoints.tsv}: a path, and what is done there. */
+  /** Returns the lines of {@code endpoints.tsv}, each a path and an operation. */
   static List<String> lines() throws Exception {
     try (InputStream lines = EndpointsTest.class.getResourceAsStream("endpoints.tsv")) {
       return new String(lines.readAllBytes(), StandardCharsets.UTF_8).lines().toList();

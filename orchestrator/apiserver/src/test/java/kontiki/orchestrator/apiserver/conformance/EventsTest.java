@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Events of both groups, which are the same objects. */
+/** Tests events in both API groups, which serve the same objects. */
 @ExtendWith(ConformanceServer.class)
 class EventsTest {
   private static String core(Api api) {

@@ -13,12 +13,15 @@ import kontiki.orchestrator.apiserver.TestClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Evictions against disruption budgets, whose status is written here as their controller would. */
+/**
+ * Tests evictions against PodDisruptionBudgets. The tests write the budget status in place of the
+ * controller.
+ */
 @ExtendWith(ConformanceServer.class)
 class EvictionTest {
   private static final String BUDGETS = "policy/v1/poddisruptionbudgets";
 
-  /** A pod that a kubelet runs, so that it stays until its grace period has ended. */
+  /** Creates a running pod, which stays until its grace period expires. */
   private static String running(Api api, String name, boolean ready) throws Exception {
     String path = api.in("v1/pods");
     api.create(
@@ -169,7 +172,7 @@ class EvictionTest {
     assertThat(api.get(budget).at("status", "disruptionsAllowed")).isEqualTo(1L);
   }
 
-  /** Schedulers and others write to pods that have not started: a drain must not end at that. */
+  /** The scheduler and others update pending pods, which must not make a drain fail. */
   @Test
   void aPodThatChangesBeforeItStartsIsEvictedAllTheSame(Api api) throws Exception {
     String path = api.in("v1/pods");
@@ -190,7 +193,7 @@ class EvictionTest {
               return count;
             });
         TestClient.Answer answer = evict(api, pod, "");
-        // Nothing is left to change, whatever the answer was.
+        // There is nothing left to update, whatever the response was.
         api.client().delete(pod);
         changes.get();
         answer.ok();
@@ -198,7 +201,7 @@ class EvictionTest {
     }
   }
 
-  /** However many ask at once, the budget grants what it has. */
+  /** Concurrent evictions must not exceed the budget. */
   @Test
   void neverGrantsMoreThanThereIs(Api api) throws Exception {
     int granted = 3;

@@ -8,7 +8,7 @@ import kontiki.orchestrator.apiserver.TestClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Who owns the fields of kinds that clients use in several versions. */
+/** Tests field ownership for kinds that clients use in several versions. */
 @ExtendWith(ConformanceServer.class)
 class FieldOwnersTest {
   private static final String OLD =

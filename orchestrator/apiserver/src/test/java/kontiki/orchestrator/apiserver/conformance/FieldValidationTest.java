@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What clients are told of fields that are unknown or there twice. */
+/** Tests the errors and warnings for unknown and duplicate fields. */
 @ExtendWith(ConformanceServer.class)
 class FieldValidationTest {
   private static final String STRICT = "?fieldManager=test&fieldValidation=Strict";
@@ -38,7 +38,7 @@ class FieldValidationTest {
     return CustomKind.of(api, "Foo").define(CustomKind.version("v1", true, schema));
   }
 
-  /** Applies an object that has further metadata and fields, in YAML. */
+  /** Applies an object in YAML with additional metadata and fields. */
   private static TestClient.Answer apply(CustomKind kind, String metadata, String fields)
       throws Exception {
     String head = "\napiVersion: %s/v1\nkind: %s\nmetadata:\n  name: mytest\n%sspec:\n%s";

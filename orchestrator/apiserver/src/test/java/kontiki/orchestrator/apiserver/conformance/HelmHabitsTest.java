@@ -7,12 +7,12 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** How Helm keeps its releases and installs what is in them, request by request. */
+/** Replays the requests that Helm makes to store releases and install their objects. */
 @ExtendWith(ConformanceServer.class)
 class HelmHabitsTest {
   private static final String OWNED = "?labelSelector=name%3Dshop,owner%3Dhelm";
 
-  /** As large as Helm's releases often are: compressed, and encoded twice. */
+  /** A typical Helm release size: compressed and Base64-encoded twice. */
   private static final String RELEASE = "SDRzSUFBQUFB".repeat(40_000);
 
   private static JsonObject release(Api api, int version, String status) throws Exception {

@@ -12,7 +12,7 @@ import kontiki.orchestrator.apiserver.admission.Lookup;
 import kontiki.orchestrator.apiserver.registry.Call;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out whether a webhook or a policy is to be asked about a write. Thread-safe. */
+/** Decides whether a webhook or policy applies to a request. Thread-safe. */
 public final class Matcher {
   private static final String OWN_GROUP = "admissionregistration.k8s.io";
 
@@ -20,7 +20,7 @@ public final class Matcher {
   private final Supplier<ResourceCatalog> served;
 
   /**
-   * @param served all that is served, for what is the same in several versions
+   * @param served supplies all served resources, used to find equivalent versions
    */
   public Matcher(Lookup namespaces, Supplier<ResourceCatalog> served) {
     this.namespaces = namespaces;
@@ -28,24 +28,24 @@ public final class Matcher {
   }
 
   /**
-   * Whether no webhook is ever asked: what configures admission must stay repairable, and this
-   * server able to start, when webhooks do not work.
+   * Returns whether the request bypasses webhooks. Admission configuration must stay editable, and
+   * the server must be able to start, when webhooks are broken.
    */
   public static boolean isExempt(AdmissionRequest request) {
     Call call = request.call();
     return call.type().group().equals(OWN_GROUP) || call.options().own();
   }
 
-  /** Whether the selectors choose the object, and the namespace that it is in. */
+  /** Returns whether the selectors match the object and its namespace. */
   public boolean matches(Selectors selectors, AdmissionRequest request) {
     return matchesObject(selectors.objects(), request)
         && matchesNamespace(selectors.namespaces(), request);
   }
 
   /**
-   * The version in which one of the rules names the resource; null where none does.
+   * Returns the resource version that a rule matches, or null if no rule matches.
    *
-   * @param equivalent whether other versions of the resource count
+   * @param equivalent whether other versions of the resource also match
    */
   public @Nullable ResourceType matchRules(
       List<Rule> rules, boolean equivalent, AdmissionRequest request) {
@@ -70,7 +70,7 @@ public final class Matcher {
     return null;
   }
 
-  /** The same resource in other versions; events are the same ones in two groups. */
+  /** Returns the other versions of a resource. Events are served in two API groups. */
   private List<ResourceType> equivalents(ResourceType type) {
     ResourceCatalog catalog = served.get();
     boolean event = type.plural().equals("events") && type.builtin();
@@ -96,7 +96,7 @@ public final class Matcher {
     return object != null && selector.matches(object.objectAt("metadata", "labels"));
   }
 
-  /** Cluster-wide objects are in no namespace that could exempt them; a namespace is in itself. */
+  /** Cluster-scoped objects always match. A Namespace is matched against its own labels. */
   private boolean matchesNamespace(LabelSelector selector, AdmissionRequest request) {
     Call call = request.call();
     if (selector.isEverything()) {

@@ -5,10 +5,12 @@ import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Which writes a webhook is asked about: one of a configuration's {@code rules}. Immutable.
+ * One entry in the {@code rules} of a webhook or policy, which selects the requests it applies to.
+ * Immutable.
  *
- * @param resources as {@code pods}, {@code pods/status}, {@code *}, {@code *}{@code /scale}
- * @param scope Cluster, Namespaced or *
+ * @param resources for example {@code pods}, {@code pods/status}, {@code *} or {@code *}{@code
+ *     /scale}
+ * @param scope Cluster, Namespaced or {@code *}
  */
 public record Rule(
     List<String> operations,

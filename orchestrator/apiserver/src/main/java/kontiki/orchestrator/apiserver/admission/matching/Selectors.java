@@ -4,11 +4,11 @@ import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Whose objects a webhook or a policy is asked about. */
+/** The namespace and object selectors of a webhook or policy. */
 public record Selectors(LabelSelector namespaces, LabelSelector objects) {
   /**
-   * @param tree what has a {@code namespaceSelector} and an {@code objectSelector}
-   * @throws IllegalArgumentException where one is malformed
+   * @param tree an object with a {@code namespaceSelector} and an {@code objectSelector}
+   * @throws IllegalArgumentException if a selector is malformed
    */
   public static Selectors of(JsonObject tree) {
     return new Selectors(

@@ -13,12 +13,12 @@ import kontiki.orchestrator.apiserver.registry.WriteOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write as a webhook or a policy sees it, and can change it.
+ * An admission request converted to the version in which a webhook or policy reads and mutates it.
  *
- * @param as the version of the resource in which the objects are wanted
+ * @param as the resource version that the webhook or policy matched
  */
 public record Shown(AdmissionRequest request, ResourceType as) {
-  /** Metadata that only the server sets. */
+  /** Metadata fields that only the server sets. */
   private static final List<String> OWN =
       List.of(
           "name",
@@ -31,12 +31,12 @@ public record Shown(AdmissionRequest request, ResourceType as) {
           "deletionGracePeriodSeconds",
           "managedFields");
 
-  /** The object as it is to be; null where it is to go. */
+  /** Returns the new object, or null for a delete. */
   public @Nullable JsonObject object() {
     return converted(request.object());
   }
 
-  /** The object as it is; null where there is none yet. */
+  /** Returns the stored object, or null for a create. */
   public @Nullable JsonObject old() {
     return converted(request.old());
   }
@@ -45,24 +45,27 @@ public record Shown(AdmissionRequest request, ResourceType as) {
     return object == null || isOfPart() ? object : Conversion.convert(object, as);
   }
 
-  /** Whether the objects are what a subresource takes, as a Scale: there is one version of them. */
+  /**
+   * Returns whether the objects have a subresource's own kind, such as Scale, which has only one
+   * version.
+   */
   private boolean isOfPart() {
     Subresource part = as.subresource(request.call().subresource());
     return part != null && !part.kind().equals(as.kind());
   }
 
-  /** What the objects look like. */
+  /** Returns the schema of the objects. */
   public ObjectSchema schema() {
     return ObjectSchema.of(as, request.call().subresource());
   }
 
   /**
-   * Gives the object another content: without fields that there are not, with its defaults, and
-   * with the metadata that only the server sets.
+   * Replaces the object's content. Prunes unknown fields, applies defaults and preserves
+   * server-managed metadata.
    *
-   * @param content in the version that is shown
-   * @return whether that changed anything
-   * @throws kontiki.orchestrator.api.schema.TypeMismatchException where a value does not fit
+   * @param content the new content, in the matched version
+   * @return whether the object changed
+   * @throws kontiki.orchestrator.api.schema.TypeMismatchException if a value has the wrong type
    */
   public boolean replace(JsonObject content) {
     JsonObject object = request.object();
@@ -94,7 +97,7 @@ public record Shown(AdmissionRequest request, ResourceType as) {
     return true;
   }
 
-  /** Who wants to do what to what: an AdmissionRequest without uid and objects. */
+  /** Returns the AdmissionRequest JSON without the uid and the objects. */
   public JsonObject description() {
     Call call = request.call();
     JsonObject question = new JsonObject();

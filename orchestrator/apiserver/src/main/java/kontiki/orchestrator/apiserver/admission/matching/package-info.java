@@ -1,5 +1,5 @@
 /**
- * What webhooks and policies have in common: which writes they are asked about, what they are told
- * of them, and what they can change.
+ * Code shared by admission webhooks and policies: request matching, and the versioned view of a
+ * request that they read and mutate.
  */
 package kontiki.orchestrator.apiserver.admission.matching;

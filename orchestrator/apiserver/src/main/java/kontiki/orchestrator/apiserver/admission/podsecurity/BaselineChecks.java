@@ -16,7 +16,7 @@ import kontiki.orchestrator.apiserver.admission.podsecurity.Check.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The baseline level: no known way to more rights
+ * The checks of the baseline Pod Security Standard, which prevents known privilege escalations
  * (https://kubernetes.io/docs/concepts/security/pod-security-standards/#baseline). Pure.
  */
 final class BaselineChecks {
@@ -40,7 +40,7 @@ final class BaselineChecks {
 
   private BaselineChecks() {}
 
-  /** All of them, in the order of messages. */
+  /** Returns all checks, in the order in which violations are reported. */
   static List<Check> all() {
     return List.of(
         check("appArmorProfile", 0, (pod, minor) -> appArmor(pod)),
@@ -106,7 +106,7 @@ final class BaselineChecks {
     return addedBeyond(pod, CAPABILITIES, "non-default capabilities");
   }
 
-  /** What containers add beyond what is allowed. */
+  /** Returns a violation if containers add capabilities outside the allowed set, otherwise null. */
   static @Nullable Violation addedBeyond(PodView pod, Set<String> allowed, String reason) {
     Set<String> added = new TreeSet<>();
     List<String> names =
@@ -284,7 +284,7 @@ final class BaselineChecks {
     return names.isEmpty() ? null : new Violation("forbidden sysctls", String.join(", ", names));
   }
 
-  /** The minor version from which on a sysctl counts as safe. */
+  /** Returns the first minor version in which a sysctl is considered safe. */
   private static int sysctlSince(String name) {
     return switch (name) {
       case "kernel.shm_rmid_forced",

@@ -2,13 +2,13 @@ package kontiki.orchestrator.apiserver.admission.podsecurity;
 
 import java.util.Locale;
 
-/** The Pod Security Standards, from the loosest to the strictest. */
+/** The Pod Security Standards levels, from least to most restrictive. */
 enum Level {
   PRIVILEGED,
   BASELINE,
   RESTRICTED;
 
-  /** As labels and messages have it. */
+  /** Returns the name used in labels and messages. */
   String text() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -8,12 +8,11 @@ import kontiki.orchestrator.api.validation.FieldError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the labels of a namespace ask for
+ * The Pod Security policies set by a namespace's labels
  * (https://kubernetes.io/docs/concepts/security/pod-security-admission/#pod-security-admission-labels-for-namespaces).
- * A label that cannot be understood enforces the strictest level, and neither audits nor warns.
- * Pure.
+ * An invalid level means restricted for enforce, and privileged for audit and warn. Pure.
  *
- * @param errors what is wrong with the labels
+ * @param errors the label validation errors
  */
 record NamespacePolicies(Policy enforce, Policy audit, Policy warn, List<FieldError> errors) {
   private static final String PREFIX = "pod-security.kubernetes.io/";
@@ -34,7 +33,8 @@ record NamespacePolicies(Policy enforce, Policy audit, Policy warn, List<FieldEr
     Policy warn = read.policy("warn", Level.PRIVILEGED);
     boolean enforced = labels.has(PREFIX + "enforce") && read.level("enforce") != null;
     if (enforced && !labels.has(PREFIX + "warn")) {
-      // Who is told what is refused is told the same of workloads, whose pods would be.
+      // Warn defaults to the enforce level, so users are warned about workloads whose pods would be
+      // rejected.
       boolean versioned = labels.has(PREFIX + "warn-version");
       warn = new Policy(enforce.level(), versioned ? warn.minor() : enforce.minor());
     }

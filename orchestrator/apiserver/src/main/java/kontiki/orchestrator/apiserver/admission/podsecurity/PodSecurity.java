@@ -22,18 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds pods to the Pod Security Standard that the labels of their namespace name: pods that
- * violate it are refused; for workloads the client is warned, and their pods are refused when they
- * come. No user, namespace or runtime class is exempt. Violations of the audited level go to the
- * log.
+ * Enforces the Pod Security Standard set by a namespace's labels. Violating pods are rejected.
+ * Workload resources only get a warning, and their pods are rejected on creation. There are no
+ * exemptions for users, namespaces or runtime classes. Violations of the audit level are logged.
  */
 public final class PodSecurity implements AdmissionPlugin {
   private static final Logger LOG = LoggerFactory.getLogger(PodSecurity.class);
 
-  /** Pods of a namespace that are looked at when its level is raised. */
+  /** The maximum number of existing pods checked when a namespace's level is raised. */
   static final int MAX_EXISTING = 3_000;
 
-  /** Parts of a pod that cannot bring in another container or image. */
+  /** Pod subresources that cannot add a container or change an image. */
   private static final Set<String> HARMLESS =
       Set.of("status", "binding", "eviction", "exec", "attach", "portforward", "proxy");
 
@@ -53,7 +52,7 @@ public final class PodSecurity implements AdmissionPlugin {
   private final PodSecurityStandards standards;
 
   /**
-   * @param minor the version of Kubernetes that this server speaks, which {@code latest} stands for
+   * @param minor this server's Kubernetes minor version, to which {@code latest} resolves
    */
   public PodSecurity(Lookup namespaces, StoredResource pods, int minor) {
     this.namespaces = namespaces;
@@ -94,7 +93,10 @@ public final class PodSecurity implements AdmissionPlugin {
         PodView.part(podOrTemplate, "metadata"), PodView.part(podOrTemplate, "spec"));
   }
 
-  /** The containers and what they run: nothing else of a pod that counts here can change. */
+  /**
+   * Returns the container names and images, the only security-relevant pod fields that an update
+   * can change.
+   */
   private static List<String> images(JsonObject pod) {
     return view(pod).containers().stream()
         .map(each -> each.string("name", "") + "=" + each.string("image", ""))
@@ -148,7 +150,10 @@ public final class PodSecurity implements AdmissionPlugin {
             + violations.stream().map(Violation::toString).collect(Collectors.joining(", "));
   }
 
-  /** Labels must be understood; a stricter level warns of the pods that would not get in now. */
+  /**
+   * Validates the labels. If the enforce level becomes stricter, warns about existing pods that
+   * violate it.
+   */
   private void namespace(Call call, JsonObject namespace, @Nullable JsonObject old) {
     NamespacePolicies policies = NamespacePolicies.of(namespace);
     NamespacePolicies before = old == null ? null : NamespacePolicies.of(old);
@@ -203,7 +208,7 @@ public final class PodSecurity implements AdmissionPlugin {
     return warnings;
   }
 
-  /** The first of some pods, which are in the order of their names, and how many more there are. */
+  /** Returns the first of the sorted pod names and the number of other pods. */
   private static String some(List<String> names) {
     int others = names.size() - 1;
     String more = " (and " + others + " other pod" + (others == 1 ? ")" : "s)");

@@ -7,11 +7,10 @@ import java.util.Set;
 import kontiki.orchestrator.apiserver.admission.podsecurity.Check.Violation;
 
 /**
- * The Pod Security Standards
- * (https://kubernetes.io/docs/concepts/security/pod-security-standards/), each version as it was.
- * Pure.
+ * Evaluates pods against any version of the Pod Security Standards
+ * (https://kubernetes.io/docs/concepts/security/pod-security-standards/). Pure.
  *
- * @param latest the minor version that {@code latest}, and any later one, stands for
+ * @param latest the minor version used for {@code latest} and for any newer version
  */
 record PodSecurityStandards(int latest) {
   private static final List<Check> CHECKS = checks();
@@ -22,7 +21,7 @@ record PodSecurityStandards(int latest) {
     return List.copyOf(all);
   }
 
-  /** What a pod violates of a policy; empty where it is allowed. */
+  /** Returns the pod's violations of a policy, or an empty list if it is allowed. */
   List<Violation> violations(Policy policy, PodView pod) {
     int minor = Math.min(policy.minor(), latest);
     List<Check> counting =

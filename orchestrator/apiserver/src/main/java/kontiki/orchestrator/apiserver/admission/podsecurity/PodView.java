@@ -11,12 +11,12 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pod or a pod template as the checks look at it: its parts, and those parts in the words of a
- * message. Changes nothing. Pure.
+ * A read-only view of a pod or pod template for the Pod Security checks, with methods to format
+ * violation messages. Pure.
  */
 record PodView(JsonObject metadata, JsonObject spec) {
 
-  /** The object below another, an empty one where there is none. */
+  /** Returns a child object, or an empty object if it is absent. */
   static JsonObject part(@Nullable JsonObject object, String key) {
     JsonObject found = object == null ? null : object.object(key);
     return found == null ? new JsonObject() : found;
@@ -26,7 +26,7 @@ record PodView(JsonObject metadata, JsonObject spec) {
     return part(podOrContainer, "securityContext");
   }
 
-  /** All containers in the order in which messages name them. */
+  /** Returns all containers, in the order in which messages list them. */
   List<JsonObject> containers() {
     List<JsonObject> all = new ArrayList<>(spec.objects("initContainers"));
     all.addAll(spec.objects("containers"));
@@ -38,18 +38,19 @@ record PodView(JsonObject metadata, JsonObject spec) {
     return part(spec, "os").string("name", "").equals("windows");
   }
 
-  /** Whether its users are not those of the node. */
+  /** Returns whether the pod runs in its own user namespace. */
   boolean hasOwnUsers() {
     return Boolean.FALSE.equals(spec.get("hostUsers"));
   }
 
-  /** The names of containers that something holds for. */
+  /** Returns the names of the containers that match a predicate. */
   List<String> names(Predicate<JsonObject> container) {
     return containers().stream().filter(container).map(each -> each.string("name", "")).toList();
   }
 
   /**
-   * Whose security context something holds for, as {@code pod and container "a"}; empty for nobody.
+   * Describes whose security context matches a predicate, such as {@code pod and container "a"}.
+   * Returns an empty string if none does.
    */
   String setters(Predicate<JsonObject> context) {
     List<String> setters = new ArrayList<>();
@@ -63,14 +64,16 @@ record PodView(JsonObject metadata, JsonObject spec) {
     return String.join(" and ", setters);
   }
 
-  /** What the security contexts of the pod and its containers have of something, sorted. */
+  /**
+   * Returns the sorted values extracted from the security contexts of the pod and its containers.
+   */
   Set<String> values(Function<JsonObject, ? extends Collection<String>> ofContext) {
     Set<String> values = new TreeSet<>(ofContext.apply(security(spec)));
     containers().forEach(container -> values.addAll(ofContext.apply(security(container))));
     return values;
   }
 
-  /** {@code container "a"} or {@code containers "a", "b"}. */
+  /** Returns {@code container "a"} or {@code containers "a", "b"}. */
   static String named(String kind, Collection<String> names) {
     return plural(kind, names) + " " + quoted(names);
   }
@@ -79,7 +82,7 @@ record PodView(JsonObject metadata, JsonObject spec) {
     return counted.size() == 1 ? word : word + "s";
   }
 
-  /** {@code uses} for one, {@code use} for more. */
+  /** Returns {@code uses} for one subject and {@code use} for several. */
   static String uses(Collection<?> who) {
     return who.size() == 1 ? "uses" : "use";
   }

@@ -1,9 +1,9 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
 /**
- * A level as some version of Kubernetes understood it.
+ * A Pod Security level as defined by one Kubernetes version.
  *
- * @param minor of version 1, or {@link #LATEST}
+ * @param minor the Kubernetes 1.x minor version, or {@link #LATEST}
  */
 record Policy(Level level, int minor) {
   static final int LATEST = Integer.MAX_VALUE;
@@ -14,7 +14,7 @@ record Policy(Level level, int minor) {
     return level == Level.PRIVILEGED;
   }
 
-  /** As messages have it: {@code restricted:latest}, {@code baseline:v1.30}. */
+  /** Returns the message form, such as {@code restricted:latest} or {@code baseline:v1.30}. */
   @Override
   public String toString() {
     return level.text() + ":" + (minor == LATEST ? "latest" : "v1." + minor);

@@ -14,7 +14,7 @@ import kontiki.orchestrator.apiserver.admission.podsecurity.Check.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The restricted level: how pods should be hardened
+ * The checks of the restricted Pod Security Standard, which follows pod hardening best practices
  * (https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted). Pure.
  */
 final class RestrictedChecks {
@@ -30,15 +30,15 @@ final class RestrictedChecks {
           "projected",
           "secret");
 
-  /** From this version on pods for Windows need not state what Windows does not have. */
+  /** From this minor version, Windows pods are exempt from Linux-only checks. */
   private static final int KNOWS_WINDOWS = 25;
 
-  /** From this version on a pod with users of its own may be its own root. */
+  /** From this minor version, a pod in a user namespace may run as root. */
   private static final int KNOWS_OWN_USERS = 35;
 
   private RestrictedChecks() {}
 
-  /** All that come on top of the baseline, in the order of messages. */
+  /** Returns the checks added to the baseline, in the order in which violations are reported. */
   static List<Check> all() {
     return List.of(
         check("allowPrivilegeEscalation", 8, "", onLinux(RestrictedChecks::escalation)),

@@ -13,7 +13,10 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.podsecurity.Check.Violation;
 import org.jspecify.annotations.Nullable;
 
-/** What both levels ask of seccomp profiles: annotations until 1.18, fields since 1.19. Pure. */
+/**
+ * The seccomp profile checks of both levels. They read annotations up to 1.18 and fields from 1.19.
+ * Pure.
+ */
 final class SeccompChecks {
   private static final Set<String> ALLOWED = Set.of("RuntimeDefault", "Localhost");
   private static final String OF_POD = "seccomp.security.alpha.kubernetes.io/pod";
@@ -22,12 +25,12 @@ final class SeccompChecks {
 
   private SeccompChecks() {}
 
-  /** None but the runtime's and the node's own profiles. */
+  /** Allows only RuntimeDefault and Localhost profiles. */
   static @Nullable Violation baseline(PodView pod, int minor) {
     return minor < 19 ? annotations(pod) : forbidden(pod);
   }
 
-  /** One of them must be set. */
+  /** Requires a RuntimeDefault or Localhost profile to be set. */
   static @Nullable Violation restricted(PodView pod) {
     Violation forbidden = forbidden(pod);
     if (forbidden != null || security(pod.spec()).object(REASON) != null) {

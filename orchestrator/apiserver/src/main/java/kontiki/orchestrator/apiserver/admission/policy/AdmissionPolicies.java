@@ -7,13 +7,13 @@ import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 
-/** Puts the two plug-ins together. */
+/** Creates the mutating and validating admission policy plugins. */
 public final class AdmissionPolicies {
   private final Invocations invocations;
 
   /**
-   * @param registry all that is served, asked at each write
-   * @param authorizer whom expressions can ask
+   * @param registry supplies the served resources; called for each write
+   * @param authorizer backs the {@code authorizer} CEL variable
    */
   public AdmissionPolicies(
       Lookup namespaces, Supplier<ResourceRegistry> registry, Authorizer authorizer) {

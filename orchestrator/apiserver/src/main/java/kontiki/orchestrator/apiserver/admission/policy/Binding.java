@@ -5,18 +5,18 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a policy into effect. Immutable.
+ * A binding that puts an admission policy into effect. Immutable.
  *
- * @param constraints null where the policy's own are enough
- * @param paramRef where the objects are that configure the policy; null where there are none
- * @param actions what follows where a validation fails: Deny, Warn, Audit
+ * @param constraints null if only the policy's own constraints apply
+ * @param paramRef selects the policy's parameter objects; null for none
+ * @param actions the actions for a failed validation: Deny, Warn or Audit
  */
 record Binding(
     String name,
     @Nullable Constraints constraints,
     @Nullable JsonObject paramRef,
     List<String> actions) {
-  /** Throws IllegalArgumentException where a selector is malformed. */
+  /** Throws IllegalArgumentException if a selector is malformed. */
   static Binding of(String name, JsonObject tree) {
     JsonObject spec = tree.ensureObject("spec");
     JsonObject resources = spec.object("matchResources");

@@ -10,14 +10,13 @@ import kontiki.orchestrator.apiserver.admission.matching.Selectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which writes a policy or a binding is about: its {@code matchConstraints} or {@code
- * matchResources}. Immutable.
+ * The {@code matchConstraints} of a policy or the {@code matchResources} of a binding. Immutable.
  *
- * @param equivalent whether other versions of what the rules name count
+ * @param equivalent whether the rules also match other versions of a resource
  */
 record Constraints(
     List<NamedRule> rules, List<NamedRule> excluded, Selectors selectors, boolean equivalent) {
-  /** A rule, and the names of the objects that it is about; all where there are none. */
+  /** A rule and the object names it applies to. An empty list matches all names. */
   record NamedRule(Rule rule, List<String> names) {
     private static List<NamedRule> all(List<JsonObject> rules) {
       return rules.stream()
@@ -26,7 +25,7 @@ record Constraints(
     }
   }
 
-  /** Throws IllegalArgumentException where a selector is malformed. */
+  /** Throws IllegalArgumentException if a selector is malformed. */
   static Constraints of(JsonObject tree) {
     return new Constraints(
         NamedRule.all(tree.objects("resourceRules")),
@@ -35,7 +34,7 @@ record Constraints(
         !tree.string("matchPolicy", "").equals("Exact"));
   }
 
-  /** The version in which the object is wanted; null where the write does not count. */
+  /** Returns the matched resource version, or null if the request does not match. */
   @Nullable ResourceType match(Matcher matcher, AdmissionRequest request) {
     if (!excluded.isEmpty() && match(excluded, matcher, request) != null) {
       return null;

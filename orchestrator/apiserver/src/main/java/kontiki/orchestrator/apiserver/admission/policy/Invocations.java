@@ -16,9 +16,9 @@ import kontiki.orchestrator.apiserver.registry.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which policies are asked about a write, and what they are told of it. Thread-safe.
+ * Finds the policies that apply to a request and builds their CEL variables. Thread-safe.
  *
- * @param namespaces for selectors, and for {@code namespaceObject}
+ * @param namespaces used for selectors and for {@code namespaceObject}
  */
 record Invocations(
     Matcher matcher, Lookup namespaces, Parameters parameters, Authorizer authorizer) {
@@ -26,18 +26,18 @@ record Invocations(
       Set.of("authentication.k8s.io", "authorization.k8s.io");
 
   /**
-   * A policy that is to be asked.
+   * One evaluation of a policy.
    *
-   * @param params null where it has none
-   * @param as the version in which it wants the objects
+   * @param params null if the policy has no parameters
+   * @param as the resource version that the policy matched
    */
   record Invocation<P>(
       Policy<P> policy, Binding binding, @Nullable JsonObject params, ResourceType as) {}
 
   /**
-   * A policy that objects to a write, or cannot tell.
+   * A denial by a policy, or a failure to evaluate it.
    *
-   * @param binding null where it is about the policy itself
+   * @param binding null if the error is in the policy itself
    * @param reason a StatusReason
    */
   record Objection(Policy<?> policy, @Nullable Binding binding, String message, String reason) {
@@ -55,8 +55,8 @@ record Invocations(
   }
 
   /**
-   * Whether no policy is ever asked: besides what no webhook is asked about, the questions who
-   * somebody is and what he may do, without which nothing works.
+   * Returns whether the request bypasses policies: all requests that bypass webhooks, plus
+   * authentication and authorization reviews, which the cluster needs in order to function.
    */
   static boolean isExempt(AdmissionRequest request) {
     return Matcher.isExempt(request)
@@ -64,7 +64,7 @@ record Invocations(
   }
 
   /**
-   * @param problems takes what keeps a policy from being asked, unless that is to be ignored
+   * @param problems receives binding configuration errors, unless the failure policy is Ignore
    */
   <P> List<Invocation<P>> of(
       List<Policy<P>> policies, AdmissionRequest request, List<Objection> problems) {
@@ -92,7 +92,7 @@ record Invocations(
     return found;
   }
 
-  /** What expressions know of a write, with its objects as they are now. */
+  /** Returns the CEL variables for a request, using the current state of its objects. */
   AdmissionVariables variables(AdmissionRequest request, ResourceType as) {
     Call call = request.call();
     Shown shown = new Shown(request, as);

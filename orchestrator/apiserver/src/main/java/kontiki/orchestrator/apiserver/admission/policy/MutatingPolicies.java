@@ -27,8 +27,8 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the MutatingAdmissionPolicies that have bindings change what is written, one after the
- * other; each sees what those before it made of the object. Thread-safe.
+ * Applies the bound MutatingAdmissionPolicies in sequence. Each policy sees the output of the
+ * previous ones. Thread-safe.
  */
 public final class MutatingPolicies implements AdmissionPlugin {
   private final Policies<MutatingPolicy> policies;
@@ -80,7 +80,7 @@ public final class MutatingPolicies implements AdmissionPlugin {
     Variables matched = bind(invocation, policy, request);
     switch (policy.conditions().match(matched)) {
       case Outcome.Matches matches -> {
-        // It is to be asked.
+        // The conditions match, so apply the policy.
       }
       case Outcome.DiffersIn differs -> {
         return;
@@ -114,7 +114,7 @@ public final class MutatingPolicies implements AdmissionPlugin {
     return policy.scope().bind(variables, invocation.params(), Budget.ofValidation());
   }
 
-  /** Whether the mutation has changed the object. */
+  /** Applies a mutation and returns whether the object changed. */
   private static boolean mutate(
       Mutation mutation, Variables variables, AdmissionRequest request, ResourceType as) {
     Shown shown = new Shown(request, as);
@@ -124,7 +124,7 @@ public final class MutatingPolicies implements AdmissionPlugin {
     return changed != null && shown.replace(changed);
   }
 
-  /** The object after a mutation; null where a test in a patch says that it is not for it. */
+  /** Returns the mutated object, or null if a JSON patch test operation failed. */
   private static @Nullable JsonObject changed(
       Mutation mutation, Variables variables, JsonObject object, ObjectSchema schema) {
     Budget budget = Budget.ofValidation();

@@ -7,13 +7,15 @@ import kontiki.orchestrator.api.cel.PolicyScope;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * The expressions of a MutatingAdmissionPolicy, compiled. Immutable; thread-safe.
+ * The compiled expressions of a MutatingAdmissionPolicy. Immutable and thread-safe.
  *
- * @param reinvoked whether it is asked again when others have changed the object after it
+ * @param reinvoked whether the policy runs again if the object is changed after it
  */
 record MutatingPolicy(
     PolicyScope scope, MatchConditions conditions, List<Mutation> mutations, boolean reinvoked) {
-  /** Throws {@link kontiki.orchestrator.api.cel.CompilationException} where one is malformed. */
+  /**
+   * Throws {@link kontiki.orchestrator.api.cel.CompilationException} if an expression is invalid.
+   */
   static MutatingPolicy of(JsonObject spec) {
     PolicyScope scope = PolicyScope.of(spec);
     return new MutatingPolicy(

@@ -15,9 +15,9 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the objects that configure a policy, as a binding's {@code paramRef} names them. */
+/** Resolves a binding's {@code paramRef} to the policy's parameter objects. */
 record Parameters(Supplier<ResourceRegistry> registry, Storage storage) {
-  /** The binding or the policy does not fit what there is. */
+  /** The parameters of a policy or binding cannot be resolved. */
   static final class UnusableException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -27,9 +27,10 @@ record Parameters(Supplier<ResourceRegistry> registry, Storage storage) {
   }
 
   /**
-   * The objects, each of which the policy is asked with; one null where it is asked without any.
+   * Returns the parameter objects; the policy is evaluated once for each. Returns a single null if
+   * the policy takes no parameters.
    *
-   * @param namespace of the request, empty where it has none
+   * @param namespace the request's namespace; empty if it has none
    */
   List<@Nullable JsonObject> find(JsonObject spec, Binding binding, String namespace)
       throws UnusableException {

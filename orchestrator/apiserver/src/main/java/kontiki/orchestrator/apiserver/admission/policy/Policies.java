@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The policies of one kind that have bindings, read anew when a policy or a binding changes.
+ * Provides the bound policies of one kind, and reloads them when a policy or binding changes.
  * Thread-safe.
  *
- * @param <P> what their expressions are compiled to
+ * @param <P> the compiled form of a policy
  */
 final class Policies<P> {
   private static final Logger LOG = LoggerFactory.getLogger(Policies.class);
@@ -28,11 +28,11 @@ final class Policies<P> {
   private record Read<P>(
       long changes, List<Policy<P>> policies, Map<Version, Policy.Compiled<P>> compiled) {}
 
-  /** One state of a policy. */
+  /** Identifies one revision of a policy. */
   private record Version(String name, long revision) {}
 
   /**
-   * @param compiler makes of a spec what is asked about writes
+   * @param compiler compiles a policy spec
    */
   Policies(WatchCache policies, WatchCache bindings, Function<JsonObject, P> compiler) {
     this.policies = policies;
@@ -40,12 +40,13 @@ final class Policies<P> {
     this.compiler = compiler;
   }
 
-  /** All that are in effect, by their names. */
+  /** Returns all policies in effect, sorted by name. */
   List<Policy<P>> all() {
     long changes = policies.changes() + bindings.changes();
     Read<P> known = read;
     if (known.changes() != changes) {
-      // Read after the count: a change in between only makes the next call read again.
+      // Load after reading the counter, so that a concurrent change only causes another reload on
+      // the next call.
       known = read(changes, known.compiled());
       read = known;
     }
@@ -84,6 +85,9 @@ final class Policies<P> {
   }
 
   private static void unusable(CachedObject object, IllegalArgumentException cause) {
-    LOG.warn("policy cannot be used object={} cause={}", object.name(), cause.getMessage());
+    LOG.warn(
+        "ignoring invalid admission policy or binding object={} cause={}",
+        object.name(),
+        cause.getMessage());
   }
 }

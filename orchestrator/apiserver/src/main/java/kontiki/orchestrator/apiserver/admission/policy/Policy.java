@@ -7,10 +7,10 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A policy with its bindings. Its expressions are compiled when the first write comes that it is
- * about, and kept until it changes. Immutable but for that; thread-safe.
+ * An admission policy and its bindings. Its expressions are compiled on the first matching request
+ * and cached until the policy changes. Otherwise immutable; thread-safe.
  *
- * @param <P> what the expressions are compiled to
+ * @param <P> the compiled form of the policy
  */
 final class Policy<P> {
   private final String name;
@@ -19,7 +19,7 @@ final class Policy<P> {
   private final List<Binding> bindings;
   private final Compiled<P> compiled;
 
-  /** Compiles once, for all states of the bindings. */
+  /** Compiles a policy lazily and keeps the result across binding changes. */
   static final class Compiled<P> {
     private final JsonObject spec;
     private final Function<JsonObject, P> compiler;
@@ -40,7 +40,7 @@ final class Policy<P> {
     }
   }
 
-  /** Throws IllegalArgumentException where a selector is malformed. */
+  /** Throws IllegalArgumentException if a selector is malformed. */
   Policy(String name, JsonObject spec, List<Binding> bindings, Compiled<P> compiled) {
     this.name = name;
     this.spec = spec;
@@ -66,12 +66,12 @@ final class Policy<P> {
     return bindings;
   }
 
-  /** Whether a write goes on where the policy cannot tell. */
+  /** Returns whether a request is allowed when the policy cannot be evaluated. */
   boolean failsOpen() {
     return spec.string("failurePolicy", "").equals("Ignore");
   }
 
-  /** Throws {@link CompilationException} where an expression is malformed. */
+  /** Throws {@link CompilationException} if an expression is invalid. */
   P compiled() {
     return compiled.get();
   }

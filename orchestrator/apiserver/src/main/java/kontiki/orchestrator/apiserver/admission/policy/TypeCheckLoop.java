@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says in the status of each ValidatingAdmissionPolicy what in its expressions does not fit the
- * kinds that it names, once for each change of its spec. A thread of its own does all of it;
- * several API servers may do it at once.
+ * Type-checks each ValidatingAdmissionPolicy against the kinds it matches and writes the warnings
+ * to its status, once per generation. Runs on its own thread. Safe to run in several API servers at
+ * once.
  */
 public final class TypeCheckLoop implements AutoCloseable {
   private static final long RETRY_MILLIS = 1_000;
@@ -42,7 +42,7 @@ public final class TypeCheckLoop implements AutoCloseable {
   private void run() {
     try {
       while (!feed.await(0, IDLE_MILLIS)) {
-        LOG.debug("waiting for the caches");
+        LOG.debug("waiting for caches to sync");
       }
       while (true) {
         WatchCache.Snapshot state = policies.cache().snapshot("");
@@ -60,7 +60,7 @@ public final class TypeCheckLoop implements AutoCloseable {
     }
   }
 
-  /** Whether the status says what there is to say. */
+  /** Updates the policy's status if needed and returns whether it is now up to date. */
   private boolean check(CachedObject policy) {
     JsonObject tree = policy.tree();
     Long generation = tree.integerAt("metadata", "generation");
@@ -77,12 +77,17 @@ public final class TypeCheckLoop implements AutoCloseable {
               old -> record(old, generation, found));
       return true;
     } catch (StorageException | StatusException e) {
-      LOG.warn("policy={} types not recorded cause={}", policy.name(), e.getMessage());
+      LOG.warn(
+          "failed to update type checking status policy={} cause={}",
+          policy.name(),
+          e.getMessage());
       return false;
     }
   }
 
-  /** Leaves a policy alone that has changed since; its new state is looked at next. */
+  /**
+   * Leaves the policy unchanged if its generation has moved on. The new generation is checked next.
+   */
   private static JsonObject record(JsonObject policy, Long generation, JsonObject found) {
     if (generation.equals(ObjectMeta.of(policy).integer("generation"))) {
       JsonObject status = policy.ensureObject("status");

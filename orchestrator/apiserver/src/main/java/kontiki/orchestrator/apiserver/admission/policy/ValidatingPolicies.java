@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the ValidatingAdmissionPolicies that have bindings about each write: a binding says whether
- * what they object to is refused, warned of or logged. Thread-safe.
+ * Evaluates the bound ValidatingAdmissionPolicies for each write. The binding decides whether a
+ * violation is denied, returned as a warning or logged. Thread-safe.
  */
 public final class ValidatingPolicies implements AdmissionPlugin {
   private static final Logger LOG = LoggerFactory.getLogger(ValidatingPolicies.class);
@@ -80,7 +80,7 @@ public final class ValidatingPolicies implements AdmissionPlugin {
     }
   }
 
-  /** Does what the binding wants to follow. */
+  /** Applies the binding's validation actions to a violation. */
   private static void follow(
       Invocation<ValidatingPolicy> invocation,
       Violation violation,

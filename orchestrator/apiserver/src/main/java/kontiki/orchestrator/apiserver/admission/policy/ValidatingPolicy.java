@@ -15,27 +15,27 @@ import kontiki.orchestrator.api.cel.Variables;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The expressions of a ValidatingAdmissionPolicy, compiled. Immutable; thread-safe. */
+/** The compiled expressions of a ValidatingAdmissionPolicy. Immutable and thread-safe. */
 record ValidatingPolicy(
     PolicyScope scope,
     MatchConditions conditions,
     List<Validation> validations,
     Map<String, Expression> annotations) {
   /**
-   * What must hold for an object.
+   * One validation rule.
    *
-   * @param says makes the message; null where nothing does
-   * @param message empty where there is none
+   * @param says computes the message; may be null
+   * @param message the static message; empty if there is none
    */
   record Validation(Expression rule, @Nullable Expression says, String message, String reason) {}
 
-  /** A validation that does not hold, or cannot tell. */
+  /** A validation that failed or could not be evaluated. */
   record Violation(int index, String message, String reason) {}
 
   /**
-   * What a policy says of an object.
+   * The result of evaluating a policy.
    *
-   * @param annotations for the audit
+   * @param annotations the audit annotations
    */
   record Verdict(List<Violation> violations, Map<String, String> annotations) {
     static final Verdict NOTHING = new Verdict(List.of(), Map.of());
@@ -47,7 +47,9 @@ record ValidatingPolicy(
     }
   }
 
-  /** Throws {@link kontiki.orchestrator.api.cel.CompilationException} where one is malformed. */
+  /**
+   * Throws {@link kontiki.orchestrator.api.cel.CompilationException} if an expression is invalid.
+   */
   static ValidatingPolicy of(JsonObject spec) {
     PolicyScope scope = PolicyScope.of(spec);
     List<Validation> validations = new ArrayList<>();
@@ -71,7 +73,7 @@ record ValidatingPolicy(
   }
 
   /**
-   * @param failsOpen whether what goes wrong counts for nothing
+   * @param failsOpen whether evaluation errors are ignored
    */
   Verdict judge(AdmissionVariables request, @Nullable JsonObject params, boolean failsOpen) {
     Budget budget = Budget.ofValidation();
@@ -79,7 +81,7 @@ record ValidatingPolicy(
     try {
       switch (conditions.match(variables)) {
         case MatchConditions.Outcome.Matches matches -> {
-          // It is to be asked.
+          // The conditions match, so evaluate the policy.
         }
         case MatchConditions.Outcome.DiffersIn differs -> {
           return Verdict.NOTHING;

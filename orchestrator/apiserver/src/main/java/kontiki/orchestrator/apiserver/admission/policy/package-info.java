@@ -1,2 +1,2 @@
-/** Policies in CEL: what ValidatingAdmissionPolicy and MutatingAdmissionPolicy say of requests. */
+/** CEL admission policies: ValidatingAdmissionPolicy and MutatingAdmissionPolicy. */
 package kontiki.orchestrator.apiserver.admission.policy;

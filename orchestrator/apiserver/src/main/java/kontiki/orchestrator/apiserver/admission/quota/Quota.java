@@ -12,10 +12,10 @@ import kontiki.orchestrator.apiserver.registry.StoredForm;
 import kontiki.orchestrator.apiserver.storage.Storage;
 
 /**
- * A ResourceQuota at one revision, and what would be used of it after some charges. Pure.
+ * A ResourceQuota at one revision, with its usage after pending charges. Pure.
  *
- * @param tree as it is stored; not changed
- * @param hard the limits that the quota controller has acknowledged
+ * @param tree the stored object; never modified
+ * @param hard the limits that the quota controller has copied to the status
  */
 record Quota(String key, JsonObject tree, long revision, Amounts hard, Amounts used) {
 
@@ -36,12 +36,12 @@ record Quota(String key, JsonObject tree, long revision, Amounts hard, Amounts u
     return String.valueOf(tree.stringAt("metadata", "name"));
   }
 
-  /** What came of a charge. */
+  /** The result of a charge. */
   sealed interface Outcome {
-    /** It fits, or does not concern this quota, which is then the same. */
+    /** The charge fits, or does not apply and leaves the quota unchanged. */
     record Fits(Quota after) implements Outcome {}
 
-    /** It does not, and why, in the words of Kubernetes. */
+    /** The charge is denied, with Kubernetes' message. */
     record Refused(String message) implements Outcome {}
   }
 
@@ -91,7 +91,7 @@ record Quota(String key, JsonObject tree, long revision, Amounts hard, Amounts u
         : "";
   }
 
-  /** The quota to be stored, with what is used now. */
+  /** Encodes the quota for storage with the updated usage. */
   byte[] encode() {
     JsonObject next = tree.deepCopy();
     next.ensureObject("status").put("used", used.toTree());

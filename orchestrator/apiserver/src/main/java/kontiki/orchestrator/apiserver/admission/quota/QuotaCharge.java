@@ -6,22 +6,25 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one write takes of the quotas of its namespace. Immutable.
+ * The quota usage of one write. Immutable.
  *
  * @param resource such as {@code pods} or {@code deployments.apps}
- * @param now the object as it is to be stored
- * @param before as it is; null where it is new
- * @param dryRun whether it is checked only
+ * @param now the new object
+ * @param before the stored object; null for a create
+ * @param dryRun whether to check the quota without charging it
  */
 record QuotaCharge(String resource, Taken now, @Nullable Taken before, boolean dryRun) {
-  /** An object, which is not changed, and what it takes. */
+  /** An object, which must not be modified, and its usage. */
   record Taken(JsonObject object, Amounts amounts) {}
 
   JsonObject object() {
     return now.object();
   }
 
-  /** How much more it takes of a quota than before: all, where that was not about it. */
+  /**
+   * Returns the increase in usage for a quota, or the full usage if the old object was outside the
+   * quota's scopes.
+   */
   Amounts amounts(JsonObject quotaSpec) {
     return before != null && QuotaScopes.include(quotaSpec, resource, before.object())
         ? now.amounts().growthSince(before.amounts())

@@ -14,19 +14,18 @@ import kontiki.orchestrator.apiserver.storage.Storage.WriteResult;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 
 /**
- * Charges writes to quotas by compare-and-set on the stored quota. Writes in one namespace that
- * arrive while one is being charged are charged together by the next: many creations cost few
- * writes of the quota. As many wait as requests are let in by flow control. Thread-safe; no I/O
- * under the lock.
+ * Charges writes to quotas with a compare-and-set on the stored quota. Writes that arrive while a
+ * namespace is being charged are batched, so many creates cause few quota updates. Flow control
+ * bounds the number of waiters. Thread-safe; does no I/O under the lock.
  */
 final class QuotaLedger {
-  /** Lost races with other API servers after which a batch is refused. */
+  /** A batch fails after this many conflicts with other API servers. */
   static final int ATTEMPTS = 32;
 
   private final Storage storage;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** By namespace in which somebody is charging: who waits. */
+  /** The waiters of each namespace in which a batch is running. */
   private final Map<String, Queue<Turn>> waiting = new HashMap<>();
 
   QuotaLedger(Storage storage) {
@@ -34,21 +33,21 @@ final class QuotaLedger {
   }
 
   /**
-   * A write and its wait.
+   * A write that is waiting to be charged.
    *
-   * @param decided becomes the refusal, empty for none; or {@link #LEAD} when its own thread is to
-   *     charge all who wait
+   * @param decided completes with the denial message, an empty string if allowed, or {@link #LEAD}
+   *     if this thread must run the next batch
    */
   private record Turn(QuotaCharge charge, CompletableFuture<String> decided) {
     static final String LEAD = "lead";
   }
 
   /**
-   * Charges a write to the quotas that it concerns.
+   * Charges a write to the quotas that apply to it.
    *
-   * @param quotas as they were last seen; the store has the last word
-   * @return why it is refused; empty when it is not
-   * @throws StorageException when the store does not answer
+   * @param quotas the cached quotas; the datastore is authoritative
+   * @return the denial message, or an empty string if the write is allowed
+   * @throws StorageException if the datastore is unavailable
    */
   String charge(String namespace, List<Quota> quotas, QuotaCharge charge) {
     Turn turn = new Turn(charge, new CompletableFuture<>());
@@ -75,7 +74,7 @@ final class QuotaLedger {
     }
   }
 
-  /** Whether nobody else is charging in the namespace; else the turn waits. */
+  /** Returns true if no batch is running in the namespace. Otherwise queues the waiter. */
   private boolean enter(String namespace, Turn turn) {
     lock.lock();
     try {
@@ -95,11 +94,11 @@ final class QuotaLedger {
     try {
       return turn.decided().join();
     } catch (CompletionException e) {
-      throw new StorageException("the quota could not be charged: " + e.getCause(), e);
+      throw new StorageException("failed to update quota usage: " + e.getCause(), e);
     }
   }
 
-  /** The leader's turn and all that wait, the leader's first. */
+  /** Removes and returns all waiters, with the leader first. */
   private List<Turn> take(String namespace, Turn leader) {
     lock.lock();
     try {
@@ -114,7 +113,7 @@ final class QuotaLedger {
     }
   }
 
-  /** Lets the next go on, if there is one; it stays in the queue until it takes its batch. */
+  /** Makes the next waiter, if any, the leader. It stays queued until it takes its batch. */
   private void leave(String namespace) {
     Turn next;
     lock.lock();
@@ -143,10 +142,10 @@ final class QuotaLedger {
     }
 
     /**
-     * Charges them.
+     * Charges the batch.
      *
-     * @param old whether the quotas have surely changed since they were seen
-     * @return the refusals in the order of the charges, empty for none
+     * @param old whether the known quotas are certainly stale
+     * @return the denial message for each charge, in order; empty if allowed
      */
     List<String> run(List<Quota> known, boolean old) {
       List<Quota> before = old ? reread(known) : known;
@@ -155,7 +154,7 @@ final class QuotaLedger {
         List<String> earlier = List.copyOf(refusals);
         List<Quota> after = decide(before);
         if (!fresh && !refusals.equals(earlier)) {
-          // Refuse by what is stored, not by what was seen of it.
+          // Deny only based on the stored quota, not on a cached copy.
           refusals.replaceAll(refusal -> "");
           before = reread(before);
           fresh = true;
@@ -168,10 +167,13 @@ final class QuotaLedger {
         }
       }
       throw new StorageException(
-          "the quotas of the namespace change too fast; try again", new IllegalStateException());
+          "too many conflicts while updating the namespace's quotas; try again",
+          new IllegalStateException());
     }
 
-    /** What the quotas come to with all charges that fit; the others are marked as refused. */
+    /**
+     * Returns the quotas with all allowed charges applied, and marks the other charges as denied.
+     */
     private List<Quota> decide(List<Quota> before) {
       List<Quota> after = before;
       for (int i = 0; i < charges.size(); i++) {
@@ -208,7 +210,7 @@ final class QuotaLedger {
       return stored;
     }
 
-    /** Stores the quotas that changed; those that somebody else changed first are given back. */
+    /** Writes the changed quotas and returns the current state of those that had a conflict. */
     private List<Quota> write(List<Quota> before, List<Quota> after) {
       List<Quota> lost = new ArrayList<>();
       for (int i = 0; i < after.size(); i++) {

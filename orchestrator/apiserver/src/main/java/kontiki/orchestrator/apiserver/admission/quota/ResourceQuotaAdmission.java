@@ -16,16 +16,18 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import kontiki.orchestrator.apiserver.storage.Storage;
 
 /**
- * Keeps a namespace within its ResourceQuotas. What an object takes is charged to the quotas'
- * status before the object is stored, so that several API servers together never allow more than
- * the limit. It runs last: what it charged for an object that is not stored in the end is given
- * back when the quota controller counts again.
+ * Enforces ResourceQuotas. Usage is charged to the quota's status before the object is stored, so
+ * that several API servers together cannot exceed a limit. This plugin runs last. If the write then
+ * fails, the quota controller releases the charge on its next recalculation.
  */
 public final class ResourceQuotaAdmission implements AdmissionPlugin {
-  /** Besides what is never stored, as bindings and reviews. */
+  /**
+   * Resources that are not counted, in addition to those never stored, such as bindings and
+   * reviews.
+   */
   private static final Set<String> NOT_COUNTED = Set.of("events", "events.events.k8s.io");
 
-  /** Kinds of which an update can take more. */
+  /** Resources whose usage can increase on update. */
   private static final Set<String> GROWING = Set.of(QuotaUsage.SERVICES, QuotaUsage.CLAIMS);
 
   private final StoredResource quotas;

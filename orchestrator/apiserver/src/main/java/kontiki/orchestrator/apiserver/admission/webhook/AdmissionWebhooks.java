@@ -8,14 +8,14 @@ import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.outbound.Callouts;
 
-/** Puts the two plug-ins together. */
+/** Creates the mutating and validating admission webhook plugins. */
 public final class AdmissionWebhooks {
   private final Chooser chooser;
   private final Callouts callouts;
 
   /**
-   * @param served all that is served, asked at each write
-   * @param authorizer answers match conditions
+   * @param served supplies the served resources; called for each write
+   * @param authorizer backs the {@code authorizer} variable in match conditions
    */
   public AdmissionWebhooks(
       Lookup namespaces,

@@ -14,17 +14,17 @@ import kontiki.orchestrator.apiserver.status.Failures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the webhooks that are asked about a write: by their rules, then by their selectors, last
- * by their conditions. Thread-safe.
+ * Decides whether a webhook applies to a request by checking its rules, then its selectors, then
+ * its match conditions. Thread-safe.
  *
- * @param authorizer whom conditions can ask
+ * @param authorizer backs the {@code authorizer} variable in match conditions
  */
 record Chooser(Matcher matcher, Lookup namespaces, Authorizer authorizer) {
   /**
-   * The version in which a webhook wants the object; null where it is not to be asked.
+   * Returns the resource version to send to the webhook, or null if the webhook does not apply.
    *
-   * @throws kontiki.orchestrator.apiserver.status.StatusException where that cannot be said, and
-   *     the webhook's failure policy refuses the write
+   * @throws kontiki.orchestrator.apiserver.status.StatusException if a match condition cannot be
+   *     evaluated and the failure policy is Fail
    */
   @Nullable ResourceType choose(Webhook webhook, AdmissionRequest request) {
     ResourceType as = matcher.matchRules(webhook.rules(), webhook.equivalent(), request);

@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks one webhook about one write, and turns what it says into the API's words. Thread-safe. */
+/**
+ * Calls one admission webhook and converts its response to API warnings and errors. Thread-safe.
+ */
 final class Interview {
-  /** What an answer may hold: an object with its patch in base64, and room. */
+  /** Large enough for an object and its base64-encoded patch, with headroom. */
   static final long ANSWER_MAX_BYTES = 8 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(Interview.class);
@@ -30,10 +32,10 @@ final class Interview {
   }
 
   /**
-   * The webhook's answer; null where it could not be asked and does not mind.
+   * Returns the webhook's response, or null if the call failed and the failure policy is Ignore.
    *
-   * @param write as it wants it
-   * @throws StatusException where it could not be asked and that counts as a refusal
+   * @param write the request in the webhook's version
+   * @throws StatusException if the call failed and the failure policy is Fail
    */
   @Nullable Verdict ask(Webhook webhook, Shown write) {
     if (write.request().call().options().dryRun() && !webhook.quietWhenDry()) {
@@ -67,8 +69,8 @@ final class Interview {
   }
 
   /**
-   * Passes on what a webhook tells besides its decision, and refuses what it refuses. To be called
-   * on the request's own thread.
+   * Forwards the webhook's warnings, logs its audit annotations, and throws if it denied the
+   * request. Must be called on the request's thread.
    */
   static void heed(Webhook webhook, AdmissionRequest request, Verdict verdict) {
     verdict.warnings().forEach(request.call()::warn);
@@ -85,7 +87,7 @@ final class Interview {
     }
   }
 
-  /** A refusal with the code, reason and message that the webhook gave, as far as it did. */
+  /** Builds an error from the code, reason and message that the webhook returned, if any. */
   private static StatusException refusal(Webhook webhook, @Nullable JsonObject result) {
     JsonObject status = result == null ? new JsonObject() : result;
     String reason = status.string("reason", "");

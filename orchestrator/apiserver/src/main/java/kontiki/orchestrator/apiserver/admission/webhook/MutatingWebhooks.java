@@ -18,9 +18,9 @@ import kontiki.orchestrator.apiserver.outbound.Callouts;
 import kontiki.orchestrator.apiserver.status.Failures;
 
 /**
- * Asks every webhook of the MutatingWebhookConfigurations whose rules name a write, one after the
- * other; each sees what those before it made of the object, and can change or refuse it. What the
- * server alone decides about an object's metadata stays as it is. Thread-safe.
+ * Calls the matching webhooks of all MutatingWebhookConfigurations in sequence. Each sees the
+ * output of the previous ones and can mutate or deny the object. Server-managed metadata cannot be
+ * changed. Thread-safe.
  */
 public final class MutatingWebhooks implements AdmissionPlugin {
   private final Webhooks webhooks;
@@ -60,7 +60,7 @@ public final class MutatingWebhooks implements AdmissionPlugin {
     reinvocation.endWebhooks(request.object());
   }
 
-  /** Whether the webhook has changed the object. */
+  /** Calls a webhook and returns whether it changed the object. */
   private boolean ask(Webhook webhook, AdmissionRequest request, ResourceType as) {
     Shown shown = new Shown(request, as);
     Verdict verdict = interview.ask(webhook, shown);
@@ -83,9 +83,9 @@ public final class MutatingWebhooks implements AdmissionPlugin {
       return shown.replace(JsonPatch.apply(object, patch));
     } catch (PatchException | TypeMismatchException e) {
       throw Failures.internal(
-          "the patch of admission webhook \""
+          "the patch from admission webhook \""
               + webhook.name()
-              + "\" does not fit the object: "
+              + "\" cannot be applied to the object: "
               + e.getMessage());
     }
   }

@@ -10,17 +10,17 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.apiserver.admission.matching.Shown;
 import org.jspecify.annotations.Nullable;
 
-/** The question to a webhook and its answer, as {@code admission.k8s.io AdmissionReview}. */
+/** Encodes requests and decodes responses of {@code admission.k8s.io AdmissionReview}. */
 final class Review {
   private static final String GROUP = "admission.k8s.io/";
 
   private Review() {}
 
   /**
-   * What a webhook said.
+   * A webhook's response.
    *
-   * @param patch null where it changes nothing
-   * @param result a Status; null where it gave none
+   * @param patch null if the webhook changes nothing
+   * @param result a Status; null if the webhook returned none
    */
   record Verdict(
       boolean allowed,
@@ -29,7 +29,7 @@ final class Review {
       @Nullable JsonObject annotations,
       @Nullable JsonObject result) {}
 
-  /** An answer that is none to the question. */
+  /** The webhook's response is malformed or does not match the request. */
   static final class UnusableAnswerException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -39,7 +39,7 @@ final class Review {
   }
 
   /**
-   * @param write as the webhook wants it
+   * @param write the request in the webhook's version
    */
   static JsonObject question(String version, String uid, Shown write) {
     JsonObject question =
@@ -52,14 +52,14 @@ final class Review {
         "kind", "AdmissionReview", "apiVersion", GROUP + version, "request", question);
   }
 
-  /** Reads an answer. */
+  /** Validates and decodes a response. */
   static Verdict verdict(JsonObject answer, String version, String uid)
       throws UnusableAnswerException {
     JsonObject response = answer.object("response");
     if (response == null) {
       throw new UnusableAnswerException("webhook response was absent");
     }
-    // Of v1beta1 neither the type nor the uid was ever checked.
+    // Kubernetes does not check the type or the uid for v1beta1.
     if (version.equals("v1")) {
       String type = answer.string("apiVersion", "") + ", Kind=" + answer.string("kind", "");
       if (!type.equals(GROUP + "v1, Kind=AdmissionReview")) {
@@ -104,8 +104,8 @@ final class Review {
         return operations.isEmpty() ? null : operations;
       }
     } catch (IllegalArgumentException | TreeSyntaxException e) {
-      throw new UnusableAnswerException("response.patch cannot be read: " + e.getMessage());
+      throw new UnusableAnswerException("failed to decode response.patch: " + e.getMessage());
     }
-    throw new UnusableAnswerException("response.patch is no list of operations");
+    throw new UnusableAnswerException("response.patch is not a list of operations");
   }
 }

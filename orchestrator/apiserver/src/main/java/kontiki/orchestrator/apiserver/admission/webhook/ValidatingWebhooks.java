@@ -18,8 +18,8 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks every webhook of the ValidatingWebhookConfigurations whose rules name a write, all at the
- * same time; each of them can refuse it. Thread-safe.
+ * Calls the matching webhooks of all ValidatingWebhookConfigurations in parallel. Any of them can
+ * deny the request. Thread-safe.
  */
 public final class ValidatingWebhooks implements AdmissionPlugin {
   private final Webhooks webhooks;

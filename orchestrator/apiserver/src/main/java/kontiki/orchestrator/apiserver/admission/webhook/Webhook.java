@@ -11,15 +11,15 @@ import kontiki.orchestrator.apiserver.outbound.Target;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One webhook of a configuration. Immutable.
+ * One webhook of a webhook configuration. Immutable.
  *
- * @param id its configuration's name and its place there
- * @param equivalent whether it is asked about other versions of what its rules name, too
- * @param failsOpen whether a write goes on where it cannot be asked
- * @param reinvoked whether it is asked again when others have changed the object after it
+ * @param id the configuration's name and the webhook's index in it
+ * @param equivalent whether the rules also match other versions of a resource
+ * @param failsOpen whether the request is allowed if the call fails
+ * @param reinvoked whether it is called again if the object is changed after it
  * @param quietWhenDry whether it has no side effects in a dry run
- * @param conditions that must hold for it to be asked; null for none
- * @param reviewVersion the version of AdmissionReview that it understands
+ * @param conditions the match conditions; null for none
+ * @param reviewVersion the AdmissionReview version that it accepts
  */
 record Webhook(
     String id,
@@ -37,8 +37,8 @@ record Webhook(
   private static final long TIMEOUT_SECONDS = 10;
 
   /**
-   * @param tree one of a configuration's {@code webhooks}, with its defaults
-   * @throws IllegalArgumentException where it is malformed
+   * @param tree a defaulted entry of a configuration's {@code webhooks}
+   * @throws IllegalArgumentException if it is malformed
    */
   static Webhook of(String id, JsonObject tree) {
     String effects = tree.string("sideEffects", "");
@@ -58,7 +58,7 @@ record Webhook(
         Target.of(client == null ? new JsonObject() : client));
   }
 
-  /** Nothing of CEL is loaded where there is nothing to compile. */
+  /** Avoids loading the CEL classes if there are no conditions. */
   private static @Nullable MatchConditions conditions(List<JsonObject> conditions) {
     try {
       return conditions.isEmpty() ? null : MatchConditions.of(conditions);
@@ -67,7 +67,7 @@ record Webhook(
     }
   }
 
-  /** The first one that is known here. */
+  /** Returns the first version that this server supports. */
   private static String reviewVersion(List<String> versions) {
     return versions.stream()
         .filter(each -> each.equals("v1") || each.equals("v1beta1"))

@@ -8,7 +8,10 @@ import kontiki.orchestrator.apiserver.cache.WatchCache;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The webhooks of all configurations of one kind, read anew when one changes. Thread-safe. */
+/**
+ * Provides the webhooks of all configurations of one kind, and reloads them when a configuration
+ * changes. Thread-safe.
+ */
 final class Webhooks {
   private static final Logger LOG = LoggerFactory.getLogger(Webhooks.class);
 
@@ -21,14 +24,13 @@ final class Webhooks {
     this.configurations = configurations;
   }
 
-  /**
-   * All of them, by the names of their configurations, and in the order in which they are there.
-   */
+  /** Returns all webhooks, ordered by configuration name and then by position. */
   List<Webhook> all() {
     long changes = configurations.changes();
     Read known = read;
     if (known.changes() != changes) {
-      // Read after the count: a change in between only makes the next call read again.
+      // Load after reading the counter, so that a concurrent change only causes another reload on
+      // the next call.
       known = new Read(changes, read(configurations.snapshot("").objects()));
       read = known;
     }
@@ -44,7 +46,7 @@ final class Webhooks {
           webhooks.add(Webhook.of(configuration.name() + "/" + index++, each));
         } catch (IllegalArgumentException e) {
           LOG.warn(
-              "webhook cannot be used configuration={} cause={}",
+              "ignoring invalid webhook configuration={} cause={}",
               configuration.name(),
               e.getMessage());
         }

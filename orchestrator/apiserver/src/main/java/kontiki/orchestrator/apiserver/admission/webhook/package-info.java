@@ -1,2 +1,2 @@
-/** Admission by the servers of others, as webhook configurations name them. */
+/** Mutating and validating admission webhooks. */
 package kontiki.orchestrator.apiserver.admission.webhook;

@@ -12,9 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Each rule with pods that it allows and forbids, and with the versions in which it was another. In
- * the tables {@code $pod} and {@code $own} are what the restricted level wants of the security
- * contexts of a pod and of a container.
+ * Tests each check with allowed and forbidden pods, and in each version where it changed. In the
+ * tables, {@code $pod} and {@code $own} are the pod and container security contexts that the
+ * restricted level requires.
  */
 class PodSecurityStandardsTest {
   private static final int LATEST = 37;

@@ -30,7 +30,7 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Quotas as several API servers on one store keep them. */
+/** Tests quota enforcement by several API servers that share one datastore. */
 class ResourceQuotaAdmissionTest {
   private static final long FILLED_WITHIN_MILLIS = 60_000;
 
@@ -43,7 +43,7 @@ class ResourceQuotaAdmissionTest {
     storage.close();
   }
 
-  /** The writing half of an API server. */
+  /** The write path of an API server. */
   private record Server(List<StoredResource> resources, ObjectWriter writer) {
     StoredResource resource(String name) {
       return resources.stream()
@@ -136,7 +136,8 @@ class ResourceQuotaAdmissionTest {
     StoredResource maps = servers.getFirst().resource("configmaps");
     assertThat(storage.list(maps.prefix(), "", 0, 0).entries()).hasSize(limit);
     assertThat(used(one)).isEqualTo(JsonObject.of("configmaps", "" + limit));
-    // What the other quota refused after this one was charged is given back by the next recount.
+    // If the other quota denies a write after this one was charged, the next recalculation releases
+    // the charge.
     assertThat(Long.parseLong(used(two).string("count/configmaps", "0")))
         .isBetween((long) limit, 2L * each);
   }
@@ -195,7 +196,7 @@ class ResourceQuotaAdmissionTest {
         JsonObject.of("accessModes", List.of("ReadWriteOnce"), "resources", requests));
   }
 
-  /** Until then, its class may not change. */
+  /** A PVC's class cannot change until it is bound. */
   private static void bind(Server server, String name) {
     Call call = Call.internal(server.resource("persistentvolumeclaims"), "here", name);
     server
