@@ -38,9 +38,9 @@ import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
 
-/** The view of the cluster that all control loops of a process share: one informer a kind. */
+/** The shared informers used by all controllers in a process, one per kind. */
 public final class Cluster {
-  /** Attachments by the name of their volume. */
+  /** Index of VolumeAttachments by PV name. */
   public static final String VOLUME = "volume";
 
   public final Informer<Pod> pods;
@@ -125,7 +125,7 @@ public final class Cluster {
     return name == null ? List.of() : List.of(name);
   }
 
-  /** All informers, to start, wait for and close. */
+  /** Returns all informers, so that the caller can start, sync and close them. */
   public InformerSet informers() {
     return all;
   }

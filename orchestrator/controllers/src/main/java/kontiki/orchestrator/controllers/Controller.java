@@ -4,11 +4,11 @@ import java.util.List;
 import kontiki.orchestrator.client.WorkLoop;
 
 /**
- * A control loop. Its constructor adds handlers to the shared informers; it acts only through its
- * work loops, which run while this process leads.
+ * A control loop. Its constructor registers handlers on the shared informers. It acts only through
+ * its work loops, which run while this process is the leader.
  */
 public interface Controller {
-  /** The name in logs and in {@code --controllers}, such as {@code replicaset}. */
+  /** Returns the name used in logs and in {@code --controllers}, such as {@code replicaset}. */
   String name();
 
   List<WorkLoop<?>> loops();

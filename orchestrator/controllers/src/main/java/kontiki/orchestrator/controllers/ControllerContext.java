@@ -11,10 +11,10 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 
 /**
- * What every control loop gets.
+ * The dependencies shared by all controllers.
  *
- * @param events makes the event sink of a component, such as {@code replicaset-controller}
- * @param sideBySide makes and deletes the pods of one owner
+ * @param events creates the event recorder for a component, such as {@code replicaset-controller}
+ * @param sideBySide creates and deletes the pods of one owner in parallel
  */
 public record ControllerContext(
     ApiClient client,
@@ -25,7 +25,7 @@ public record ControllerContext(
     SideBySide sideBySide) {
 
   /**
-   * A work loop whose keys are those of an informer's objects. An object that cannot be decoded, or
+   * Creates a work loop keyed by the objects of an informer. An object that cannot be decoded, or
    * whose reconciliation hits a bug, gets a Warning event and is retried with backoff.
    */
   public <T extends HasMetadata> WorkLoop<String> loop(

@@ -12,19 +12,19 @@ import kontiki.orchestrator.controllers.serviceaccount.RootCertificates;
 import kontiki.orchestrator.controllers.serviceaccount.TokenSigner;
 
 /**
- * What the control loops of one process are configured with.
+ * The configuration of the controller manager.
  *
- * @param rootCa the certificates that pods check the API server's with
- * @param tokens signs the tokens of token Secrets; empty to leave such Secrets alone
- * @param signing signs approved requests for certificates
- * @param podRanges how the cluster's pod addresses of each family are cut into nodes' ranges
- * @param clusterDns the address of the service kube-dns; empty to leave that service alone
- * @param diskClass the storage class of volumes on nodes' own disks; empty for none
- * @param balancers the addresses of services of type LoadBalancer; empty to leave them alone
- * @param nodeGrace how long a node may be silent before it counts as lost
- * @param evictions how fast lost nodes may be emptied
- * @param autoscaling how autoscalers look and judge
- * @param workers how many keys of one loop are worked on at once
+ * @param rootCa the CA bundle that pods use to verify the API server
+ * @param tokens signs the tokens in service account token Secrets; empty to ignore such Secrets
+ * @param signing how approved CSRs are signed
+ * @param podRanges how the cluster CIDR of each IP family is divided into node CIDRs
+ * @param clusterDns the cluster IP of the kube-dns Service; empty to not manage that Service
+ * @param diskClass the StorageClass for node-local volumes; empty for none
+ * @param balancers the address pool for LoadBalancer Services; empty to ignore those Services
+ * @param nodeGrace how long a node may miss heartbeats before it is marked unhealthy
+ * @param evictions the rate limits for evicting pods from unhealthy nodes
+ * @param autoscaling the HPA settings
+ * @param workers how many keys each loop processes concurrently
  */
 public record ControllerOptions(
     RootCertificates rootCa,
@@ -40,7 +40,8 @@ public record ControllerOptions(
     int workers) {
   public ControllerOptions {
     if (workers < 1 || workers > 100) {
-      throw new IllegalArgumentException("a loop has 1 to 100 workers, not " + workers);
+      throw new IllegalArgumentException(
+          "--concurrent-syncs must be between 1 and 100, got " + workers);
     }
     autoscaling.check();
   }

@@ -47,13 +47,13 @@ import kontiki.orchestrator.controllers.servicecidr.ServiceCidrController;
 import kontiki.orchestrator.controllers.statefulset.StatefulSetController;
 import kontiki.orchestrator.controllers.storageprotection.InUseProtection;
 
-/** All control loops of a process over one view of the cluster. */
+/** All controllers of a process, sharing one set of informers. */
 public final class ControllerSet implements ElectedProcess.Loops {
   private final InformerSet views;
   private final List<Controller> controllers;
   private final int workers;
 
-  /** All loops; views of further kinds that they need later are started at once. */
+  /** Creates all controllers. Informers that they add later for further kinds start immediately. */
   public ControllerSet(ControllerContext context, ControllerOptions options) {
     this(context, options, Informer::start);
   }

@@ -29,40 +29,41 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs the control loops: kube-controller-manager's part of a cluster. */
+/** Runs the controllers; the equivalent of kube-controller-manager. */
 @Command(
     name = "controllers",
     mixinStandardHelpOptions = true,
     description = {
-      "Run the control loops: they make the pods of Deployments, StatefulSets, Jobs and the like,"
-          + " fill Endpoints, give nodes their address ranges, empty deleted namespaces, and more.",
+      "Run the controller manager. It creates the pods of Deployments, StatefulSets and Jobs,"
+          + " maintains Endpoints, assigns pod CIDRs to nodes, cleans up deleted namespaces, and"
+          + " more.",
       "",
       "Example:",
       "  kontiki controllers --kubeconfig controllers.kubeconfig \\\\",
       "      --root-ca-file ca.crt --cluster-cidr 10.244.0.0/16"
     })
 public final class ControllersCommand implements Callable<Integer> {
-  /** Pods that are made or deleted side by side, over all owners. */
+  /** Maximum number of concurrent pod creations and deletions, across all owners. */
   private static final int PODS_AT_ONCE = 32;
 
   @Option(
       names = "--kubeconfig",
       required = true,
       paramLabel = "FILE",
-      description = "How to reach the API server, and as whom.")
+      description = "Kubeconfig with the API server's address and the credentials.")
   private Path kubeconfig = Path.of("");
 
   @Option(
       names = "--root-ca-file",
       required = true,
       paramLabel = "FILE",
-      description = "Certificates for pods to check the API server's with.")
+      description = "CA bundle that pods use to verify the API server.")
   private Path rootCa = Path.of("");
 
   @Option(
       names = "--service-account-private-key-file",
       paramLabel = "FILE",
-      description = "Signs the tokens of Secrets of type kubernetes.io/service-account-token.")
+      description = "Key that signs tokens in Secrets of type kubernetes.io/service-account-token.")
   private @Nullable Path accountKey;
 
   @Mixin private PodRangeFlags podRanges = new PodRangeFlags();
@@ -70,15 +71,15 @@ public final class ControllersCommand implements Callable<Integer> {
   @Option(
       names = "--cluster-dns",
       paramLabel = "ADDRESS",
-      description = "Keep a service kube-dns at this address, where nodes answer DNS.")
+      description = "Maintain the kube-dns Service at this IP, where nodes serve DNS.")
   private @Nullable String clusterDns;
 
   @Option(
       names = "--node-disk-class",
       paramLabel = "NAME",
       description = {
-        "Keep a storage class of this name, the default one, whose claims get directories on the",
-        "disks of Kontiki's nodes."
+        "Maintain a default StorageClass of this name, which provisions directories on the",
+        "local disks of Kontiki nodes."
       })
   private @Nullable String diskClass;
 
@@ -86,10 +87,8 @@ public final class ControllersCommand implements Callable<Integer> {
       names = "--load-balancer-pool",
       paramLabel = "RANGES",
       description = {
-        "Give services of type LoadBalancer these addresses, for which the nodes' proxies answer"
-            + " on",
-        "their network: 192.168.1.240-192.168.1.250, or 10.0.8.0/24; several with commas, and of"
-            + " both families."
+        "Addresses for Services of type LoadBalancer, which the node proxies announce on",
+        "their network: 192.168.1.240-192.168.1.250 or 10.0.8.0/24. Comma-separated, IPv4 or IPv6."
       })
   private @Nullable String balancerPool;
 
@@ -97,7 +96,7 @@ public final class ControllersCommand implements Callable<Integer> {
       names = "--concurrent-syncs",
       defaultValue = "5",
       paramLabel = "COUNT",
-      description = "How many objects each loop works on at once (default: 5).")
+      description = "Number of objects each controller syncs concurrently (default: 5).")
   private int workers = 5;
 
   @Option(
@@ -105,7 +104,8 @@ public final class ControllersCommand implements Callable<Integer> {
       defaultValue = "50s",
       paramLabel = "DURATION",
       converter = DurationFlag.class,
-      description = "How long a node may be silent before it counts as lost (default: 50s).")
+      description =
+          "How long a node may miss heartbeats before it is marked unhealthy (default: 50s).")
   private Duration nodeGrace = Duration.ofSeconds(50);
 
   @Mixin private EvictionOptions evictions = new EvictionOptions();
@@ -155,7 +155,7 @@ public final class ControllersCommand implements Callable<Integer> {
     try {
       return RootCertificates.following(rootCa);
     } catch (NoSuchFileException e) {
-      throw new IOException("there is no file " + rootCa + " (--root-ca-file)", e);
+      throw new IOException("file not found: " + rootCa + " (--root-ca-file)", e);
     }
   }
 
@@ -163,7 +163,7 @@ public final class ControllersCommand implements Callable<Integer> {
     try {
       return TextFiles.readPem(file);
     } catch (NoSuchFileException e) {
-      throw new IOException("there is no file " + file + " (" + flag + ")", e);
+      throw new IOException("file not found: " + file + " (" + flag + ")", e);
     }
   }
 }

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a controller has done for a key that its informer has not shown yet. Until everything was
- * seen the key's count of objects is stale, and acting on it would create or delete twice. What is
- * not seen within {@link #EXPIRY} is no longer waited for. Thread-safe.
+ * Tracks, per key, the creations and deletions that a controller has issued but its informer has
+ * not observed yet. Until all are observed, the cached object count is stale and acting on it would
+ * create or delete twice. Expectations expire after {@link #EXPIRY}. Thread-safe.
  */
 public final class Expectations {
   public static final Duration EXPIRY = Duration.ofMinutes(5);
@@ -34,7 +34,10 @@ public final class Expectations {
     this.clock = clock;
   }
 
-  /** The controller is about to create so many and to delete these, by key of the object. */
+  /**
+   * Records that the controller is about to create this many objects and delete those with the
+   * given keys.
+   */
   public synchronized void expect(String key, int creations, Collection<String> deletions) {
     Expected expected = new Expected(clock.instant());
     expected.creations = creations;
@@ -42,7 +45,7 @@ public final class Expectations {
     byKey.put(key, expected);
   }
 
-  /** One created object was seen, or its creation failed. */
+  /** Records that a created object was observed, or that its creation failed. */
   public synchronized void created(String key) {
     Expected expected = byKey.get(key);
     if (expected != null && expected.creations > 0) {
@@ -50,7 +53,7 @@ public final class Expectations {
     }
   }
 
-  /** An object was seen to go, or its deletion failed. */
+  /** Records that a deletion was observed, or that it failed. */
   public synchronized void deleted(String key, String object) {
     Expected expected = byKey.get(key);
     if (expected != null) {
@@ -58,7 +61,7 @@ public final class Expectations {
     }
   }
 
-  /** Whether everything expected was seen. */
+  /** Returns whether all expectations for the key were observed or have expired. */
   public synchronized boolean met(String key) {
     Expected expected = byKey.get(key);
     return expected == null

@@ -12,7 +12,9 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Reports on an object why its controller cannot handle it. Thread-safe. */
+/**
+ * Wraps a reconciler and records a Warning event on any object that it cannot handle. Thread-safe.
+ */
 record GuardedReconciler<T extends HasMetadata>(
     String name, Store<T> store, Events events, WorkLoop.Reconcile<String> delegate)
     implements WorkLoop.Reconcile<String> {
@@ -22,7 +24,7 @@ record GuardedReconciler<T extends HasMetadata>(
   public @Nullable Duration reconcile(String key) throws InterruptedException {
     Optional<UnreadableObject> unreadable = store.unreadable(key);
     if (unreadable.isPresent()) {
-      // The store has an old version or none: the controller would take it for deleted.
+      // The cache has an old version or none, so the controller would treat the object as deleted.
       warn(unreadable.get().metadata(), "cannot decode this object: " + unreadable.get().reason());
       return null;
     }
@@ -33,7 +35,7 @@ record GuardedReconciler<T extends HasMetadata>(
         store
             .get(key)
             .ifPresent(
-                object -> warn(object, "sent a request that was refused: " + e.getMessage()));
+                object -> warn(object, "sent a request that was rejected: " + e.getMessage()));
       }
       throw e;
     } catch (RuntimeException | StackOverflowError e) {
@@ -54,7 +56,7 @@ record GuardedReconciler<T extends HasMetadata>(
     events.warning(object, REASON, "The " + name + " controller " + problem);
   }
 
-  /** Queues the objects that cannot be decoded. */
+  /** Returns a handler that enqueues objects that cannot be decoded. */
   ResourceHandler<T> onUnreadable(WorkQueue<String> queue) {
     return new ResourceHandler<>() {
       @Override

@@ -9,18 +9,19 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
-/**
- * How a controller does the same to many objects: each costs a request, and waits for its answer.
- */
+/** Runs a batch of blocking API calls, one per object, sequentially or in parallel. */
 @FunctionalInterface
 public interface SideBySide {
-  /** Returns when all are done. */
+  /** Runs the tasks and returns when all have finished. */
   void run(List<Runnable> tasks);
 
-  /** One after the other, in their order. */
+  /** Runs the tasks one at a time, in order. */
   SideBySide IN_TURN = tasks -> tasks.forEach(Runnable::run);
 
-  /** Up to {@code most} at once, over all who call. */
+  /**
+   * Returns a parallelizer that runs up to {@code maxConcurrency} tasks at a time, across all
+   * callers.
+   */
   static SideBySide atOnce(int most) {
     Semaphore free = new Semaphore(most);
     return tasks -> {
@@ -56,7 +57,7 @@ public interface SideBySide {
     }
   }
 
-  /** The same for each object. */
+  /** Runs the task for each object. */
   default <T> void each(List<T> objects, Consumer<T> task) {
     run(objects.stream().<Runnable>map(object -> () -> task.accept(object)).toList());
   }

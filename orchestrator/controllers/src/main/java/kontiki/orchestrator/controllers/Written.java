@@ -7,25 +7,26 @@ import java.util.regex.Pattern;
 import kontiki.orchestrator.client.Store;
 
 /**
- * The versions that a controller wrote last, so that it never acts on a copy from before its own
- * write. An informer shows the write a little later and then brings the key again. Thread-safe.
+ * Tracks the resource versions that a controller last wrote, so that it never acts on a cached copy
+ * older than its own write. The informer observes the write shortly afterwards and requeues the
+ * key. Thread-safe.
  */
 public final class Written {
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,18}");
 
   private final Map<String, Long> versions = new ConcurrentHashMap<>();
 
-  /** The server's answer to a write. */
+  /** Records the object that the API server returned for a write. */
   public void wrote(HasMetadata answer) {
     versions.put(Store.key(answer), version(answer));
   }
 
-  /** Whether this copy is older than what was written. */
+  /** Returns whether the cached object is older than the last write. */
   public boolean isOutdated(HasMetadata copy) {
     return version(copy) < versions.getOrDefault(Store.key(copy), 0L);
   }
 
-  /** The object is gone. */
+  /** Stops tracking a deleted object. */
   public void forget(String key) {
     versions.remove(key);
   }

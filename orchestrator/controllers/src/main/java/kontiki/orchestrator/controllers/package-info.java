@@ -1,3 +1,6 @@
-/** The control loops: each decides from an immutable view, then acts through the API. */
+/**
+ * The controllers. Each computes a plan from an immutable snapshot, then applies it through the
+ * API.
+ */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Volumes follow their pods from node to node, and no node loses one that it uses. */
+/** Tests that volumes follow their pods between nodes and are never detached while in use. */
 class AttachSimulationTest {
   private Simulation sim;
   private SimulatedStorage storage;
@@ -108,7 +108,10 @@ class AttachSimulationTest {
     return attachment.getSpec().getSource().getPersistentVolumeName();
   }
 
-  /** One node has a volume, and has it for as long as it is told so and uses it. */
+  /**
+   * A volume is attached to one node at most, and stays attached while it is reported attached or
+   * in use.
+   */
   private boolean isSound() {
     List<VolumeAttachment> all = attachments();
     boolean alone =
@@ -137,7 +140,7 @@ class AttachSimulationTest {
         .toList();
   }
 
-  /** Whether the node of a pod has its volume, and is told so. */
+  /** Returns whether the pod's volume is attached to its node and reported in the node's status. */
   private boolean hasIts(String pod, String volume) {
     Pod found = sim.pods().get(pod);
     return !Pods.nodeName(found).isEmpty()
@@ -169,7 +172,7 @@ class AttachSimulationTest {
     sim.settle(() -> attachments().size() == 1);
   }
 
-  /** A pod's node falls silent, and the pod is removed by force. */
+  /** Makes a pod's node unreachable and force-deletes the pod. */
   private String lose() {
     volume("v");
     pod("p", "v");

@@ -21,9 +21,9 @@ import kontiki.orchestrator.client.Timestamps;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An autoscaler of 2 to 8 pods over a load that comes and goes, shared by the ready pods. */
+/** Tests an HPA with 2 to 8 replicas under a varying load that the ready pods share. */
 class AutoscalerSimulationTest {
-  /** Each pod requests 100m and is to use half of it. */
+  /** Each pod requests 100m, with a target utilization of 50%. */
   private static final MetricSpec CPU =
       new MetricSpecBuilder()
           .withType("Resource")

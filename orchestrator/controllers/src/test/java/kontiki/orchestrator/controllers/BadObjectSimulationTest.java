@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Extreme and broken objects fail alone, within bounded time and memory. */
+/** Tests that extreme and malformed objects fail in isolation, within bounded time and memory. */
 class BadObjectSimulationTest {
   private static final String MAX_INT = "2147483647";
   private static final String MAX_LONG = "9223372036854775807";
@@ -87,7 +87,7 @@ class BadObjectSimulationTest {
   @ParameterizedTest
   @ValueSource(strings = {"apps/v1/replicasets", "apps/v1/statefulsets", "batch/v1/jobs"})
   void aHugeWorkloadStopsAtTheLimitOfPendingPods(String resource) {
-    // The limit is 30 pods of this size. Small ones that are adopted take up all but one of them.
+    // The limit is 30 pods of this size. Adopted small pods use up all but one slot.
     for (int i = 0; i < 29; i++) {
       String metadata =
           "'name':'web-N','labels':{'app':'web'},'annotations':{'batch.kubernetes.io/job-completion-index':'N'}";

@@ -17,7 +17,7 @@ import kontiki.orchestrator.controllers.bootstrap.ClusterInfo;
 import kontiki.orchestrator.controllers.bootstrap.DetachedSignature;
 import org.junit.jupiter.api.Test;
 
-/** What new nodes read is signed by the tokens that there are, and tokens end. */
+/** Tests that cluster-info is signed by the existing bootstrap tokens, and that tokens expire. */
 class BootstrapSimulationTest {
   private final Simulation simulation = new Simulation(17);
   private final Resource<Secret> secrets =

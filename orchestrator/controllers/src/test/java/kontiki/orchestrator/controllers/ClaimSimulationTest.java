@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A claim gets what it asks for, or is told why not. JSON has single quotes here. */
+/**
+ * Tests that a PVC is either bound as requested or gets an event with the reason. JSON here uses
+ * single quotes.
+ */
 class ClaimSimulationTest {
   private static final String CLONE =
       "{'dataSource':{'kind':'PersistentVolumeClaim','name':'source'}}";
@@ -44,7 +47,7 @@ class ClaimSimulationTest {
     return Json.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
   }
 
-  /** One for which the scheduler has chosen a node. */
+  /** Creates a PVC for which the scheduler has selected a node. */
   private void claim(String name, String node, String spec) {
     claims.create(
         read(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster role that gathers others has what they have, whatever happens to them. */
+/** Tests that an aggregated ClusterRole tracks the rules of the roles that it selects. */
 class ClusterRoleSimulationTest {
   private static Resource<ClusterRole> roles(Simulation simulation) {
     return simulation.client.resource(ClusterRole.class);
@@ -29,7 +29,7 @@ class ClusterRoleSimulationTest {
     return new ClusterRoleBuilder().withNewMetadata().withName(name).withLabels(all).endMetadata();
   }
 
-  /** Gathers the roles with a label. */
+  /** Builds a role that aggregates the roles with a label. */
   private static ClusterRole gathering(String name, String... labels) {
     return role(name, labels)
         .withNewAggregationRule()

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** CronJobs start their Jobs in time, each once, whatever fails in between. */
+/** Tests that CronJobs start each Job on time and exactly once, under faults. */
 class CronJobSimulationTest {
   private static CronJob cronJob(UnaryOperator<CronJobSpecBuilder> spec) {
     CronJobSpecBuilder made =

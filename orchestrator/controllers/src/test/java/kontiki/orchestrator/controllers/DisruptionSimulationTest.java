@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Budgets over pods that come and go. */
+/** Tests PodDisruptionBudgets as pods are created and deleted. */
 class DisruptionSimulationTest {
   private final Simulation sim = new Simulation(31);
   private final Resource<PodDisruptionBudget> budgets =
@@ -95,7 +95,7 @@ class DisruptionSimulationTest {
     sim.settle(() -> allowed(1));
     String pod = sim.activePods().getFirst().getMetadata().getName();
     String now = Timestamps.format(sim.clock.instant());
-    // As the API server grants an eviction.
+    // Grant an eviction as the API server does.
     budgets.mergePatchStatus(
         "web",
         Map.of("status", Map.of("disruptionsAllowed", 0, "disruptedPods", Map.of(pod, now))));
@@ -137,7 +137,7 @@ class DisruptionSimulationTest {
     return Pods.condition(sim.activePods().getFirst(), "DisruptionTarget").orElseThrow();
   }
 
-  /** Whoever sees the pod end is told that it was not its own fault. */
+  /** Requires every terminated pod to have the DisruptionTarget condition. */
   private boolean allThatEndAreTargets(String reason) {
     return sim.pods().listAll(ListOptions.ALL).items().stream()
         .filter(pod -> Pods.isTerminating(pod) || Pods.isFinished(pod))

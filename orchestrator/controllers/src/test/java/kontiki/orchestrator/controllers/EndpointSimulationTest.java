@@ -24,9 +24,9 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import org.junit.jupiter.api.Test;
 
-/** What services lead to, as pods and people change it. */
+/** Tests the endpoints of Services as pods change and users edit them. */
 class EndpointSimulationTest {
-  /** A service with three pods on one node. */
+  /** Creates a Service with three pods on one node. */
   private static Simulation web(long seed) {
     Simulation sim = new Simulation(seed);
     sim.addNode("n1");
@@ -103,7 +103,7 @@ class EndpointSimulationTest {
     sim.settle(() -> sliceAddresses(sim).size() == 3);
     List<EndpointSlice> before = slices(sim);
     edit(sim, spec -> spec.setSelector(Map.of()));
-    // From then on its Endpoints are mirrored.
+    // From now on the Service's Endpoints are mirrored.
     sim.settle(() -> slices(sim).size() > before.size());
     sim.client
         .resource(ReplicaSet.class)

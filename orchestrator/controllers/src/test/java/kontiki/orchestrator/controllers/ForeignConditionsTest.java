@@ -17,7 +17,7 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Resource;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a controller says in a status, the conditions that others wrote there stay. */
+/** Tests that controllers preserve status conditions set by other clients. */
 class ForeignConditionsTest {
   private static final Map<String, String> LABELS = Map.of("app", "web");
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** In which order what is to go goes. */
+/** Tests the order in which objects are deleted. */
 class GarbageSimulationTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Jobs run to their end, with faults: never too many pods, and no pod counted twice. */
+/** Tests that Jobs finish under faults, without excess pods and without counting a pod twice. */
 class JobSimulationTest {
   private static Job job(UnaryOperator<JobSpecBuilder> spec) {
     JobSpec made =
@@ -96,8 +96,8 @@ class JobSimulationTest {
   }
 
   /**
-   * Never more active pods than wanted, never more successes than pods that succeeded, and no
-   * status that the API server would refuse.
+   * Checks that active pods never exceed the desired count, that successes never exceed the
+   * succeeded pods, and that every status would pass API validation.
    */
   private static void watch(Simulation sim, int parallelism) {
     StatusRules rules = new StatusRules();
@@ -122,7 +122,7 @@ class JobSimulationTest {
     });
   }
 
-  /** What the API server asks of each status of a job, after the one before it. */
+  /** The API server's validation of Job status transitions. */
   private static final class StatusRules {
     private static final StructType TYPE = BuiltinSchemas.struct("batch/v1", "Job");
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Services of type LoadBalancer get addresses of the pool, which has three, each its own. */
+/** Tests that LoadBalancer Services get distinct addresses from a pool of three. */
 class LoadBalancerSimulationTest {
   private static final AddressPool POOL = AddressPool.of("10.200.0.128-10.200.0.130");
 
@@ -79,7 +79,7 @@ class LoadBalancerSimulationTest {
     services(simulation).delete(first, DeleteOptions.DEFAULT);
     simulation.faults(true);
     simulation.run(1_000);
-    // The one that had waited has it now.
+    // The waiting Service now has the released address.
     simulation.settle(() -> given(simulation).size() == 3);
   }
 

@@ -19,7 +19,7 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import org.junit.jupiter.api.Test;
 
-/** What each namespace, service account and node is given, and what goes with it. */
+/** Tests the objects provisioned for namespaces, service accounts and nodes, and their cleanup. */
 class ProvisionSimulationTest {
   private static Set<String> ranges(Simulation sim) {
     return sim.client.resource(Node.class).listAll(ListOptions.ALL).items().stream()

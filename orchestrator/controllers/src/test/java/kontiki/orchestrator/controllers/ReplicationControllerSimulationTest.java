@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What Kubernetes' conformance tests expect of ReplicationControllers. */
+/** Tests the ReplicationController behavior that the Kubernetes conformance tests expect. */
 class ReplicationControllerSimulationTest {
   private static ReplicationController controller(int replicas) {
     return new ReplicationControllerBuilder()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The status of quotas follows what is there, and is not lowered under a write on its way. */
+/** Tests that quota status tracks actual usage and is not lowered while a write is in flight. */
 class ResourceQuotaSimulationTest {
   private static Resource<ResourceQuota> quotas(Simulation simulation) {
     return simulation.client.resource(ResourceQuota.class).inNamespace("default");
@@ -52,7 +52,7 @@ class ResourceQuotaSimulationTest {
                 .build());
   }
 
-  /** What the status says is used, as text. */
+  /** Returns {@code status.used} as text. */
   private static String used(Simulation simulation) {
     ResourceQuota quota = quotas(simulation).get("q");
     Map<String, Quantity> used = quota.getStatus() == null ? null : quota.getStatus().getUsed();
@@ -65,9 +65,8 @@ class ResourceQuotaSimulationTest {
     Simulation simulation = new Simulation(seed);
     maps(simulation).create(map("a"));
     maps(simulation).create(map("b"));
-    // The third is the one with the authorities' certificates. What comes after the quota is
-    // charged
-    // by admission, which this server in memory has not.
+    // The third is the root CA ConfigMap. Objects created after the quota are charged by admission,
+    // which the in-memory API server lacks.
     simulation.settle(() -> maps(simulation).listAll(ListOptions.ALL).items().size() == 3);
     createQuota(simulation);
     simulation.faults(true);

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The API server in memory with what autoscalers need beside it: the subresource {@code scale} of
- * workloads whose selector is one of labels, and metrics as the test has them.
+ * Extends the in-memory API server with what HPAs need: the {@code scale} subresource of workloads
+ * with label selectors, and metrics supplied by the test.
  */
 final class ScalingApi implements ApiTransport {
   private static final String SCALE = "/scale";
@@ -29,7 +29,7 @@ final class ScalingApi implements ApiTransport {
     this.api = api;
   }
 
-  /** From now on this answers paths below {@code /apis/GROUP} of metrics; null for none. */
+  /** Sets the handler for metrics paths under {@code /apis/GROUP}; null for none. */
   void metrics(Function<String, @Nullable Object> answers) {
     this.metrics = answers;
   }
@@ -94,7 +94,6 @@ final class ScalingApi implements ApiTransport {
     return scale;
   }
 
-  /** An answer in JSON. */
   private record Document(int status, Object content) implements Answer {
     @Override
     public @Nullable String header(String name) {
@@ -110,7 +109,7 @@ final class ScalingApi implements ApiTransport {
     public void close() {}
   }
 
-  /** Values as the custom and the external metrics API have them. */
+  /** Builds a value list in the format of the custom and external metrics APIs. */
   static Map<String, Object> values(List<Map<String, Object>> items) {
     return Map.of("kind", "MetricValueList", "items", items);
   }

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ranges of services' addresses are ready, and stay while a service has an address of them. */
+/**
+ * Tests that ServiceCIDRs become ready and cannot be deleted while a Service uses one of their IPs.
+ */
 class ServiceCidrSimulationTest {
   private static Resource<ServiceCIDR> ranges(Simulation simulation) {
     return simulation.client.resource(ServiceCIDR.class);
@@ -94,7 +96,7 @@ class ServiceCidrSimulationTest {
     simulation.settle(() -> ready(simulation, "large").equals("FalseTerminating"));
   }
 
-  /** API servers hear a little later that a range goes, and may take an address until then. */
+  /** API servers observe the deletion with a delay and may allocate an IP until then. */
   @Test
   void aRangeWaitsForThoseWhoTakeAddresses() {
     Simulation simulation = new Simulation(6);

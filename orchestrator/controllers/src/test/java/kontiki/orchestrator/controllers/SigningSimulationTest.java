@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Approved requests for certificates get one, or a reason; old requests go. */
+/** Tests that approved CSRs are signed or marked as failed, and that old CSRs are deleted. */
 class SigningSimulationTest {
   private static final String CLIENT = "kubernetes.io/kube-apiserver-client";
 

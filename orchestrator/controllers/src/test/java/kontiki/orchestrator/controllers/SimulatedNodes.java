@@ -29,8 +29,7 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Timestamps;
 
 /**
- * The simplest nodes that could be, and their scheduler: they start what is bound to them and end
- * what is deleted.
+ * Minimal fake nodes and their scheduler. They start the pods bound to them and stop deleted pods.
  */
 final class SimulatedNodes {
   private static final Duration HEARTBEATS = Duration.ofSeconds(10);
@@ -52,22 +51,24 @@ final class SimulatedNodes {
     this.heartbeat = clock.instant();
   }
 
-  /** From now on a running pod ends with the exit code that this gives for it, if any. */
+  /** Sets the function that gives the exit code, if any, with which a running pod terminates. */
   void exits(Function<Pod, Optional<Integer>> code) {
     this.exits = code;
   }
 
-  /** Which pods are found ready, from now on. */
+  /** Sets which pods are reported as ready. */
   void healthy(Predicate<Pod> which) {
     this.healthy = which;
   }
 
-  /** Who else acts, where the nodes have nothing to do; false when there is nothing at all. */
+  /**
+   * Sets an action to run when the nodes are idle. It returns false if it has nothing to do either.
+   */
   void others(BooleanSupplier act) {
     this.others = act;
   }
 
-  /** From now on no pod is bound, started or ended. */
+  /** Stops binding, starting and terminating pods. */
   void stop() {
     stopped = true;
   }
@@ -89,7 +90,7 @@ final class SimulatedNodes {
     client.resource(Node.class).create(node);
   }
 
-  /** Says that the nodes are well; false where they have said so lately. */
+  /** Sends node heartbeats. Returns false if they were sent recently. */
   boolean live() {
     if (clock.instant().isBefore(heartbeat.plus(HEARTBEATS))) {
       return false;
@@ -105,7 +106,7 @@ final class SimulatedNodes {
     return true;
   }
 
-  /** Binds, starts or ends one pod; false when there is nothing of that to do. */
+  /** Binds, starts or terminates one pod. Returns false if there is nothing to do. */
   boolean act() {
     if (stopped) {
       return false;
@@ -148,7 +149,10 @@ final class SimulatedNodes {
     return code.isPresent();
   }
 
-  /** Ends a pod that is being deleted, and confirms it; false where a finalizer holds it then. */
+  /**
+   * Stops a terminating pod and confirms its deletion. Returns false if a finalizer still blocks
+   * it.
+   */
   private boolean stop(Resource<Pod> there, Pod pod) {
     if (!Pods.isFinished(pod)) {
       exit(there, pod, 143);

@@ -17,7 +17,9 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.volume.Attaching;
 import kontiki.orchestrator.client.volume.Claims;
 
-/** A driver that attaches what it is asked to, and nodes that say which volumes they use. */
+/**
+ * A fake CSI driver that attaches volumes on request, and nodes that report their volumes in use.
+ */
 final class SimulatedStorage {
   static final String DRIVER = "remote.test";
   private static final List<String> HELD = List.of("external-attacher/remote-test");
@@ -29,7 +31,7 @@ final class SimulatedStorage {
     this.client = client;
   }
 
-  /** From now on this node says nothing. */
+  /** Stops this node from reporting its status. */
   void silence(String node) {
     this.silent = node;
   }
@@ -38,7 +40,7 @@ final class SimulatedStorage {
     return client.resource(type).listAll(ListOptions.ALL).items();
   }
 
-  /** Does one thing; false when there is nothing to do. */
+  /** Performs one action. Returns false if there is nothing to do. */
   boolean act() {
     return all(Node.class).stream().anyMatch(this::tell)
         || all(VolumeAttachment.class).stream().anyMatch(this::serve);

@@ -35,14 +35,14 @@ import kontiki.orchestrator.controllers.serviceaccount.RootCertificates;
 import kontiki.orchestrator.controllers.serviceaccount.TokenSigner;
 
 /**
- * All control loops against an API server in memory, on one thread and one clock: each step lets a
- * random informer, loop or node act.
+ * Runs all controllers against an in-memory API server, on one thread and one fake clock. Each step
+ * runs a random informer, work loop or node.
  */
 final class Simulation {
-  /** A key of no cluster. */
+  /** A throwaway service account signing key. */
   private static final String KEY = key();
 
-  /** The control loops of one process. */
+  /** The informers and work loops of one controller manager process. */
   private record Running(List<Informer<?>> informers, List<WorkLoop<?>> loops) {}
 
   final SteppingClock clock = new SteppingClock();
@@ -71,13 +71,13 @@ final class Simulation {
     this(number, signing, Optional.empty());
   }
 
-  /** With addresses for services of type LoadBalancer, and the loop that gives them out. */
+  /** Creates a simulation that also runs the load balancer controller with this pool. */
   Simulation(long number, AddressPool balancers) {
     this(number, SigningOptions.NONE, Optional.of(balancers));
   }
 
   private Simulation(long number, SigningOptions signing, Optional<AddressPool> balancers) {
-    // What holds for one course of events must hold for all: this tries others.
+    // The tests must pass for every seed. Set simulation.shift to try other seeds.
     long seed = number + Long.getLong("simulation.shift", 0);
     System.out.println("simulation seed=" + seed);
     random = new Random(seed);
@@ -119,7 +119,7 @@ final class Simulation {
     return new Running(informers, loops);
   }
 
-  /** Another process waits to take over: it has seen everything until now. */
+  /** Starts a standby process whose caches are up to date. */
   void standBy() {
     boolean was = faulty;
     faults(false);
@@ -130,7 +130,7 @@ final class Simulation {
     faults(was);
   }
 
-  /** The process that waits takes over; what happened meanwhile it may hear late. */
+  /** Fails over to the standby process, whose caches may be stale. */
   void takeOver() {
     process = spare;
   }
@@ -152,7 +152,7 @@ final class Simulation {
     return new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build();
   }
 
-  /** What must hold after each step. */
+  /** Sets the invariant that is checked after each step. */
   void invariant(BooleanSupplier check) {
     this.invariant = check;
   }
@@ -161,7 +161,7 @@ final class Simulation {
     nodes.add(name);
   }
 
-  /** Lets time pass; the nodes say that they are well. */
+  /** Advances the clock while the nodes send heartbeats. */
   void advance(Duration time) {
     clock.advance(time);
     withoutFaults(nodes::live);
@@ -185,22 +185,22 @@ final class Simulation {
     return pods().listAll(ListOptions.ALL).items().stream().filter(Pods::isActive).toList();
   }
 
-  /** From now on the server takes no more pods, or does again. */
+  /** Sets whether the API server rejects new pods. */
   void full(boolean on) {
     this.full = on;
   }
 
-  /** From now on the server forbids requests to these paths. */
+  /** Makes the API server forbid requests to these paths. */
   void refuse(Predicate<String> paths) {
     this.refused = paths;
   }
 
-  /** One of so many requests fails while there are faults. */
+  /** Makes one in this many requests fail while faults are enabled. */
   void requestsAFault(int count) {
     this.requestsAFault = count;
   }
 
-  /** From now on requests and watches fail now and then. */
+  /** Enables or disables random failures of requests and watches. */
   void faults(boolean on) {
     this.faulty = on;
     api.faults((method, path) -> {
@@ -215,7 +215,7 @@ final class Simulation {
     });
   }
 
-  /** Lets everything act in random order for so many steps. */
+  /** Runs this many steps in random order. */
   void run(int steps) {
     for (int i = 0; i < steps; i++) {
       step();

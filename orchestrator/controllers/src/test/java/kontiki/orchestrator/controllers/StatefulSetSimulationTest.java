@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** StatefulSets among all control loops: order at each step, the goal in the end. */
+/**
+ * Tests StatefulSets with all controllers running: ordering at each step, and convergence at the
+ * end.
+ */
 class StatefulSetSimulationTest {
   private final Set<String> seen = new HashSet<>();
 
@@ -127,14 +130,14 @@ class StatefulSetSimulationTest {
     return Map.of("updateStrategy", Map.of("type", "RollingUpdate", "rollingUpdate", rolling));
   }
 
-  /** Lets everything act for a while, with faults. */
+  /** Runs the simulation for a while with faults enabled. */
   private static void shake(Simulation sim, int steps) {
     sim.faults(true);
     sim.run(steps);
     sim.faults(false);
   }
 
-  /** What {@code kubectl rollout status} waits for. */
+  /** Returns the condition that {@code kubectl rollout status} waits for. */
   private static boolean rolledOut(Simulation sim) {
     StatefulSet now = sets(sim).get("web");
     StatefulSetStatus status = now.getStatus();
@@ -145,7 +148,10 @@ class StatefulSetSimulationTest {
         && status.getUpdateRevision().equals(status.getCurrentRevision());
   }
 
-  /** Whether each pod that is new since the last look came when all below it were ready. */
+  /**
+   * Returns whether each pod added since the last check was created after all lower ordinals were
+   * ready.
+   */
   private boolean cameInOrder(Simulation sim) {
     Map<Integer, Pod> pods = pods(sim);
     boolean good = true;
@@ -176,7 +182,7 @@ class StatefulSetSimulationTest {
         .containsEntry("apps.kubernetes.io/pod-index", "3")
         .containsEntry(
             "controller-revision-hash", sets(sim).get("web").getStatus().getCurrentRevision());
-    // From the top, and the next one only when the last is gone.
+    // Highest ordinal first, and each pod only after the previous one is gone.
     sim.invariant(() -> {
       List<Integer> active = sim.activePods().stream().map(p -> ordinal(p)).sorted().toList();
       return active.equals(List.of(0, 1, 2, 3).subList(0, active.size()))
@@ -382,7 +388,7 @@ class StatefulSetSimulationTest {
         .collect(Collectors.toSet());
   }
 
-  /** There {@code kubectl rollout history} finds why a revision came about. */
+  /** {@code kubectl rollout history} reads the change cause from these annotations. */
   @Test
   void theHistoryHasTheAnnotationsOfItsTime() {
     Simulation sim = simulation(7);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What storage is made of goes when it was deleted and nobody uses it, and not before. */
+/** Tests that deleted storage objects are removed only once they are no longer in use. */
 class StorageProtectionSimulationTest {
   private static Resource<PersistentVolumeClaim> claims(Simulation simulation) {
     return simulation.client.resource(PersistentVolumeClaim.class).inNamespace("default");

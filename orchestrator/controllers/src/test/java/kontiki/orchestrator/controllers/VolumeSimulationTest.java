@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Claims get volumes that suit them, and no volume ever has two claims. */
+/** Tests that PVCs bind to matching PVs, and that no PV is ever bound to two PVCs. */
 class VolumeSimulationTest {
   private Simulation sim = new Simulation(600);
 
@@ -96,7 +96,7 @@ class VolumeSimulationTest {
     return VolumeMatch.phase(volumes().get(volume));
   }
 
-  /** Each complete claim has a volume that names it, and that no other has. */
+  /** Every bound PVC has its own PV, whose claimRef points back to it. */
   private boolean isSound() {
     Set<String> taken = new HashSet<>();
     for (PersistentVolumeClaim claim : claims().listAll(ListOptions.ALL).items()) {
@@ -144,7 +144,7 @@ class VolumeSimulationTest {
         .count();
   }
 
-  /** Whoever waits finds no free volume that is large enough. */
+  /** No pending PVC has an available PV that is large enough. */
   private boolean nobodyWaitsForNothing() {
     List<Long> free =
         volumes().listAll(ListOptions.ALL).items().stream()
@@ -217,7 +217,7 @@ class VolumeSimulationTest {
     sim.settle(() -> phase("data").equals("Pending") && volumePhase("v").equals("Available"));
     assertThat(sim.events)
         .contains("WaitForFirstConsumer: waiting for first consumer to be created before binding");
-    // As the scheduler does when it has chosen a node.
+    // Select a node as the scheduler does.
     volumes()
         .update(
             new PersistentVolumeBuilder(volumes().get("v"))
@@ -249,10 +249,9 @@ class VolumeSimulationTest {
   }
 
   /**
-   * A claim gets a volume on a disk of its node, while all kinds of things fail. What the scheduler
-   * does is done by hand.
+   * Provisions a node-local PV for a PVC under faults. The test stands in for the scheduler.
    *
-   * @return the volume's name
+   * @return the PV's name
    */
   private String onDisk(long seed) {
     start(seed);
@@ -287,7 +286,7 @@ class VolumeSimulationTest {
   @ValueSource(longs = {621, 622, 623})
   void aVolumeThatIsDeletedByHandTakesItsDirectoryAlongAfterItsClaim(long seed) {
     String volume = onDisk(seed);
-    // As one that was made before volumes were held.
+    // Simulate a PV without the finalizer.
     volumes().mergePatch(volume, Map.of("metadata", Map.of("finalizers", List.of())));
     sim.settle(() -> volumes().get(volume).getMetadata().getFinalizers().size() == 2);
     volumes().delete(volume, DeleteOptions.DEFAULT);

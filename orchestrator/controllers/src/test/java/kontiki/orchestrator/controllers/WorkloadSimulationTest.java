@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The control loops together, with faults: safety at each step, the goal in the end. */
+/** Tests the controllers together under faults: safety at each step, and convergence at the end. */
 class WorkloadSimulationTest {
   private static Deployment deployment(int replicas, String type) {
     return new DeploymentBuilder()
@@ -106,7 +106,7 @@ class WorkloadSimulationTest {
     Resource<Deployment> deployments = sim.client.resource(Deployment.class).inNamespace("default");
     deployments.create(deployment(4, "RollingUpdate"));
     sim.settle(() -> complete(deployments, 4));
-    // 25% of 4: never more than 5 pods asked for, and never fewer than 3 that work.
+    // 25% of 4: never more than 5 desired pods, and never fewer than 3 available.
     sim.invariant(() -> asked(sim) <= 5 && ready(sim) >= 3);
     change(deployments, "two");
     sim.faults(true);

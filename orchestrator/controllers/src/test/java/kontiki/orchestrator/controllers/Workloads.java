@@ -5,11 +5,11 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 
-/** The workloads that simulations run. */
+/** Builds the workloads that the simulations run. */
 final class Workloads {
   private Workloads() {}
 
-  /** Pods of one container, labelled {@code app=APP}. */
+  /** Returns a single-container pod template labelled {@code app=APP}. */
   static PodTemplateSpec template(String app, String image) {
     return new PodTemplateSpecBuilder()
         .withNewMetadata()
@@ -24,7 +24,7 @@ final class Workloads {
         .build();
   }
 
-  /** The ReplicaSet {@code default/web}. */
+  /** Returns the ReplicaSet {@code default/web}. */
   static ReplicaSet replicaSet(int replicas) {
     return new ReplicaSetBuilder()
         .withNewMetadata()

@@ -42,12 +42,14 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the volumes of CSI drivers attached to the nodes whose pods need them, and detached when the
- * nodes have unmounted them. Level-triggered by volume: what concerns one volume is decided by one
- * worker at a time, so that two nodes never get what one alone may have.
+ * Attaches CSI volumes to the nodes whose pods need them, and detaches them once the nodes have
+ * unmounted them. Level-triggered by PV name: only one worker handles a volume at a time, so an
+ * exclusive volume is never attached to two nodes.
  */
 public final class AttachDetachController implements Controller {
-  /** A volume that another node has is looked at again, besides when that changes. */
+  /**
+   * How often to recheck a volume that is attached to another node, in addition to watch events.
+   */
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(15);
 
   private final Resource<Node> nodes;
@@ -145,8 +147,8 @@ public final class AttachDetachController implements Controller {
   }
 
   /**
-   * A volume that was deleted before its nodes have lost it, as far as these know it. The view of
-   * the volumes may lag behind, so the server is asked.
+   * Reconstructs a PV that was deleted while still attached, from its attachments and the status of
+   * their nodes. Checks with the API server first because the PV cache may be stale.
    */
   private Optional<PersistentVolume> gone(String name, List<VolumeAttachment> known) {
     return known.isEmpty() || volumes.find(name).isPresent()
@@ -166,7 +168,7 @@ public final class AttachDetachController implements Controller {
                 .build());
   }
 
-  /** The driver's name of an attached volume, from the status of its node. */
+  /** Finds the CSI volume handle of an attachment in the status of its node. */
   private Stream<String> handle(VolumeAttachment attachment) {
     String driver = attachment.getSpec().getAttacher();
     String node = attachment.getSpec().getNodeName();
@@ -188,7 +190,7 @@ public final class AttachDetachController implements Controller {
     return csi != null && Attaching.isNeeded(volume, driverStore.get(csi.getDriver()));
   }
 
-  /** The pods that need a volume, by their nodes. */
+  /** Returns the pods that need a volume, grouped by node name. */
   private Map<String, List<Pod>> users(PersistentVolume volume) {
     var reference = volume.getSpec().getClaimRef();
     if (reference == null) {
@@ -287,8 +289,8 @@ public final class AttachDetachController implements Controller {
   }
 
   /**
-   * The attachments of a volume as the server has them. The view of them may lag behind: it is not
-   * enough where a node gets a volume alone, or is told that it may use it.
+   * Lists a volume's attachments from the API server. The cache may be stale, so it is not enough
+   * when attaching an exclusive volume or reporting a volume as attached.
    */
   private Stream<VolumeAttachment> stored(String volume) {
     return attachments.listAll(ListOptions.ALL).items().stream()
@@ -320,8 +322,8 @@ public final class AttachDetachController implements Controller {
   }
 
   /**
-   * Writes whether a volume is attached into the node's status, if the node is still as it was
-   * seen: one that has begun to use the volume meanwhile keeps it.
+   * Updates {@code status.volumesAttached}, provided the node is unchanged since it was cached. A
+   * node that has started using the volume in the meantime therefore keeps it.
    */
   private void tell(Node node, String volume, boolean isAttached) {
     List<AttachedVolume> all =
@@ -330,7 +332,7 @@ public final class AttachDetachController implements Controller {
     if (isAttached) {
       all.add(new AttachedVolume("", volume));
     }
-    // Also where nothing changes: the server then says whether the node was seen as it is.
+    // Write even if nothing changes: the API server returns a conflict if the cached node is stale.
     var _ =
         nodes.updateStatus(
             new NodeBuilder(node).editStatus().withVolumesAttached(all).endStatus().build());

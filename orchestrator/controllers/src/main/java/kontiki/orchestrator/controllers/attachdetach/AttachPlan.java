@@ -16,15 +16,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where a volume is to be attached: to the nodes whose pods need it, and to no other as
- * soon as that has unmounted it. Pure.
+ * Decides where a volume should be attached: to the nodes whose pods need it. Other nodes are
+ * detached as soon as they have unmounted it. Pure.
  *
- * @param volume as the status of nodes calls it
- * @param exclusive one node alone may have it
- * @param needed the nodes whose pods need it
- * @param attachments all of this volume
- * @param nodes by name, those that matter
- * @param idleSince since when the attachments are not needed, by name
+ * @param volume the volume's unique name in node status
+ * @param exclusive whether the volume may be attached to only one node
+ * @param needed the nodes whose pods need the volume
+ * @param attachments all attachments of the volume
+ * @param nodes the nodes of those attachments, by name
+ * @param idleSince when each attachment was first found unneeded, by attachment name
  */
 record AttachPlan(
     String volume,
@@ -33,7 +33,7 @@ record AttachPlan(
     List<VolumeAttachment> attachments,
     Map<String, Node> nodes,
     Map<String, Instant> idleSince) {
-  /** A node that is not well and says nothing of the volume has lost it after so long. */
+  /** How long to wait for a NotReady node to unmount a volume before force-detaching it. */
   static final Duration LONGEST_USE = Duration.ofMinutes(6);
 
   private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";

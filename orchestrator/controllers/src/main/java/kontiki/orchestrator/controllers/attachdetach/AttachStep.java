@@ -5,27 +5,27 @@ import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What is to be done about one volume and one node. */
+/** The next action for one volume on one node. */
 sealed interface AttachStep {
-  /** Its driver is asked to attach it. */
+  /** Ask the CSI driver to attach the volume. */
   record Attach(String node) implements AttachStep {}
 
-  /** It is attached, and the node is told. */
+  /** Record in the node's status that the volume is attached. */
   record Tell(Node node) implements AttachStep {}
 
   /**
-   * The node is told that it is there no more, then its driver is asked to detach it.
+   * Remove the volume from the node's status, then ask the driver to detach it.
    *
-   * @param node as it was when it did not use the volume; empty where it is gone
+   * @param node the node as it was when the volume was found unused; empty if the node was deleted
    */
   record Detach(VolumeAttachment attachment, Optional<Node> node) implements AttachStep {}
 
-  /** Its driver could not; it tries again by itself. */
+  /** The driver failed to attach the volume and retries on its own. */
   record Fail(String node, String message) implements AttachStep {}
 
-  /** Another node has it, and one alone may. */
+  /** The volume is exclusive and attached to another node. */
   record Refuse(String node) implements AttachStep {}
 
-  /** A node still uses it, though no pod there needs it. */
+  /** The node still uses the volume, although none of its pods needs it. */
   record Wait(VolumeAttachment attachment, Duration rest) implements AttachStep {}
 }

@@ -1,3 +1,3 @@
-/** Volumes are attached to the nodes whose pods need them, and detached after that. */
+/** Attaches volumes to the nodes whose pods need them, and detaches them afterwards. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.attachdetach;

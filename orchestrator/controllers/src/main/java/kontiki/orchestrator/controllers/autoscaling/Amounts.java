@@ -4,11 +4,11 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigDecimal;
 import kontiki.orchestrator.api.value.Quantity.Format;
 
-/** Quantities as thousandths, and back. */
+/** Converts between quantities and milli-units. */
 final class Amounts {
   private Amounts() {}
 
-  /** Rounded up. */
+  /** Returns the quantity in milli-units, rounded up. */
   static long milli(Quantity quantity) {
     return kontiki.orchestrator.api.value.Quantity.parse(quantity.toString()).milli();
   }
@@ -17,7 +17,7 @@ final class Amounts {
     return of(milli, Format.DECIMAL);
   }
 
-  /** As the amounts of this resource are written: memory in powers of 1024. */
+  /** Returns a quantity in the resource's usual format: binary suffixes for memory. */
   static Quantity ofMilli(String resource, long milli) {
     return of(milli, resource.equals("memory") ? Format.BINARY : Format.DECIMAL);
   }

@@ -25,8 +25,8 @@ import kontiki.orchestrator.controllers.autoscaling.AutoscalerPlan.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives workloads as many replicas as their autoscalers find right. Each autoscaler is looked at
- * when it changes and then every period; without one, nothing happens here.
+ * Scales workloads according to their HorizontalPodAutoscalers. Each HPA is reconciled when it
+ * changes and then once per sync period. Idle when there are no HPAs.
  */
 public final class AutoscalerController implements Controller {
   private final Resource<HorizontalPodAutoscaler> autoscalers;
@@ -42,7 +42,7 @@ public final class AutoscalerController implements Controller {
   private final WorkLoop<String> loop;
   private final Map<String, History> histories = new ConcurrentHashMap<>();
 
-  /** Of the pods of each autoscaler's workload, as they last were. */
+  /** The last known pod selector of each HPA's target. */
   private final Map<String, LabelSelector> selectors = new ConcurrentHashMap<>();
 
   public AutoscalerController(ControllerContext context, AutoscalerOptions options) {
@@ -125,14 +125,14 @@ public final class AutoscalerController implements Controller {
       return resize.done(now);
     } catch (ApiException e) {
       if (e.isConflict()) {
-        // Somebody has changed the workload: this is to be decided anew.
+        // The workload changed concurrently, so retry with fresh state.
         throw e;
       }
       return resize.refused(String.valueOf(e.getMessage()));
     }
   }
 
-  /** The workload with its pods, and who else chooses them. */
+  /** Returns the target's state, its pods, and the HPAs that select any of those pods. */
   private Workload workload(String key, String namespace, ScaleClient.Found scale) {
     LabelSelector own = selector(scale.selector());
     selectors.put(key, own);
@@ -152,7 +152,7 @@ public final class AutoscalerController implements Controller {
     try {
       return text.isEmpty() ? LabelSelector.NOTHING : LabelSelector.parse(text);
     } catch (IllegalArgumentException e) {
-      // The workload's problem, which the autoscaler's status tells.
+      // An invalid selector is reported in the HPA's status.
       return LabelSelector.NOTHING;
     }
   }
@@ -162,7 +162,7 @@ public final class AutoscalerController implements Controller {
     return selector.matches(labels::get);
   }
 
-  /** A status that was written here is no reason to look again. */
+  /** Enqueues HPAs, ignoring status-only updates such as this controller's own. */
   private final class Changes implements ResourceHandler<HorizontalPodAutoscaler> {
     @Override
     public void added(HorizontalPodAutoscaler autoscaler) {

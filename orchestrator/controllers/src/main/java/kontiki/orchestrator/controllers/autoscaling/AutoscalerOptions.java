@@ -4,7 +4,7 @@ import java.time.Duration;
 import kontiki.orchestrator.client.DurationFlag;
 import picocli.CommandLine.Option;
 
-/** How autoscalers look and judge where they do not say it themselves. */
+/** HPA settings that apply unless an HPA overrides them. */
 public final class AutoscalerOptions {
   private static final Duration SHORTEST_PERIOD = Duration.ofSeconds(1);
 
@@ -13,14 +13,14 @@ public final class AutoscalerOptions {
       defaultValue = "15s",
       paramLabel = "DURATION",
       converter = DurationFlag.class,
-      description = "How often an autoscaler looks at its metrics (default: 15s).")
+      description = "How often each HPA evaluates its metrics (default: 15s).")
   Duration period = Duration.ofSeconds(15);
 
   @Option(
       names = "--horizontal-pod-autoscaler-tolerance",
       defaultValue = "0.1",
       paramLabel = "PART",
-      description = "How far a metric may be off its target before that counts (default: 0.1).")
+      description = "Relative deviation from the target that causes no scaling (default: 0.1).")
   double tolerance = 0.1;
 
   @Option(
@@ -28,7 +28,7 @@ public final class AutoscalerOptions {
       defaultValue = "5m",
       paramLabel = "DURATION",
       converter = DurationFlag.class,
-      description = "For how long the highest wish counts before replicas go (default: 5m).")
+      description = "How long the highest recommendation delays a scale-down (default: 5m).")
   Duration stabilization = Duration.ofMinutes(5);
 
   @Option(
@@ -37,7 +37,7 @@ public final class AutoscalerOptions {
       paramLabel = "DURATION",
       converter = DurationFlag.class,
       description =
-          "How long after its start a pod's CPU counts only while it is ready (default: 5m).")
+          "Period after pod start in which CPU counts only if the pod is ready (default: 5m).")
   Duration cpuInitialization = Duration.ofMinutes(5);
 
   @Option(
@@ -45,25 +45,26 @@ public final class AutoscalerOptions {
       defaultValue = "30s",
       paramLabel = "DURATION",
       converter = DurationFlag.class,
-      description = "A pod not ready since this time after its start never was (default: 30s).")
+      description =
+          "A pod unready since this soon after its start counts as never ready (default: 30s).")
   Duration readinessDelay = Duration.ofSeconds(30);
 
-  /** With the defaults of Kubernetes; the command line fills it. */
+  /** Creates options with the Kubernetes defaults, which command-line flags override. */
   public AutoscalerOptions() {}
 
   /**
-   * Refuses what would never rest or never act.
+   * Rejects settings that would make the controller spin or never scale.
    *
-   * @throws IllegalArgumentException naming the flag
+   * @throws IllegalArgumentException naming the invalid flag
    */
   public void check() {
     if (period.compareTo(SHORTEST_PERIOD) < 0) {
       throw new IllegalArgumentException(
-          "--horizontal-pod-autoscaler-sync-period is " + period + ": give 1s or more");
+          "--horizontal-pod-autoscaler-sync-period must be at least 1s, got " + period);
     }
     if (!(tolerance >= 0)) {
       throw new IllegalArgumentException(
-          "--horizontal-pod-autoscaler-tolerance is " + tolerance + ": give 0 or more");
+          "--horizontal-pod-autoscaler-tolerance must be at least 0, got " + tolerance);
     }
   }
 }

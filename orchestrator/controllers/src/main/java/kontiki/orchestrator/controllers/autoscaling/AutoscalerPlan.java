@@ -7,20 +7,20 @@ import java.time.Instant;
 import java.util.List;
 import kontiki.orchestrator.controllers.autoscaling.Pace.Cause;
 
-/** What to do about an autoscaler now. */
+/** The next action for an HPA. */
 sealed interface AutoscalerPlan {
-  /** What to write, to tell and to remember then. */
+  /** The status to write, the events to record and the history to keep. */
   record Outcome(
       HorizontalPodAutoscalerStatus status, List<StatusDraft.Note> notes, History history) {}
 
-  /** Nothing is to be scaled. */
+  /** The workload needs no scaling. */
   record Rest(Outcome outcome) implements AutoscalerPlan {}
 
   /**
-   * The workload is to get another number of replicas.
+   * The workload needs a different replica count.
    *
-   * @param why as the event says it
-   * @param kept for how long the change must be remembered; zero where nobody asks
+   * @param why the reason given in the event
+   * @param kept how long to keep the scale event in the history; zero if no policy needs it
    */
   record Resize(
       int from,
@@ -31,7 +31,7 @@ sealed interface AutoscalerPlan {
       History history,
       Duration kept)
       implements AutoscalerPlan {
-    /** What comes of it when the workload has taken the number. */
+    /** Returns the outcome after the scale update succeeded. */
     Outcome done(Instant now) {
       StatusDraft after = draft.copy();
       after.condition(
@@ -47,7 +47,7 @@ sealed interface AutoscalerPlan {
           kept.isZero() ? history : history.scaled(from, to, now, kept));
     }
 
-    /** What comes of it when the workload has not. */
+    /** Returns the outcome after the scale update failed. */
     Outcome refused(String error) {
       StatusDraft after = draft.copy();
       after.warning("FailedRescale", "New size: " + to + "; reason: " + why + "; error: " + error);

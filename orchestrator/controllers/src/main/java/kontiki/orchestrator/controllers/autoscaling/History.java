@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What an autoscaler has wished and done lately. Immutable. It is not stored: whoever takes over
- * begins with how many replicas there are.
+ * An HPA's recent recommendations and scale events. Immutable. It is kept only in memory, so a new
+ * leader starts from the current replica count.
  */
 record History(List<Moment> wishes, List<Moment> added, List<Moment> removed) {
   static final History NONE = new History(List.of(), List.of(), List.of());
 
-  /** A number of replicas, or by how many they changed. */
+  /** A timestamped replica count, or change in replica count. */
   record Moment(int replicas, Instant at) {}
 
   History {
@@ -21,19 +21,21 @@ record History(List<Moment> wishes, List<Moment> added, List<Moment> removed) {
     removed = List.copyOf(removed);
   }
 
-  /** The same with a first wish where there is none: that all stays as it is. */
+  /**
+   * Returns a history with the current replica count as its first recommendation, if it has none.
+   */
   History begun(int replicas, Instant now) {
     return wishes.isEmpty()
         ? new History(List.of(new Moment(replicas, now)), added, removed)
         : this;
   }
 
-  /** The same with a wish, and without those that are older than that time. */
+  /** Returns a copy with the recommendation added and those older than the retention dropped. */
   History wished(int replicas, Instant now, Duration kept) {
     return new History(with(wishes, replicas, now, kept), added, removed);
   }
 
-  /** The same with a change, and without those that are older than that time. */
+  /** Returns a copy with the scale event added and those older than the retention dropped. */
   History scaled(int from, int to, Instant now, Duration kept) {
     return to > from
         ? new History(wishes, with(added, to - from, now, kept), removed)
@@ -51,7 +53,7 @@ record History(List<Moment> wishes, List<Moment> added, List<Moment> removed) {
     return all;
   }
 
-  /** By how many replicas there are more now than before that time, by what was done here. */
+  /** Returns the net number of replicas that this HPA has added since the given time. */
   int changeSince(Instant then) {
     return sumSince(added, then) - sumSince(removed, then);
   }

@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out what each metric of an autoscaler asks for, with Kubernetes' words. Pure. */
+/**
+ * Computes the replica count that each metric of an HPA proposes. Messages match Kubernetes'. Pure.
+ */
 final class Judge {
   private final Workload workload;
   private final Tolerance tolerance;
@@ -25,7 +27,9 @@ final class Judge {
   }
 
   /**
-   * @param namespace of the autoscaler
+   * Evaluates one metric.
+   *
+   * @param namespace the HPA's namespace
    */
   Verdict of(MetricSpec metric, Reading reading, String namespace) {
     return switch (metric.getType()) {
@@ -57,7 +61,9 @@ final class Judge {
   }
 
   /**
-   * @param container null for whole pods
+   * A resource metric and its target.
+   *
+   * @param container the container name, or null for the whole pod
    */
   private record ResourceMetric(String name, @Nullable String container, MetricTarget target) {}
 
@@ -115,7 +121,8 @@ final class Judge {
       case Reading.OfPods pods -> pods.values();
       case Reading.Failed failed -> throw new UnknownMetricException(prefix + failed.why());
       case Reading.Total total ->
-          throw new IllegalArgumentException("one value for all pods: " + total);
+          throw new IllegalArgumentException(
+              "expected per-pod values, got a single value: " + total);
     };
   }
 

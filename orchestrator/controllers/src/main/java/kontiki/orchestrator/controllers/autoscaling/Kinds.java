@@ -9,8 +9,8 @@ import kontiki.orchestrator.client.ResourceRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the objects of a kind are in the API, whatever version of its group names it. What was
- * found is remembered until somebody says that it is wrong. Thread-safe.
+ * Maps a group and kind to its API resource, regardless of version. Results are cached until
+ * invalidated. Thread-safe.
  */
 final class Kinds {
   private final ApiClient client;
@@ -21,8 +21,10 @@ final class Kinds {
   }
 
   /**
-   * @param apiVersion as an object names it; null counts as v1
-   * @throws ApiException where there is no such kind, or the server cannot be asked
+   * Returns the resource for a kind.
+   *
+   * @param apiVersion the apiVersion in the object reference; null means v1
+   * @throws ApiException if the kind does not exist or discovery fails
    */
   ResourceRef find(@Nullable String apiVersion, String kind) {
     String group =
@@ -39,7 +41,7 @@ final class Kinds {
   }
 
   private ResourceRef discover(String group, String kind) {
-    // The versions of a group come in the order in which they are preferred.
+    // Discovery lists the versions of a group in order of preference.
     return Discovery.all(client).stream()
         .map(Discovery.Served::ref)
         .filter(ref -> ref.group().equals(group) && ref.kind().equals(kind))
@@ -51,7 +53,7 @@ final class Kinds {
                 "no matches for kind \"" + kind + "\" in group \"" + group + "\""));
   }
 
-  /** Forgets where a kind is: it was not there. */
+  /** Removes a cached mapping, after a request to it returned 404. */
   void forget(ResourceRef ref) {
     known.values().remove(ref);
   }

@@ -17,14 +17,16 @@ import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads metrics from the APIs that Kubernetes has for them: {@code metrics.k8s.io}, {@code
+ * Reads metrics from the Kubernetes metrics APIs: {@code metrics.k8s.io}, {@code
  * custom.metrics.k8s.io} and {@code external.metrics.k8s.io}. Thread-safe.
  */
 final class MetricSources {
   private static final List<String> RESOURCES = List.of("Resource", "ContainerResource");
   private static final String CUSTOM = "/apis/custom.metrics.k8s.io";
 
-  /** Each metric costs a request every period, so an autoscaler with more gets no readings. */
+  /**
+   * Each metric costs one request per sync period, so an HPA with more metrics gets no readings.
+   */
   static final int MAX_METRICS = 100;
 
   private final ApiClient client;
@@ -36,9 +38,9 @@ final class MetricSources {
   }
 
   /**
-   * Reads all metrics of an autoscaler, in their order.
+   * Reads all metrics of an HPA, in order.
    *
-   * @param selector of the workload's pods
+   * @param selector the label selector of the workload's pods
    */
   List<Reading> read(List<MetricSpec> metrics, String namespace, String selector) {
     if (metrics.size() > MAX_METRICS) {
@@ -47,7 +49,7 @@ final class MetricSources {
           new Reading.Failed("an autoscaler can have at most " + MAX_METRICS + " metrics"));
     }
     boolean resources = metrics.stream().anyMatch(each -> RESOURCES.contains(each.getType()));
-    // One answer has all resources of all containers.
+    // One response covers all resources of all containers.
     PodUsages usages = resources ? usages(namespace, selector) : PodUsages.failed("");
     return metrics.stream()
         .map(metric ->
@@ -60,7 +62,7 @@ final class MetricSources {
                       metric.getObject().getDescribedObject(),
                       namespace);
               case "External" -> external(metric.getExternal().getMetric(), namespace);
-              default -> new Reading.Failed("its type is not known");
+              default -> new Reading.Failed("unknown metric source type");
             })
         .toList();
   }
@@ -94,7 +96,7 @@ final class MetricSources {
     return asked(
         "custom",
         () -> {
-          // A namespace's own metrics are beside those of what is in it.
+          // Metrics that describe the namespace itself are served under "metrics".
           String place =
               about.getKind().equals("Namespace")
                   ? "metrics"
@@ -123,7 +125,7 @@ final class MetricSources {
                 get(path + encoded(metric.getName()) + query("labelSelector", text(metric)))));
   }
 
-  /** What comes of a question; neither a refusal nor an answer without sense ends the others. */
+  /** Runs a request. An error or a malformed response fails only this metric. */
   private static Reading asked(String api, Supplier<Reading> question) {
     try {
       return question.get();
@@ -133,7 +135,7 @@ final class MetricSources {
     }
   }
 
-  /** The path of the version that the custom metrics API prefers. */
+  /** Returns the path of the preferred version of the custom metrics API. */
   private String custom() {
     try {
       String version = get(CUSTOM).stringAt("preferredVersion", "version");
@@ -150,7 +152,7 @@ final class MetricSources {
     try {
       return Json.parseObject(client.get(path));
     } catch (TreeSyntaxException e) {
-      throw new IllegalArgumentException("the answer is no JSON: " + e.getMessage(), e);
+      throw new IllegalArgumentException("the response is not valid JSON: " + e.getMessage(), e);
     }
   }
 
@@ -166,7 +168,9 @@ final class MetricSources {
   }
 
   /**
-   * @param pairs names and values in turn; those without a value are left out
+   * Builds a query string.
+   *
+   * @param pairs alternating names and values; pairs with an empty value are omitted
    */
   private static String query(@Nullable String... pairs) {
     StringBuilder query = new StringBuilder();

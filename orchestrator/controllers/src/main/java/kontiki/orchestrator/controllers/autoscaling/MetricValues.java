@@ -9,7 +9,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.api.value.Timestamps;
 
-/** Lists of values as the custom and the external metrics API answer with them. Pure. */
+/** Parses the value lists returned by the custom and external metrics APIs. Pure. */
 final class MetricValues {
   private static final long WINDOW_SECONDS = 60;
 

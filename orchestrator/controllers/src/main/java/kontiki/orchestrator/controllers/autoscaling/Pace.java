@@ -7,16 +7,19 @@ import java.util.function.IntBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a wish is followed now, with what earlier wishes, changes and limits say to it. Pure.
+ * The result of applying stabilization windows, rate limits and replica bounds to a recommendation.
+ * Pure.
  *
- * @param stabilized the wish after the earlier ones were heard
- * @param replicas what is left of it after all limits
- * @param able reason and message of the condition AbleToScale
- * @param limit reason and message of the condition ScalingLimited
- * @param history with the wish
+ * @param stabilized the recommendation after stabilization
+ * @param replicas the replica count after all limits
+ * @param able the reason and message of the AbleToScale condition
+ * @param limit the reason and message of the ScalingLimited condition
+ * @param history the history including this recommendation
  */
 record Pace(int stabilized, int replicas, Cause able, Cause limit, History history) {
-  /** Without a behavior, replicas at most double at once, or become four. */
+  /**
+   * Without {@code spec.behavior}, one step scales up to at most double the replicas, or to four.
+   */
   private static final int JUMP = 4;
 
   private static final Cause READY =
@@ -48,10 +51,10 @@ record Pace(int stabilized, int replicas, Cause able, Cause limit, History histo
           "ScaleDownLimit",
           "the desired replica count is decreasing faster than the maximum scale rate");
 
-  /** Why something is as it is, in a word and in a sentence. */
+  /** The reason and message of a condition. */
   record Cause(String reason, String message) {}
 
-  /** How many replicas there are, may be and are wished. */
+  /** The current, minimum, maximum and desired replica counts. */
   record Wish(int current, int least, int most, int wanted) {}
 
   boolean isLimited() {

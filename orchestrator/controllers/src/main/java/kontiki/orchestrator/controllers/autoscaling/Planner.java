@@ -17,7 +17,7 @@ import kontiki.orchestrator.controllers.autoscaling.Pace.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how many replicas a workload gets, with the conditions and events of Kubernetes' own
+ * Decides a workload's replica count, with the same conditions and events as the Kubernetes HPA
  * controller. Pure.
  */
 final class Planner {
@@ -27,7 +27,10 @@ final class Planner {
     this.options = options;
   }
 
-  /** Whether metrics have a say: not where scaling is switched off, or its bounds say enough. */
+  /**
+   * Returns whether metrics must be read. They are not needed if scaling is disabled, the replica
+   * count is out of bounds, or the selector is unusable.
+   */
   static boolean needsMetrics(HorizontalPodAutoscaler autoscaler, Workload workload) {
     return workload.replicas() != 0
         && isWithin(autoscaler.getSpec(), workload.replicas())
@@ -42,7 +45,7 @@ final class Planner {
     return spec.getMinReplicas() == null ? 1 : spec.getMinReplicas();
   }
 
-  /** What to say where the workload has no scale that could be read. */
+  /** Returns the outcome when the target's scale subresource cannot be read. */
   Outcome unreachable(
       HorizontalPodAutoscaler autoscaler, String error, History history, Instant now) {
     StatusDraft draft = new StatusDraft(autoscaler, now);
@@ -57,10 +60,9 @@ final class Planner {
   }
 
   /**
-   * Decides.
+   * Decides whether and how to scale.
    *
-   * @param readings one for each metric of the autoscaler, in their order; none where {@link
-   *     #needsMetrics} says so
+   * @param readings one per metric of the HPA, in order; empty if {@link #needsMetrics} is false
    */
   AutoscalerPlan decide(
       HorizontalPodAutoscaler autoscaler,
@@ -148,10 +150,10 @@ final class Planner {
   }
 
   /**
-   * What all metrics ask for together.
+   * The combined recommendation of all metrics.
    *
-   * @param wanted null where that is not known
-   * @param metric that asks for the most
+   * @param wanted the desired replica count, or null if unknown
+   * @param metric the metric that proposes the most replicas
    */
   private record Sum(@Nullable Integer wanted, String metric, List<MetricStatus> statuses) {}
 
@@ -184,7 +186,7 @@ final class Planner {
           }
         }
         case Verdict.Unknown failed -> {
-          // Clients match statuses and metrics by their places.
+          // Clients match statuses to metrics by index.
           statuses.add(new MetricStatusBuilder().withType("").build());
           draft.warning(failed.reason(), failed.cause());
           unknown.add(failed);

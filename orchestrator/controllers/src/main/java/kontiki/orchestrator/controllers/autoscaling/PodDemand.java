@@ -5,13 +5,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How many replicas the values of pods ask for. Pure. */
+/** The replica count computed from per-pod metric values. Pure. */
 record PodDemand(int replicas, Yardstick.Usage usage) {
   /**
-   * Counts.
+   * Computes the replica count.
    *
-   * @param current how many replicas are wanted now
-   * @param values of the pods; those in the wrong groups do not count
+   * @param current the current {@code spec.replicas}
+   * @param values the metric values by pod name; those of ignored and unready pods are skipped
    */
   static PodDemand of(
       int current,
@@ -36,7 +36,7 @@ record PodDemand(int replicas, Yardstick.Usage usage) {
       int wanted = tolerance.covers(ratio) ? current : ceil(ratio * groups.ready());
       return new PodDemand(wanted, usage);
     }
-    // What is not known is taken to speak against any change.
+    // Fill in missing values conservatively, so that they dampen the change.
     if (ratio < 1) {
       groups.missing().forEach(name -> counted.put(name, yardstick.assumed(name)));
     } else if (ratio > 1) {
@@ -57,7 +57,7 @@ record PodDemand(int replicas, Yardstick.Usage usage) {
     return (int) Math.ceil(replicas);
   }
 
-  /** Refuses to count where there is nothing to count. */
+  /** Throws if the selector matched no pods. */
   static void requireSome(List<Pod> pods) throws UnknownMetricException {
     if (pods.isEmpty()) {
       throw new UnknownMetricException(

@@ -12,17 +12,19 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 
 /**
- * Whose values count, by the pods' names (Kubernetes: Horizontal Pod Autoscaling, algorithm
- * details).
+ * Groups pod names by how their metrics are treated (see "Algorithm details" in the Kubernetes HPA
+ * docs).
  *
- * @param ready how many pods have a value that counts
- * @param unready not started, or still busy with their start
- * @param missing running without a value
- * @param ignored ending or failed
+ * @param ready the number of pods with a usable value
+ * @param unready pods that are pending or still starting up
+ * @param missing running pods without a value
+ * @param ignored terminating or failed pods
  */
 record PodGroups(int ready, Set<String> unready, Set<String> missing, Set<String> ignored) {
   /**
-   * @param cpu whether the values are of processors, of which a start takes more
+   * Groups the pods.
+   *
+   * @param cpu whether the metric is CPU usage, which is inflated during startup
    */
   static PodGroups of(
       List<Pod> pods,

@@ -13,9 +13,9 @@ import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the resource metrics API says of pods.
+ * The pod metrics returned by the resource metrics API.
  *
- * @param failure why it says nothing; empty where it does
+ * @param failure why there are no metrics; empty on success
  */
 record PodUsages(List<JsonObject> pods, String failure) {
   static PodUsages of(JsonObject list) {
@@ -28,7 +28,7 @@ record PodUsages(List<JsonObject> pods, String failure) {
     return new PodUsages(List.of(), why);
   }
 
-  /** The values of a metric of type Resource or ContainerResource. */
+  /** Returns the values of a Resource or ContainerResource metric. */
   Reading of(MetricSpec metric) {
     if (!failure.isEmpty()) {
       return new Reading.Failed(failure);
@@ -37,7 +37,7 @@ record PodUsages(List<JsonObject> pods, String failure) {
       return new Reading.OfPods(values(metric));
     } catch (IllegalArgumentException e) {
       return new Reading.Failed(
-          "the resource metrics API has an amount that is none: " + e.getMessage());
+          "the resource metrics API returned an invalid quantity: " + e.getMessage());
     }
   }
 
@@ -59,7 +59,7 @@ record PodUsages(List<JsonObject> pods, String failure) {
     return values;
   }
 
-  /** Null where a container that counts has no value. */
+  /** Sums the usage of the selected containers; returns null if any of them has no value. */
   private static @Nullable Long milli(JsonObject pod, String resource, @Nullable String container) {
     long sum = 0;
     boolean found = false;

@@ -4,17 +4,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 
-/** What a metrics API said of one metric; all values in thousandths. */
+/** The result of reading one metric from a metrics API. All values are in milli-units. */
 sealed interface Reading {
-  /** A value of one pod, measured over a window that ended at that time. */
+  /** One pod's value, measured over a window that ended at the given time. */
   record OfPod(long milli, Instant at, Duration window) {}
 
-  /** Values by the pods' names. */
+  /** Values by pod name. */
   record OfPods(Map<String, OfPod> values) implements Reading {}
 
-  /** One value for all. */
+  /** A single value for the whole workload. */
   record Total(long milli) implements Reading {}
 
-  /** There is none. */
+  /** The metric could not be read. */
   record Failed(String why) implements Reading {}
 }

@@ -8,7 +8,7 @@ import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.ResourceRef;
 
-/** Reads and writes the subresource {@code scale} of any kind. Thread-safe. */
+/** Reads and writes the {@code scale} subresource of any kind. Thread-safe. */
 final class ScaleClient {
   private final ApiClient client;
   private final Kinds kinds;
@@ -18,7 +18,7 @@ final class ScaleClient {
     this.kinds = kinds;
   }
 
-  /** A scale and where it is. */
+  /** A Scale object and its API path. */
   record Found(String path, Scale scale) {
     int replicas() {
       Integer replicas = scale.getSpec() == null ? null : scale.getSpec().getReplicas();
@@ -30,7 +30,7 @@ final class ScaleClient {
       return running == null ? 0 : running;
     }
 
-    /** Of the pods; empty where there is none. */
+    /** Returns the pod selector, or an empty string if there is none. */
     String selector() {
       String selector = scale.getStatus() == null ? null : scale.getStatus().getSelector();
       return selector == null ? "" : selector;
@@ -38,7 +38,9 @@ final class ScaleClient {
   }
 
   /**
-   * @throws ApiException where the workload has no scale, or the server cannot be asked
+   * Reads the target's scale.
+   *
+   * @throws ApiException if the target has no scale subresource or the request fails
    */
   Found find(String namespace, CrossVersionObjectReference target) {
     ResourceRef kind = kinds.find(target.getApiVersion(), target.getKind());
@@ -54,9 +56,9 @@ final class ScaleClient {
   }
 
   /**
-   * Writes another number of replicas.
+   * Sets the replica count.
    *
-   * @throws ApiException also where somebody has changed the workload meanwhile
+   * @throws ApiException if the request fails, including a conflict with a concurrent change
    */
   void resize(Found found, int replicas) {
     Scale wanted = Json.copy(found.scale(), Scale.class);

@@ -10,11 +10,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How fast replicas may come or go: one direction of an autoscaler's behavior, with Kubernetes'
- * defaults for what it leaves out.
+ * The scale-up or scale-down rules of an HPA's behavior, with Kubernetes defaults for unset fields.
  *
- * @param window in which earlier wishes hold back the present one
- * @param select which of the policies counts: Max, Min or Disabled
+ * @param window the stabilization window
+ * @param select the policy to apply: Max, Min or Disabled
  */
 record ScalingRules(Duration window, String select, List<HPAScalingPolicy> policies) {
   private static final int PERIOD_SECONDS = 15;
@@ -43,13 +42,15 @@ record ScalingRules(Duration window, String select, List<HPAScalingPolicy> polic
         own ? List.copyOf(rules.getPolicies()) : policies);
   }
 
-  /** For how long changes must be remembered. */
+  /** Returns how long scale events must be retained. */
   Duration longestPeriod() {
     int seconds = policies.stream().mapToInt(HPAScalingPolicy::getPeriodSeconds).max().orElse(0);
     return Duration.ofSeconds(seconds);
   }
 
-  /** The most replicas that there may be now; never fewer than there are. */
+  /**
+   * Returns the highest replica count that the policies allow now; never below the current count.
+   */
   int most(int current, History history, Instant now) {
     IntStream limits =
         policies.stream()
@@ -62,7 +63,9 @@ record ScalingRules(Duration window, String select, List<HPAScalingPolicy> polic
     return Math.max(current, chosen(limits, select.equals("Max")).orElse(current));
   }
 
-  /** The fewest replicas that there may be now; never more than there are. */
+  /**
+   * Returns the lowest replica count that the policies allow now; never above the current count.
+   */
   int fewest(int current, History history, Instant now) {
     IntStream limits =
         policies.stream()

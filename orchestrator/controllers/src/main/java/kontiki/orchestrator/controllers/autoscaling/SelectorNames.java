@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Selectors as Kubernetes' messages about metrics show them: the text of a Go struct. */
+/** Formats label selectors as Go structs, as Kubernetes does in its messages about metrics. */
 final class SelectorNames {
   private SelectorNames() {}
 

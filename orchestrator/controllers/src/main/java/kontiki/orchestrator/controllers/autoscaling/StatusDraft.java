@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import kontiki.orchestrator.client.Timestamps;
 
-/** The status of an autoscaler and what is told about it, as they come about. For one thread. */
+/** Accumulates an HPA's status and events during one reconciliation. Not thread-safe. */
 final class StatusDraft {
   static final String ABLE = "AbleToScale";
   static final String ACTIVE = "ScalingActive";
@@ -23,7 +23,7 @@ final class StatusDraft {
   private final List<Note> notes;
   private final Instant now;
 
-  /** An event about the autoscaler. */
+  /** An event to record on the HPA. */
   record Note(boolean warning, String reason, String message) {}
 
   StatusDraft(HorizontalPodAutoscaler autoscaler, Instant now) {
@@ -42,12 +42,12 @@ final class StatusDraft {
     this.now = other.now;
   }
 
-  /** One that goes on from here without changing this one. */
+  /** Returns an independent copy. */
   StatusDraft copy() {
     return new StatusDraft(this);
   }
 
-  /** Sets a condition; the time changes with its status only. */
+  /** Sets a condition. Its transition time changes only if its status does. */
   void condition(String type, boolean value, Pace.Cause cause) {
     String status = value ? "True" : "False";
     int at = 0;
@@ -84,12 +84,12 @@ final class StatusDraft {
     return List.copyOf(notes);
   }
 
-  /** What was there before, with the conditions as they are now. */
+  /** Returns the previous status with the updated conditions. */
   HorizontalPodAutoscalerStatus unchanged() {
     return new HorizontalPodAutoscalerStatusBuilder(before).withConditions(conditions).build();
   }
 
-  /** The status where it is not known how many replicas there should be. */
+  /** Returns the status to write when the desired replica count cannot be computed. */
   HorizontalPodAutoscalerStatus undecided(int current, List<MetricStatus> metrics) {
     Integer desired = before.getDesiredReplicas();
     return status(current, desired == null ? 0 : desired, metrics).build();

@@ -6,9 +6,9 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBehavior;
 import org.jspecify.annotations.Nullable;
 
-/** How far usage may be below and above its target, as a part of it, before that counts. */
+/** The fractions by which usage may be below or above the target without triggering scaling. */
 record Tolerance(double below, double above) {
-  /** As the autoscaler's behavior has it, else as the option says. */
+  /** Returns the tolerance from the HPA's behavior, or the fallback where it is unset. */
   static Tolerance of(HorizontalPodAutoscaler autoscaler, double otherwise) {
     HorizontalPodAutoscalerBehavior behavior = autoscaler.getSpec().getBehavior();
     return behavior == null

@@ -14,7 +14,10 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.ObjectMetricSource;
 import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 
-/** Metrics with one value for the whole workload: of another object, or from outside. Pure. */
+/**
+ * Computes replica counts for Object and External metrics, which have a single value for the whole
+ * workload. Pure.
+ */
 final class TotalJudge {
   private final Workload workload;
   private final Tolerance tolerance;
@@ -24,7 +27,7 @@ final class TotalJudge {
     this.tolerance = tolerance;
   }
 
-  /** Replicas and the value that stands in the status. */
+  /** A replica count and the metric value to report in the status. */
   private record Demand(int replicas, MetricValueStatus current) {}
 
   Verdict of(MetricSpec metric, Reading reading, String namespace) {
@@ -105,7 +108,9 @@ final class TotalJudge {
   }
 
   /**
-   * @param kind of the metric, as messages name it
+   * Computes the replica count for a target.
+   *
+   * @param kind the metric type, as named in messages
    */
   private Demand demand(MetricTarget target, Reading reading, String kind)
       throws UnreadException, UnknownMetricException {
@@ -121,13 +126,14 @@ final class TotalJudge {
           case Reading.Total total -> total.milli();
           case Reading.Failed failed -> throw new UnreadException(failed.why());
           case Reading.OfPods pods ->
-              throw new IllegalArgumentException("values of pods for one: " + pods);
+              throw new IllegalArgumentException(
+                  "expected a single value, got per-pod values: " + pods);
         };
     long milli = Amounts.milli(wanted);
     return isTotal(target) ? shared(value, milli) : perReplica(value, milli);
   }
 
-  /** The value changes with the number of ready pods. */
+  /** Handles a Value target: scales the number of ready pods by the usage ratio. */
   private Demand shared(long value, long target) throws UnknownMetricException {
     double ratio = (double) value / target;
     int replicas = workload.replicas();
@@ -147,7 +153,7 @@ final class TotalJudge {
         replicas, new MetricValueStatusBuilder().withValue(Amounts.ofMilli(value)).build());
   }
 
-  /** The value is divided among the replicas. */
+  /** Handles an AverageValue target: divides the value among the replicas. */
   private Demand perReplica(long value, long target) {
     int running = workload.running();
     boolean fits = running > 0 && tolerance.covers((double) value / ((double) target * running));

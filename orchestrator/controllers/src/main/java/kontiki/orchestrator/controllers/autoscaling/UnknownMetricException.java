@@ -1,6 +1,6 @@
 package kontiki.orchestrator.controllers.autoscaling;
 
-/** A metric says nothing about how many replicas there should be; the message says why. */
+/** Thrown when no replica count can be computed from a metric. The message gives the reason. */
 final class UnknownMetricException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -2,21 +2,21 @@ package kontiki.orchestrator.controllers.autoscaling;
 
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
 
-/** What comes of one metric of an autoscaler. */
+/** The result of evaluating one metric of an HPA. */
 sealed interface Verdict {
   /**
-   * It asks for so many replicas.
+   * The metric proposes a replica count.
    *
-   * @param metric its name in messages
+   * @param metric the metric's name in messages
    */
   record Proposal(int replicas, String metric, MetricStatus status) implements Verdict {}
 
   /**
-   * It says nothing.
+   * The metric could not be evaluated.
    *
-   * @param reason of the condition and the event
-   * @param cause what the event says
-   * @param error the same as it stands in the sum of all metrics
+   * @param reason the reason of the condition and the event
+   * @param cause the event message
+   * @param error the message as it appears in the summary of all metrics
    */
   record Unknown(String reason, String cause, String error) implements Verdict {}
 }

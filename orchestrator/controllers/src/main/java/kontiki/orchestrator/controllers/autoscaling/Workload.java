@@ -7,13 +7,13 @@ import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.controllers.autoscaling.Pace.Cause;
 
 /**
- * What an autoscaler scales, at one moment.
+ * A snapshot of the workload that an HPA scales.
  *
- * @param replicas that are wanted
- * @param running that there are, as the workload's status says
- * @param selector of its pods; empty where the scale names none
- * @param pods those that the selector chooses
- * @param autoscalers whose selectors choose one of these pods too, this one among them
+ * @param replicas the workload's {@code spec.replicas}
+ * @param running the workload's {@code status.replicas}
+ * @param selector the pod selector; empty if the scale has none
+ * @param pods the pods that the selector matches
+ * @param autoscalers all HPAs that select any of these pods, including this one
  */
 record Workload(
     int replicas, int running, String selector, List<Pod> pods, List<String> autoscalers) {
@@ -22,7 +22,7 @@ record Workload(
     autoscalers = List.copyOf(autoscalers);
   }
 
-  /** Why it is not certain which pods are meant; empty where it is. */
+  /** Returns why the selector is missing, invalid or ambiguous; empty if it is usable. */
   Optional<Cause> problem() {
     if (selector.isEmpty()) {
       return Optional.of(new Cause("SelectorRequired", "selector is required"));

@@ -10,23 +10,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the values of pods are held against; all in thousandths. */
+/** The target that per-pod metric values are compared with. All values are in milli-units. */
 sealed interface Yardstick {
   /**
-   * What pods use.
+   * The measured usage of a set of pods.
    *
-   * @param ratio to the target
-   * @param average of a pod
-   * @param utilization percent of what was requested; null where that is no question
+   * @param ratio usage divided by the target
+   * @param average the average value per pod
+   * @param utilization usage as a percentage of the requests; null for an AverageValue target
    */
   record Usage(double ratio, long average, @Nullable Integer utilization) {}
 
   Usage measure(Map<String, Long> values) throws UnknownMetricException;
 
-  /** What a pod without a value is taken to use, when replicas would go otherwise. */
+  /** Returns the value assumed for a pod without metrics when scaling down. */
   long assumed(String pod);
 
-  /** An average for each pod. */
+  /** A target average value per pod. */
   record Average(long target) implements Yardstick {
     @Override
     public Usage measure(Map<String, Long> values) {
@@ -40,10 +40,12 @@ sealed interface Yardstick {
     }
   }
 
-  /** A part of what the pods request, in percent. */
+  /** A target percentage of the pods' resource requests. */
   record Utilization(int target, Map<String, Long> requests) implements Yardstick {
     /**
-     * @param container the one to look at; null for all of a pod
+     * Collects the requests of the pods.
+     *
+     * @param container the container name, or null for the whole pod
      */
     static Utilization of(int target, List<Pod> pods, String resource, @Nullable String container)
         throws UnknownMetricException {
@@ -57,7 +59,7 @@ sealed interface Yardstick {
       return new Utilization(target, requests);
     }
 
-    /** Of containers that run side by side, sidecars among them. */
+    /** Sums the requests of the regular and sidecar containers. */
     private static long sum(Pod pod, String name, String resource, @Nullable String container)
         throws UnknownMetricException {
       long sum = 0;

@@ -1,3 +1,3 @@
-/** Horizontal pod autoscalers: how many replicas a workload gets, by what is measured. */
+/** The HorizontalPodAutoscaler controller, which scales workloads based on metrics. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.autoscaling;

@@ -16,7 +16,7 @@ import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the signatures in {@link ClusterInfo}, if there is such a ConfigMap. Level-triggered. */
+/** Maintains the signatures in the {@link ClusterInfo} ConfigMap, if it exists. Level-triggered. */
 public final class BootstrapSigner implements Controller {
   private static final String KEY = ClusterInfo.NAMESPACE + "/" + ClusterInfo.NAME;
 

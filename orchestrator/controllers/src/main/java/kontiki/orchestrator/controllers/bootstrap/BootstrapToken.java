@@ -16,13 +16,15 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.client.Timestamps;
 
 /**
- * A bootstrap token, and its Secret {@code bootstrap-token-ID} in {@code kube-system}. Immutable.
+ * A bootstrap token, stored in the Secret {@code bootstrap-token-ID} in {@code kube-system}.
+ * Immutable.
  *
- * @param id six characters that everybody may know
- * @param secret sixteen that nobody else may; never in logs
- * @param usages of {@link #SIGNING} and {@link #AUTHENTICATION}
- * @param groups that its bearer is in, besides {@code system:bootstrappers}
- * @param expiration when it ends; empty for never
+ * @param id the public token ID, 6 characters
+ * @param secret the token secret, 16 characters; never logged
+ * @param usages any of {@link #SIGNING} and {@link #AUTHENTICATION}
+ * @param groups the groups that the token authenticates as, in addition to {@code
+ *     system:bootstrappers}
+ * @param expiration when the token expires; empty for never
  */
 public record BootstrapToken(
     String id,
@@ -32,10 +34,13 @@ public record BootstrapToken(
     List<String> groups,
     Optional<Instant> expiration) {
 
-  /** Signs what a new node reads of the cluster before it trusts it. */
+  /**
+   * Usage: the token signs the cluster-info ConfigMap, which a joining node reads before it trusts
+   * the cluster.
+   */
   public static final String SIGNING = "signing";
 
-  /** Lets its bearer in, to ask for a certificate. */
+  /** Usage: the token authenticates to the API server, to request a certificate. */
   public static final String AUTHENTICATION = "authentication";
 
   public static final String NAMESPACE = "kube-system";
@@ -51,22 +56,26 @@ public record BootstrapToken(
   }
 
   /**
-   * The two parts of a token as people write it.
+   * Parses a token of the form {@code id.secret}.
    *
-   * @throws IllegalArgumentException if it has another form; does not repeat the text
+   * @throws IllegalArgumentException if the format is invalid; the message does not include the
+   *     token
    */
   public static BootstrapToken parse(String text) {
     Matcher parts = FORM.matcher(text.strip());
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "a token is 6 and 16 lower case letters and digits with a dot between them, as"
-              + " abcdef.0123456789abcdef");
+          "invalid bootstrap token: expected 6 and 16 lowercase letters or digits separated by a"
+              + " dot, such as abcdef.0123456789abcdef");
     }
     return new BootstrapToken(
         parts.group(1), parts.group(2), "", List.of(), List.of(), Optional.empty());
   }
 
-  /** The token in a Secret; empty if it is none, or its name is not that of its id. */
+  /**
+   * Reads the token from a Secret. Returns empty if the Secret holds no valid token or its name
+   * does not match the token ID.
+   */
   public static Optional<BootstrapToken> of(Secret secret) {
     Map<String, String> data = secret.getData() == null ? Map.of() : secret.getData();
     String id = value(data, "token-id");
@@ -89,7 +98,7 @@ public record BootstrapToken(
             Arrays.stream(value(data, "auth-extra-groups").split(","))
                 .filter(group -> !group.isEmpty())
                 .toList(),
-            // A time that cannot be read has passed, as for those who let its bearer in.
+            // An unparsable expiration counts as expired, as it does in the authenticator.
             end.isEmpty()
                 ? Optional.empty()
                 : Timestamps.parse(end).or(() -> Optional.of(Instant.EPOCH))));
@@ -104,7 +113,7 @@ public record BootstrapToken(
     return NAME + id;
   }
 
-  /** Its Secret. */
+  /** Returns the Secret that stores this token. */
   public Secret toSecret() {
     Map<String, String> data = new LinkedHashMap<>();
     put(data, "token-id", id);
@@ -135,7 +144,7 @@ public record BootstrapToken(
     return expiration.filter(end -> !now.isBefore(end)).isPresent();
   }
 
-  /** The whole token, as its bearer shows it. */
+  /** Returns the full token, {@code id.secret}. */
   public String text() {
     return id + "." + secret;
   }

@@ -6,22 +6,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The ConfigMap {@code cluster-info} in {@code kube-public}: where the API server is and who signs
- * its certificate, for those who do not know the cluster yet. Pure.
+ * The {@code cluster-info} ConfigMap in {@code kube-public}, from which joining nodes discover the
+ * API server's address and CA. Pure.
  */
 public final class ClusterInfo {
   public static final String NAMESPACE = "kube-public";
   public static final String NAME = "cluster-info";
 
-  /** The key of what is signed: a kubeconfig without a user. */
+  /** The key of the signed content, a kubeconfig without credentials. */
   public static final String KUBECONFIG = "kubeconfig";
 
-  /** The key of the signature by a token, before the token's id. */
+  /** The prefix of a signature's key, which is followed by the token ID. */
   public static final String SIGNATURE = "jws-kubeconfig-";
 
   private ClusterInfo() {}
 
-  /** The same data with a signature by each token that may sign, and no other signatures. */
+  /** Returns the data with one signature per unexpired signing token, and no other signatures. */
   static Map<String, String> signed(
       Map<String, String> data, Collection<BootstrapToken> tokens, Instant now) {
     Map<String, String> signed = new LinkedHashMap<>(data);

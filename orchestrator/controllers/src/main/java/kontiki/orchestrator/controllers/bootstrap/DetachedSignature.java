@@ -8,8 +8,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The signature by a bootstrap token of what a new node reads: a JWS without its content (RFC 7515,
- * appendix F), with HMAC and SHA-256. Pure.
+ * Signs and verifies cluster-info with a bootstrap token, as a detached JWS (RFC 7515, appendix F)
+ * using HMAC-SHA256. Pure.
  */
 public final class DetachedSignature {
   private static final String ALGORITHM = "HmacSHA256";
@@ -17,9 +17,9 @@ public final class DetachedSignature {
   private DetachedSignature() {}
 
   /**
-   * Signs.
+   * Returns the detached signature of the content.
    *
-   * @param id of the token, without characters that mean something in JSON
+   * @param id the token ID; must not need JSON escaping
    */
   public static String of(String content, String id, String secret) {
     String header = encode(("{\"alg\":\"HS256\",\"kid\":\"" + id + "\"}"));
@@ -30,11 +30,11 @@ public final class DetachedSignature {
           mac.doFinal((header + "." + encode(content)).getBytes(StandardCharsets.US_ASCII));
       return header + ".." + Base64.getUrlEncoder().withoutPadding().encodeToString(signed);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no " + ALGORITHM, e);
+      throw new IllegalStateException("this JDK does not support " + ALGORITHM, e);
     }
   }
 
-  /** Whether a signature is the token's; takes as long for a wrong one. */
+  /** Returns whether the signature was created with this token. Compares in constant time. */
   public static boolean isGood(String signature, String content, BootstrapToken token) {
     return MessageDigest.isEqual(
         signature.getBytes(StandardCharsets.UTF_8),

@@ -16,7 +16,7 @@ import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes bootstrap tokens that have ended. Level-triggered by Secret. */
+/** Deletes expired bootstrap tokens. Level-triggered by Secret key. */
 public final class TokenCleaner implements Controller {
   private final Resource<Secret> secrets;
   private final Store<Secret> store;

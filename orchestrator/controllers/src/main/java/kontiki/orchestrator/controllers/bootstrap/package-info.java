@@ -1,5 +1,5 @@
 /**
- * Bootstrap tokens, by which new nodes come to know a cluster, and it them
+ * Bootstrap tokens, which establish mutual trust between a joining node and the cluster
  * (https://kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens/).
  */
 @org.jspecify.annotations.NullMarked

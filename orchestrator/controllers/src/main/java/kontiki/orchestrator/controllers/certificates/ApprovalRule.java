@@ -11,20 +11,23 @@ import kontiki.pki.ca.CertificateRequest;
 import kontiki.pki.ca.CertificateRequest.NameKind;
 
 /**
- * By what rules requests of kubelets are approved. Each has a right that whoever asks must have: to
- * create this part of a request. The first two are Kubernetes'. Pure.
+ * The rules for auto-approving kubelet CSRs. Each names a CSR subresource that the requester must
+ * be authorized to create. The first two match Kubernetes'. Pure.
  */
 enum ApprovalRule {
-  /** A node renews the certificate by which it is known. */
+  /** A node renews its own client certificate. */
   RENEWAL("selfnodeclient", "Auto approving self kubelet client certificate"),
-  /** Somebody wants to be a node that is not there. */
+  /** A client requests a certificate for a node that is not registered or not ready. */
   NEW_NODE("nodeclient", "Auto approving kubelet client certificate"),
-  /** A node wants to serve, under its own name and at addresses that no other node has. */
+  /** A node requests a serving certificate for its own name and for IPs that no other node has. */
   SERVING("selfnodeserver", "Auto approving kubelet serving certificate"),
-  /** The same towards other nodes. */
+  /** A node requests a node-to-node certificate, with the same restrictions on SANs. */
   BETWEEN_NODES("selfnodeserver", "Auto approving certificate between nodes");
 
-  /** By these a node reaches its own engine and kubelet; to others they lead to themselves. */
+  /**
+   * A node reaches its own container runtime and kubelet by these SANs. They cannot be used to
+   * impersonate another node.
+   */
   private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1");
 
   private final String part;
@@ -44,16 +47,16 @@ enum ApprovalRule {
   }
 
   /**
-   * A node of the cluster, as far as it counts here.
+   * The properties of a Node that approval depends on.
    *
-   * @param isReady it lives, so nobody else can be it
+   * @param isReady whether the node is ready, in which case no other client may claim its identity
    */
   record KnownNode(String user, boolean isReady, List<String> addresses) {}
 
   /**
-   * The rules under which a request falls that its signer would not refuse.
+   * Returns the rules that match a CSR that has passed its signer's validation.
    *
-   * @param asker the name of the user who asks
+   * @param asker the requesting user's name
    */
   static Set<ApprovalRule> of(
       Signer signer, CertificateRequest request, String asker, Collection<KnownNode> nodes) {
@@ -62,7 +65,7 @@ enum ApprovalRule {
     Set<ApprovalRule> rules = EnumSet.noneOf(ApprovalRule.class);
     switch (signer) {
       case CLIENT -> {
-        // People decide about people.
+        // User certificates require manual approval.
       }
       case KUBELET_CLIENT -> {
         if (isOwn) {
@@ -96,9 +99,11 @@ enum ApprovalRule {
             .allMatch(each -> LOOPBACK.contains(each) || isFree(each, user, nodes));
   }
 
-  /** One that another node has would let this one pass for it. */
+  /**
+   * Returns whether no other node has this address. Signing it would otherwise allow impersonation.
+   */
   private static boolean isFree(String address, String user, Collection<KnownNode> nodes) {
-    // IPv6 has many spellings of one address.
+    // Compare numerically, because an IPv6 address has many text forms.
     BigInteger number = IpAddresses.number(address);
     return nodes.stream()
         .filter(node -> !node.user().equals(user))

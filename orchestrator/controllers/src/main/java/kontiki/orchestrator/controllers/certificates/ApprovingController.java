@@ -30,11 +30,14 @@ import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Approves nodes' requests for certificates by {@link ApprovalRule}, where the cluster's roles give
- * whoever asks the right to it; leaves all others to people. Level-triggered by name.
+ * Approves node CSRs that match an approval rule (see {@link ApprovalRule}) if the requester is
+ * authorized for that rule. All other CSRs need manual approval. Level-triggered by CSR name.
  */
 public final class ApprovingController implements Controller {
-  /** Somebody may get the right later, and a node may be gone. */
+  /**
+   * Unapproved CSRs are retried: the requester may be authorized later, or a conflicting node may
+   * go away.
+   */
   private static final Duration AGAIN = Duration.ofSeconds(10);
 
   private final Resource<CertificateSigningRequest> requests;

@@ -16,8 +16,8 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes requests for certificates an hour after they were decided, and after a day those that
- * nobody has looked at. Level-triggered by the request's name.
+ * Deletes CSRs an hour after they were issued, denied or failed, and pending CSRs after a day.
+ * Level-triggered by CSR name.
  */
 public final class CleaningController implements Controller {
   private final Resource<CertificateSigningRequest> requests;

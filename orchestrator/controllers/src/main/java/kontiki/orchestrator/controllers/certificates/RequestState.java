@@ -10,9 +10,9 @@ import java.util.Optional;
 import kontiki.orchestrator.client.Timestamps;
 
 /**
- * How far a request for a certificate is. Pure.
+ * The lifecycle state of a CertificateSigningRequest. Pure.
  *
- * @param isIssued whether it has its certificate
+ * @param isIssued whether a certificate has been issued
  */
 record RequestState(
     Optional<Instant> created,
@@ -23,7 +23,7 @@ record RequestState(
   static final String APPROVED = "Approved";
   private static final String DENIED = "Denied";
 
-  /** How long one is kept that has been decided, and one that nobody looks at. */
+  /** How long a CSR is kept after it was decided, and how long while it is pending. */
   private static final Duration DECIDED = Duration.ofHours(1);
 
   private static final Duration PENDING = Duration.ofHours(24);
@@ -54,7 +54,7 @@ record RequestState(
         && condition(FAILED).isEmpty();
   }
 
-  /** When it is deleted; empty for one that waits to be signed. */
+  /** Returns when the CSR should be deleted; empty while it is waiting to be signed. */
   Optional<Instant> end() {
     if (conditions.isEmpty()) {
       return created.map(time -> time.plus(PENDING));

@@ -8,18 +8,23 @@ import java.util.Set;
 import kontiki.pki.ca.CertificateRequest;
 import kontiki.pki.ca.CertificateRequest.NameKind;
 
-/** Kubernetes' own signers and the one for nodes, and what may be asked of each. Pure. */
+/**
+ * The built-in Kubernetes signers plus the node-to-node signer, with the validation rules of each.
+ * Pure.
+ */
 public enum Signer {
-  /** For clients of the API server. */
+  /** Signs client certificates for the API server. */
   CLIENT("kube-apiserver-client"),
-  /** For kubelets as clients of the API server. */
+  /** Signs kubelet client certificates. */
   KUBELET_CLIENT("kube-apiserver-client-kubelet"),
-  /** For kubelets as servers. */
+  /** Signs kubelet serving certificates. */
   KUBELET_SERVING("kubelet-serving"),
-  /** For nodes towards each other, as servers and clients. Not Kubernetes'. */
+  /**
+   * Signs the client and server certificates that nodes use with each other. Specific to Kontiki.
+   */
   NODE_TO_NODE("node-to-node");
 
-  /** How the names of nodes begin, as users. */
+  /** The prefix of node user names. */
   static final String NODE_PREFIX = "system:node:";
 
   private static final String SIGNATURE = "digital signature";
@@ -34,7 +39,9 @@ public enum Signer {
   }
 
   /**
-   * @param name as in {@code kubernetes.io/kubelet-serving}; empty for others' signers
+   * Looks up a signer; returns empty for third-party signers.
+   *
+   * @param name the signer name, such as {@code kubernetes.io/kubelet-serving}
    */
   static Optional<Signer> of(String name) {
     return Arrays.stream(values())
@@ -46,12 +53,12 @@ public enum Signer {
     return this == NODE_TO_NODE ? "kontiki.io/" : "kubernetes.io/";
   }
 
-  /** Whether requests may be approved by rule. */
+  /** Returns whether this signer's CSRs are eligible for auto-approval. */
   boolean isOfNodes() {
     return this != CLIENT;
   }
 
-  /** Why it does not sign this; empty where it does. */
+  /** Returns why this signer rejects the request; empty if the request is valid. */
   Optional<String> refusal(CertificateRequest request, Set<String> usages) {
     return switch (this) {
       case CLIENT -> client(usages);
@@ -99,7 +106,10 @@ public enum Signer {
         .map(kind -> kind + " subjectAltNames are not allowed");
   }
 
-  /** Keys that cannot encipher need not ask for that. */
+  /**
+   * Requires exactly these usages. Key encipherment is optional because not all key types support
+   * it.
+   */
   private static Optional<String> exactly(Set<String> usages, String... purposes) {
     Set<String> wanted = new HashSet<>(List.of(purposes));
     wanted.add(SIGNATURE);

@@ -26,11 +26,11 @@ import kontiki.pki.ca.RequestSigner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs approved requests for certificates; one that its signer refuses is marked as failed, with
- * the reason. Level-triggered by the request's name.
+ * Signs approved CSRs. A CSR that fails its signer's validation gets a Failed condition with the
+ * reason. Level-triggered by CSR name.
  */
 public final class SigningController implements Controller {
-  /** Less than this is of no use, since certificates begin some minutes in the past. */
+  /** A shorter duration would be useless, because certificates are backdated by a few minutes. */
   private static final Duration SHORTEST = Duration.ofMinutes(10);
 
   private final Resource<CertificateSigningRequest> requests;
@@ -84,7 +84,7 @@ public final class SigningController implements Controller {
     return null;
   }
 
-  /** Gives it its certificate, or the reason why it gets none. */
+  /** Sets the certificate in the CSR's status, or a Failed condition. */
   private void decide(CertificateSigningRequest asked, Signer signer, RequestSigner authority) {
     CertificateSigningRequestSpec spec = asked.getSpec();
     try {

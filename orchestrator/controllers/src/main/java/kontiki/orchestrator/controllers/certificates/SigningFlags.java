@@ -10,7 +10,7 @@ import kontiki.pki.ca.RequestSigner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** With what approved requests for certificates are signed, by the flags of the field. */
+/** The {@code --cluster-signing-*} flags, which configure the CAs that sign approved CSRs. */
 public final class SigningFlags {
   private static final String CLIENT = "--cluster-signing-kube-apiserver-client";
   private static final String KUBELET_CLIENT = "--cluster-signing-kubelet-client";
@@ -20,37 +20,50 @@ public final class SigningFlags {
   @Option(
       names = CLIENT + "-cert-file",
       paramLabel = "FILE",
-      description = "Authority that signs for clients of the API server. Default: nobody signs.")
+      description =
+          "CA certificate that signs API server client certificates. Default: no signing.")
   private @Nullable Path clientCertificate;
 
-  @Option(names = CLIENT + "-key-file", paramLabel = "FILE", description = "Its key.")
+  @Option(
+      names = CLIENT + "-key-file",
+      paramLabel = "FILE",
+      description = "Private key of the API server client CA.")
   private @Nullable Path clientKey;
 
   @Option(
       names = KUBELET_CLIENT + "-cert-file",
       paramLabel = "FILE",
-      description = "The same for kubelets as clients.")
+      description = "CA certificate that signs kubelet client certificates.")
   private @Nullable Path kubeletClientCertificate;
 
-  @Option(names = KUBELET_CLIENT + "-key-file", paramLabel = "FILE", description = "Its key.")
+  @Option(
+      names = KUBELET_CLIENT + "-key-file",
+      paramLabel = "FILE",
+      description = "Private key of the kubelet client CA.")
   private @Nullable Path kubeletClientKey;
 
   @Option(
       names = KUBELET_SERVING + "-cert-file",
       paramLabel = "FILE",
-      description = "The same for kubelets as servers.")
+      description = "CA certificate that signs kubelet serving certificates.")
   private @Nullable Path kubeletServingCertificate;
 
-  @Option(names = KUBELET_SERVING + "-key-file", paramLabel = "FILE", description = "Its key.")
+  @Option(
+      names = KUBELET_SERVING + "-key-file",
+      paramLabel = "FILE",
+      description = "Private key of the kubelet serving CA.")
   private @Nullable Path kubeletServingKey;
 
   @Option(
       names = NODE_TO_NODE + "-cert-file",
       paramLabel = "FILE",
-      description = "The same for nodes towards each other.")
+      description = "CA certificate that signs node-to-node certificates.")
   private @Nullable Path nodeToNodeCertificate;
 
-  @Option(names = NODE_TO_NODE + "-key-file", paramLabel = "FILE", description = "Its key.")
+  @Option(
+      names = NODE_TO_NODE + "-key-file",
+      paramLabel = "FILE",
+      description = "Private key of the node-to-node CA.")
   private @Nullable Path nodeToNodeKey;
 
   @Option(
@@ -58,11 +71,13 @@ public final class SigningFlags {
       defaultValue = "8760h",
       paramLabel = "DURATION",
       converter = DurationFlag.class,
-      description = "How long certificates are valid at most (default: 8760h, a year).")
+      description = "Maximum validity of signed certificates (default: 8760h, a year).")
   private Duration longest = SigningOptions.NONE.longest();
 
   /**
-   * @throws IllegalArgumentException naming the flag that is wrong
+   * Returns the signing options.
+   *
+   * @throws IllegalArgumentException naming the invalid flag
    */
   public SigningOptions options() {
     Map<Signer, RequestSigner> authorities = new EnumMap<>(Signer.class);
@@ -94,12 +109,12 @@ public final class SigningFlags {
     }
     if (certificate == null || key == null) {
       throw new IllegalArgumentException(
-          flag + "-cert-file and " + flag + "-key-file belong together: give both");
+          flag + "-cert-file and " + flag + "-key-file must be set together");
     }
     for (Path file : new Path[] {certificate, key}) {
       if (!Files.isReadable(file)) {
         throw new IllegalArgumentException(
-            flag + ": there is no file " + file + ", or it cannot be read");
+            flag + ": file " + file + " does not exist or is not readable");
       }
     }
     to.put(signer, new RequestSigner(certificate, key));

@@ -5,12 +5,12 @@ import java.util.Map;
 import kontiki.pki.ca.RequestSigner;
 
 /**
- * With what approved requests are signed.
+ * The configuration for signing approved CSRs.
  *
- * @param authorities requests to other signers are left alone
- * @param longest how long a certificate may be valid, and is where nobody asks for less
+ * @param authorities the CA of each signer; CSRs for other signers are ignored
+ * @param longest the maximum validity of a certificate, which is also the default
  */
 public record SigningOptions(Map<Signer, RequestSigner> authorities, Duration longest) {
-  /** Nothing is signed. */
+  /** Options that disable signing. */
   public static final SigningOptions NONE = new SigningOptions(Map.of(), Duration.ofDays(365));
 }

@@ -1,6 +1,5 @@
 /**
- * Approves kubelets' requests for certificates by rule, signs what is approved for Kubernetes' own
- * signers, and deletes old requests
+ * Auto-approves kubelet CSRs, signs approved CSRs for the built-in signers, and deletes old CSRs
  * (https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/).
  */
 @org.jspecify.annotations.NullMarked

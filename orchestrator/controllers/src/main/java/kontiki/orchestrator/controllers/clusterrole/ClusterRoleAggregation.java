@@ -16,8 +16,8 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the rules of cluster roles that gather others as these have them, so that whoever has the
- * role {@code view} may also view what an extension brings
+ * Keeps the rules of aggregated ClusterRoles in sync with the roles they select, so that the {@code
+ * view} role, for example, also covers an extension's resources
  * (https://kubernetes.io/docs/reference/access-authn-authz/rbac/#aggregated-clusterroles).
  */
 public final class ClusterRoleAggregation implements Controller {
@@ -44,7 +44,7 @@ public final class ClusterRoleAggregation implements Controller {
     return List.of(loop);
   }
 
-  /** A role that has changed, or is gone, may have been chosen by any. */
+  /** Enqueues every aggregated role, since any of them may select the changed or deleted role. */
   private void lookAtAll() {
     store.list().stream()
         .filter(GatheredRules::gathers)

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import kontiki.orchestrator.client.LabelSelectors;
 
-/** Which rules a cluster role has by its {@code aggregationRule}. Pure. */
+/** Computes the rules of a ClusterRole from its {@code aggregationRule}. Pure. */
 final class GatheredRules {
   private GatheredRules() {}
 
@@ -19,8 +19,8 @@ final class GatheredRules {
   }
 
   /**
-   * The rules that the role is to have, each once: by its selectors, then by the names of the roles
-   * that these choose. Empty where it has them, or where its rules are its own.
+   * Returns the role's desired rules without duplicates, ordered by selector and then by role name.
+   * Returns empty if the role is up to date or not aggregated.
    */
   static Optional<List<PolicyRule>> decide(ClusterRole role, List<ClusterRole> all) {
     if (!gathers(role)) {

@@ -1,3 +1,3 @@
-/** Gives cluster roles that gather others their rules. */
+/** Fills in the rules of aggregated ClusterRoles. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.clusterrole;

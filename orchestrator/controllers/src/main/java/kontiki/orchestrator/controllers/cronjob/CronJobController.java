@@ -32,8 +32,8 @@ import kontiki.orchestrator.controllers.cronjob.CronJobPlan.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the Jobs of CronJobs when they are due, each once. Level-triggered by CronJob key, which
- * comes again at the next time of the schedule; several workers, never two on one key.
+ * Creates one Job for each scheduled time of a CronJob. Level-triggered by CronJob key, which is
+ * requeued for the next scheduled time. No two workers process the same key.
  */
 public final class CronJobController implements Controller {
   private final Resource<CronJob> cronJobs;
@@ -45,7 +45,7 @@ public final class CronJobController implements Controller {
   private final WorkLoop<String> loop;
   private final Written written = new Written();
 
-  /** By CronJob: the job that was started last, until the status has it. */
+  /** The name of the last Job started for each CronJob key, until the status records it. */
   private final Map<String, String> started = new ConcurrentHashMap<>();
 
   public CronJobController(ControllerContext context) {
@@ -107,7 +107,9 @@ public final class CronJobController implements Controller {
     return plan.outlook().again().orElse(null);
   }
 
-  /** The jobs of a CronJob; those that must be there and are not visible are asked for. */
+  /**
+   * Returns a CronJob's Jobs. Expected Jobs that are not in the cache are read from the API server.
+   */
   private List<Job> jobsOf(String key, CronJob cronJob) {
     List<Job> out = new ArrayList<>(jobStore.ownedBy(cronJob));
     out.removeIf(job -> !Owners.isControlledBy(job, cronJob));
@@ -126,7 +128,10 @@ public final class CronJobController implements Controller {
     return out;
   }
 
-  /** Creates a job, or finds it made before; empty where its namespace ends. */
+  /**
+   * Creates a Job, or returns it if it already exists. Returns empty if the namespace is
+   * terminating.
+   */
   private Optional<Job> start(String key, CronJob cronJob, Job job) {
     String name = job.getMetadata().getName();
     started.put(key, name);

@@ -11,31 +11,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What to do for one CronJob now, in this order: delete what is replaced, start a Job, store the
- * status, delete old Jobs. Pure: the same view gives the same plan.
+ * The next actions for one CronJob, in order: delete replaced Jobs, start a Job, update the status,
+ * delete old Jobs. Pure: the same input gives the same plan.
  *
- * @param status without the job that is to be started
- * @param start the job to start, if any
- * @param replace running jobs that make room for it
- * @param old finished jobs beyond the history limits
+ * @param status the new status, excluding the Job to start
+ * @param start the Job to start, if any
+ * @param replace running Jobs that the new one replaces
+ * @param old finished Jobs beyond the history limits
  */
 record CronJobPlan(
     CronJobStatus status, Optional<Job> start, List<Job> replace, List<Job> old, Outlook outlook) {
 
-  /** Something to tell about the CronJob. */
+  /** An event to record on the CronJob. */
   record Notice(boolean warning, String reason, String message) {}
 
   /**
-   * What follows from the plan.
+   * The events to record and when to reconcile next.
    *
-   * @param again after how long the schedule is due next
+   * @param again the time until the next scheduled run
    */
   record Outlook(List<Notice> notices, Optional<Duration> again) {}
 
   /**
-   * Decides.
+   * Computes the plan.
    *
-   * @param jobs all jobs that the CronJob controls
+   * @param jobs all Jobs that the CronJob controls
    */
   static CronJobPlan decide(CronJob cronJob, List<Job> jobs, Instant now) {
     RunningJobs running = RunningJobs.of(cronJob, jobs);

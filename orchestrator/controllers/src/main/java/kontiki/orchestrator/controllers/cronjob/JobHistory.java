@@ -10,7 +10,7 @@ import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.job.JobConditions;
 import org.jspecify.annotations.Nullable;
 
-/** Which finished Jobs of a CronJob are more than it keeps: the oldest. Pure. */
+/** Selects a CronJob's oldest finished Jobs that exceed its history limits. Pure. */
 final class JobHistory {
   private static final Comparator<Job> AGE =
       Comparator.comparing(JobHistory::start).thenComparing(job -> job.getMetadata().getName());

@@ -16,10 +16,10 @@ import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.cronjob.CronJobPlan.Notice;
 
 /**
- * Whether a CronJob starts a Job now. Of several times that were missed only the last is made up
- * for. Pure.
+ * Decides whether a CronJob starts a Job now. If several scheduled times were missed, only the most
+ * recent one runs. Pure.
  *
- * @param again after how long the schedule is due next
+ * @param again the time until the next scheduled run
  */
 record NextStart(Optional<Job> start, List<Notice> notices, Optional<Duration> again) {
   private static final int MANY = 100;
@@ -29,7 +29,7 @@ record NextStart(Optional<Job> start, List<Notice> notices, Optional<Duration> a
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss Z", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
-  /** Decides; the status is one that is up to date. */
+  /** Computes the decision. The status must be up to date. */
   static NextStart decide(CronJob cronJob, CronJobStatus status, Instant now) {
     CronJobSpec spec = cronJob.getSpec();
     boolean ending = cronJob.getMetadata().getDeletionTimestamp() != null;
@@ -64,7 +64,7 @@ record NextStart(Optional<Job> start, List<Notice> notices, Optional<Duration> a
           new Notice(
               true,
               "InvalidSchedule",
-              "invalid schedule: \"" + spec.getSchedule() + "\" : there is no such day"));
+              "invalid schedule: \"" + spec.getSchedule() + "\" : it matches no date"));
     }
     return new NextStart(
         due.map(time -> ScheduledJobs.make(cronJob, time, times.zone())),
@@ -78,7 +78,7 @@ record NextStart(Optional<Job> start, List<Notice> notices, Optional<Duration> a
     return first.isAfter(last) ? first : last;
   }
 
-  /** Why a job that is due is not started. */
+  /** Returns why a due Job must not be started, if there is a reason. */
   private static Optional<Notice> obstacle(
       CronJobSpec spec, CronJobStatus status, Instant due, Instant now) {
     Long deadline = spec.getStartingDeadlineSeconds();

@@ -15,7 +15,7 @@ import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.cronjob.CronJobPlan.Notice;
 import kontiki.orchestrator.controllers.job.JobConditions;
 
-/** The status of a CronJob, brought up to date from its Jobs, and what changed. Pure. */
+/** A CronJob's status recomputed from its Jobs, with events for what changed. Pure. */
 record RunningJobs(CronJobStatus status, List<Notice> notices) {
   static RunningJobs of(CronJob cronJob, List<Job> jobs) {
     CronJobStatus old = cronJob.getStatus() == null ? new CronJobStatus() : cronJob.getStatus();
@@ -41,7 +41,7 @@ record RunningJobs(CronJobStatus status, List<Notice> notices) {
       } else if (!active.containsKey(uid)) {
         Optional<Instant> time = ScheduledJobs.time(job);
         if (time.filter(t -> known.isEmpty() || t.isAfter(known.get())).isPresent()) {
-          // It was started, and the status could not be stored after that.
+          // The Job was created, but the status update after it failed.
           active.put(uid, ScheduledJobs.reference(job));
         } else if (time.isEmpty() && !ScheduledJobs.isManual(job)) {
           String what = "Saw a job that the controller did not create or forgot: " + name;

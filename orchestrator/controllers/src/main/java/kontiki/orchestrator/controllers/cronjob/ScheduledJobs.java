@@ -18,7 +18,10 @@ import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/** The Jobs of a CronJob: one name for each time, so that no time has two. Pure. */
+/**
+ * Builds a CronJob's Jobs. A Job's name derives from its scheduled time, so no time runs twice.
+ * Pure.
+ */
 final class ScheduledJobs {
   private static final String TIME = "batch.kubernetes.io/cronjob-scheduled-timestamp";
   private static final String HOW = "cronjob.kubernetes.io/instantiate";
@@ -47,12 +50,12 @@ final class ScheduledJobs {
         .build();
   }
 
-  /** For which time the job was made; empty where the schedule did not make it. */
+  /** Returns the Job's scheduled time; empty if the Job was not created by the schedule. */
   static Optional<Instant> time(Job job) {
     return Timestamps.parse(copy(job.getMetadata().getAnnotations()).get(TIME));
   }
 
-  /** Whether a person made the job, as {@code kubectl create job --from} does. */
+  /** Returns whether the Job was created manually, as by {@code kubectl create job --from}. */
   static boolean isManual(Job job) {
     return "manual".equals(copy(job.getMetadata().getAnnotations()).get(HOW));
   }

@@ -8,9 +8,9 @@ import java.util.Optional;
 import kontiki.orchestrator.api.value.CronSchedule;
 import kontiki.orchestrator.controllers.cronjob.CronJobPlan.Notice;
 
-/** A schedule in its time zone, which is UTC where a CronJob names none. */
+/** A cron schedule with its time zone, which defaults to UTC. */
 record Timetable(CronSchedule schedule, ZoneId zone) {
-  /** What of a spec cannot be read; nothing is started until it changes. */
+  /** Returns a warning if the time zone or schedule is invalid. No Job starts until it is fixed. */
   static Optional<Notice> problem(CronJobSpec spec) {
     String name = spec.getTimeZone();
     String wrong = name == null ? null : CronSchedule.zoneProblem(name);
@@ -24,7 +24,7 @@ record Timetable(CronSchedule schedule, ZoneId zone) {
         .map(text -> new Notice(true, "UnparseableSchedule", text));
   }
 
-  /** Reads a spec without a problem. */
+  /** Parses a spec that has passed validation. */
   static Timetable of(CronJobSpec spec) {
     String name = spec.getTimeZone();
     return new Timetable(
@@ -39,7 +39,7 @@ record Timetable(CronSchedule schedule, ZoneId zone) {
     return schedule.latest(after, until, zone);
   }
 
-  /** Whether there are more times than this between the two. */
+  /** Returns whether more than {@code count} scheduled times fall in the interval. */
   boolean hasMore(int than, Instant after, Instant until) {
     Optional<Instant> time = next(after);
     for (int i = 0; i < than; i++) {

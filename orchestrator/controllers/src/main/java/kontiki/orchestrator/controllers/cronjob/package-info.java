@@ -1,3 +1,3 @@
-/** Makes the Jobs of CronJobs at their times. */
+/** Creates the Jobs of CronJobs on schedule. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.cronjob;

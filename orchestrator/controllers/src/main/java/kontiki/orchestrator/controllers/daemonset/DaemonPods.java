@@ -23,13 +23,17 @@ import kontiki.orchestrator.controllers.history.Revisions;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
 import org.jspecify.annotations.Nullable;
 
-/** The pods of a DaemonSet: on which nodes they belong, and how they are tied to them. Pure. */
+/**
+ * Builds DaemonSet pods, pins them to their nodes, and decides which nodes should run one. Pure.
+ */
 final class DaemonPods {
   private static final String NAME_FIELD = "metadata.name";
 
   private DaemonPods() {}
 
-  /** The pod for a node. The scheduler binds it; its affinity leaves no other node. */
+  /**
+   * Builds the pod for a node. The scheduler binds it, and its node affinity allows only that node.
+   */
   static Pod make(DaemonSet set, String node, String hash) {
     Pod pod = PodTemplates.pod(set.getSpec().getTemplate(), set);
     return new PodBuilder(pod)
@@ -74,7 +78,7 @@ final class DaemonPods {
         .build();
   }
 
-  /** The node that a pod is on or tied to; empty where it cannot be told. */
+  /** Returns the node that a pod is bound or pinned to; empty if it cannot be determined. */
   static String nodeOf(Pod pod) {
     String bound = pod.getSpec().getNodeName();
     if (bound != null && !bound.isEmpty()) {
@@ -95,7 +99,7 @@ final class DaemonPods {
     return "";
   }
 
-  /** What daemons bear that other pods do not: nodes in trouble, and cordoned ones. */
+  /** Returns the default tolerations of daemon pods, for unhealthy and cordoned nodes. */
   static List<Toleration> tolerations(PodSpec spec) {
     List<Toleration> out = new ArrayList<>();
     out.add(toleration("node.kubernetes.io/not-ready", "NoExecute"));
@@ -114,12 +118,12 @@ final class DaemonPods {
     return new TolerationBuilder().withKey(key).withOperator("Exists").withEffect(effect).build();
   }
 
-  /** Whether a new pod of the set belongs on the node. */
+  /** Returns whether a new daemon pod should be created on the node. */
   static boolean shouldRun(DaemonSet set, Node node) {
     return fits(set, node, false);
   }
 
-  /** Whether a pod that is on the node may stay. */
+  /** Returns whether an existing daemon pod may keep running on the node. */
   static boolean mayStay(DaemonSet set, Node node) {
     return fits(set, node, true);
   }

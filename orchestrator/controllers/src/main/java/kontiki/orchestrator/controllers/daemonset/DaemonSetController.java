@@ -28,7 +28,7 @@ import kontiki.orchestrator.controllers.pod.PodClaim;
 import kontiki.orchestrator.controllers.pod.PodControl;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a pod of each DaemonSet on each node that it wants. Level-triggered by key. */
+/** Runs one pod of each DaemonSet on every eligible node. Level-triggered by DaemonSet key. */
 public final class DaemonSetController implements Controller {
   private final Resource<DaemonSet> sets;
   private final RevisionHistory history;

@@ -22,11 +22,12 @@ import kontiki.orchestrator.controllers.pod.CreationLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to do for one DaemonSet now, and its status. Pure.
+ * The next actions for one DaemonSet, and its status. Pure.
  *
- * @param create the nodes that lack a pod
- * @param delete pods that are too many, ended, on the wrong node, or old and due for replacement
- * @param isRipening whether a pod is ready and not yet for long enough
+ * @param create the nodes that need a pod
+ * @param delete pods that are surplus, finished, on the wrong node, or outdated and due for
+ *     replacement
+ * @param isRipening whether a pod is still waiting for {@code minReadySeconds} to pass
  */
 record DaemonSetPlan(
     List<String> create, List<Pod> delete, DaemonSetStatus status, boolean isRipening) {
@@ -58,7 +59,7 @@ record DaemonSetPlan(
     private final List<Pod> oldWorking = new ArrayList<>();
     private final List<Pod> oldBroken = new ArrayList<>();
 
-    /** Nodes on which only an old pod works. */
+    /** Nodes that have a ready old pod and no updated pod. */
     private final List<String> behind = new ArrayList<>();
 
     private int surging;
@@ -99,7 +100,7 @@ record DaemonSetPlan(
       }
       List<Pod> running = new ArrayList<>();
       for (Pod pod : active) {
-        // An ended daemon is replaced: its deletion brings this node back as lacking one.
+        // Delete a finished pod. The next sync then finds the node without one and replaces it.
         if (Pods.isFinished(pod)) {
           delete.add(pod);
         } else {
@@ -124,7 +125,7 @@ record DaemonSetPlan(
           : strategy.getRollingUpdate();
     }
 
-    /** Whether a new pod comes before the old one goes. */
+    /** Returns whether an update creates the new pod before deleting the old one. */
     private boolean surges() {
       RollingUpdateDaemonSet rolling = rolling();
       return rolling != null
@@ -136,7 +137,10 @@ record DaemonSetPlan(
       return hash.equals(LabelSelectors.labels(pod).get(Revisions.HASH));
     }
 
-    /** The old pod of a node goes when the new one has taken over, or when it does not work. */
+    /**
+     * Plans a surge update on one node. The old pod is deleted once the new one is available, or if
+     * the old one is not ready.
+     */
     private void relieve(String node, List<Pod> running) {
       Optional<Pod> next = running.stream().filter(this::isUpdated).findFirst();
       Optional<Pod> old = running.stream().filter(pod -> !isUpdated(pod)).findFirst();
@@ -180,8 +184,8 @@ record DaemonSetPlan(
     }
 
     /**
-     * A rolling update takes old pods away, never more than may be missing at once; or it puts new
-     * ones beside them, never more than may be too many.
+     * Deletes old pods within {@code maxUnavailable}, or creates new pods next to them within
+     * {@code maxSurge}.
      */
     void replace() {
       var strategy = set.getSpec().getUpdateStrategy();
@@ -202,7 +206,7 @@ record DaemonSetPlan(
     }
 
     DaemonSetStatus status() {
-      // No condition is the controller's own: others' stay.
+      // This controller owns no conditions, so preserve the existing ones.
       return new DaemonSetStatusBuilder()
           .withConditions(set.getStatus() == null ? List.of() : set.getStatus().getConditions())
           .withObservedGeneration(set.getMetadata().getGeneration())

@@ -1,3 +1,3 @@
-/** Runs one pod of each DaemonSet on each node that it wants. */
+/** Runs one pod of each DaemonSet on every eligible node. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.daemonset;

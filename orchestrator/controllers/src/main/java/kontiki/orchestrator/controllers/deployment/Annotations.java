@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The annotations by which Deployments and their ReplicaSets keep history. */
+/** The annotations that record the revision history of Deployments and their ReplicaSets. */
 final class Annotations {
   static final String REVISION = "deployment.kubernetes.io/revision";
   static final String REVISION_HISTORY = "deployment.kubernetes.io/revision-history";
@@ -47,7 +47,7 @@ final class Annotations {
         : otherwise;
   }
 
-  /** The annotations that a Deployment's newest set has: the Deployment's own and the revision. */
+  /** Returns the annotations for the new ReplicaSet: the Deployment's own plus the revision. */
   static Map<String, String> ofNewest(
       Deployment deployment, @Nullable ReplicaSet set, long revision) {
     Map<String, String> out = new LinkedHashMap<>(set == null ? Map.of() : of(set));
@@ -73,7 +73,7 @@ final class Annotations {
     return out;
   }
 
-  /** With the sizes that the set's share is computed from when the Deployment is scaled. */
+  /** Adds the desired and maximum replica counts, which proportional scaling uses. */
   static Map<String, String> withSizes(Map<String, String> annotations, int desired, int max) {
     Map<String, String> out = new LinkedHashMap<>(annotations);
     out.put(DESIRED, Integer.toString(desired));

@@ -26,7 +26,7 @@ import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
-/** Rolls each Deployment out, one step at a time. Level-triggered by Deployment key. */
+/** Rolls out Deployments one step at a time. Level-triggered by Deployment key. */
 public final class DeploymentController implements Controller {
   private final Resource<Deployment> deployments;
   private final Resource<ReplicaSet> sets;
@@ -84,7 +84,7 @@ public final class DeploymentController implements Controller {
             });
   }
 
-  /** A Recreate rollout goes on when the last old pod is gone. */
+  /** Resumes a Recreate rollout when its last old pod is deleted. */
   private final class PodsGone implements ResourceHandler<Pod> {
     @Override
     public void added(Pod pod) {}
@@ -135,7 +135,7 @@ public final class DeploymentController implements Controller {
     return DeploymentStatuses.untilTimeout(deployment, clock.instant()).orElse(null);
   }
 
-  /** The sets that the Deployment controls, after adopting and releasing. */
+  /** Adopts and releases ReplicaSets, and returns those that the Deployment controls. */
   private List<ReplicaSet> claim(Deployment deployment) {
     List<ReplicaSet> owned = new ArrayList<>();
     boolean ending = deployment.getMetadata().getDeletionTimestamp() != null;
@@ -171,7 +171,10 @@ public final class DeploymentController implements Controller {
     return Owners.controllerOf(set).isEmpty() && set.getMetadata().getDeletionTimestamp() == null;
   }
 
-  /** Carries out a step; true when the name of a new set was taken by another template. */
+  /**
+   * Executes a step. Returns true on a hash collision: another template has the new ReplicaSet's
+   * name.
+   */
   private boolean perform(Deployment deployment, DeploymentPlan.Step step) {
     switch (step) {
       case DeploymentPlan.Step.Create create -> {
@@ -244,7 +247,8 @@ public final class DeploymentController implements Controller {
     if (differs(deployment.getStatus(), status)) {
       String name = deployment.getMetadata().getName();
       Resource<Deployment> here = deployments.inNamespace(deployment.getMetadata().getNamespace());
-      // A step may have changed it a moment ago, and somebody else its conditions.
+      // Read it again: a step may have just changed it, and another client may have changed its
+      // conditions.
       here.find(name)
           .ifPresent(newest -> {
             Map<String, Object> version =

@@ -14,29 +14,29 @@ import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 
 /**
- * What to do for one Deployment now: at most one step of its rollout, so that the next step sees
- * what came of it. Pure.
+ * The next actions for one Deployment: at most one rollout step, so that the following step sees
+ * its result. Pure.
  *
- * @param newest the set of the present template; empty before it was created
- * @param steps what to do, in order
+ * @param newest the ReplicaSet with the current template; empty until it is created
+ * @param steps the actions, in order
  */
 record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
   DeploymentPlan {
     steps = List.copyOf(steps);
   }
 
-  /** One act. */
+  /** One API write. */
   sealed interface Step {
-    /** Create a set. */
+    /** Create a ReplicaSet. */
     record Create(ReplicaSet set) implements Step {}
 
-    /** Replace a set: its size, from what it was, or only its annotations. */
+    /** Update a ReplicaSet's size or only its annotations. {@code before} is its previous size. */
     record Update(ReplicaSet set, int before) implements Step {}
 
-    /** Delete a set that history no longer needs. */
+    /** Delete a ReplicaSet beyond the revision history limit. */
     record Delete(ReplicaSet set) implements Step {}
 
-    /** Write the revision into the Deployment's annotations. */
+    /** Set the Deployment's revision annotation. */
     record SetRevision(long revision) implements Step {}
   }
 
@@ -88,7 +88,9 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
       return sets.stream().filter(s -> Rollout.replicas(s) > 0).toList();
     }
 
-    /** Whether the Deployment's size changed since its sets were sized. */
+    /**
+     * Returns whether the Deployment's replica count changed since its ReplicaSets were last sized.
+     */
     boolean isScaled() {
       return active().stream()
           .anyMatch(set -> {
@@ -130,7 +132,7 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
           && Rollout.available(set) == rollout.desired();
     }
 
-    /** Gives the newest set its revision, and creates it where it is not there. */
+    /** Sets the revision of the new ReplicaSet, creating the ReplicaSet if necessary. */
     void revise(List<Step> steps) {
       long revision = old.stream().mapToLong(Annotations::revision).max().orElse(0) + 1;
       if (newest.isEmpty()) {
@@ -222,7 +224,7 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
       steps.add(new Step.Update(changed, before));
     }
 
-    /** Deletes the oldest empty sets beyond the history that the Deployment wants to keep. */
+    /** Deletes the oldest empty ReplicaSets beyond {@code revisionHistoryLimit}. */
     void forget(List<Step> steps) {
       if (!DeploymentStatuses.isComplete(deployment)) {
         return;

@@ -17,7 +17,7 @@ import java.util.Set;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/** The status of a Deployment, computed from its ReplicaSets. Pure. */
+/** Computes a Deployment's status from its ReplicaSets. Pure. */
 final class DeploymentStatuses {
   private static final String AVAILABLE = "Available";
   private static final String PROGRESSING = "Progressing";
@@ -66,7 +66,7 @@ final class DeploymentStatuses {
         new DeploymentStatusBuilder(counts).withConditions(conditions).build(), deployment);
   }
 
-  /** The status with the conditions that others have written. */
+  /** Returns the status with the conditions set by other clients preserved. */
   static DeploymentStatus withForeign(DeploymentStatus status, Deployment deployment) {
     List<DeploymentCondition> conditions = new ArrayList<>(status.getConditions());
     conditions.removeIf(each -> !OWN.contains(each.getType()));
@@ -78,7 +78,7 @@ final class DeploymentStatuses {
     return new DeploymentStatusBuilder(status).withConditions(conditions).build();
   }
 
-  /** Whether the rollout that the Deployment's present status shows is over. */
+  /** Returns whether the Deployment's current status shows a complete rollout. */
   static boolean isComplete(Deployment deployment) {
     return deployment.getStatus() != null && isComplete(deployment, deployment.getStatus());
   }
@@ -153,7 +153,7 @@ final class DeploymentStatuses {
             now));
   }
 
-  /** Whether the new counts are nearer to the goal than the old. */
+  /** Returns whether the new counts show progress over the previous status. */
   private static boolean moved(Deployment deployment, DeploymentStatus status) {
     DeploymentStatus old = deployment.getStatus();
     if (old == null) {
@@ -170,7 +170,7 @@ final class DeploymentStatuses {
             > Rollout.number(old.getAvailableReplicas(), 0);
   }
 
-  /** When to look again for a rollout that may time out; empty where it cannot. */
+  /** Returns the time until the progress deadline; empty if the rollout cannot time out. */
   static Optional<Duration> untilTimeout(Deployment deployment, Instant now) {
     Integer deadline = deployment.getSpec().getProgressDeadlineSeconds();
     if (deadline == null || isComplete(deployment)) {
@@ -211,7 +211,7 @@ final class DeploymentStatuses {
         .findFirst();
   }
 
-  /** Progress was made: the time of update moves even where nothing else changes. */
+  /** Returns a Progressing condition whose update time is now, even if nothing else changed. */
   private static DeploymentCondition refreshed(
       Optional<DeploymentCondition> before, String reason, String message, Instant now) {
     DeploymentCondition made = condition(before, PROGRESSING, true, reason, message, now);

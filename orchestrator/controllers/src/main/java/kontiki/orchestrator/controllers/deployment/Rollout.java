@@ -14,12 +14,12 @@ import kontiki.orchestrator.client.IntOrPercent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many pods each ReplicaSet of a Deployment should have next. Pure; the rules are those of
- * Kubernetes' deployment controller.
+ * Computes the next size of each ReplicaSet of a Deployment, by the rules of the Kubernetes
+ * deployment controller. Pure.
  *
- * @param desired what the Deployment asks for
- * @param surge how many more pods there may be for a while
- * @param unavailable how many of the desired may be missing for a while
+ * @param desired the Deployment's replica count
+ * @param surge {@code maxSurge} as a number of pods
+ * @param unavailable {@code maxUnavailable} as a number of pods
  */
 record Rollout(int desired, int surge, int unavailable) {
   private static final IntOrString USUAL = new IntOrString("25%");
@@ -62,17 +62,19 @@ record Rollout(int desired, int surge, int unavailable) {
     return limited(sets.stream().mapToLong(Rollout::replicas).sum());
   }
 
-  /** A count that would overflow stays at the largest int. */
+  /** Clamps a count to the non-negative int range. */
   static int limited(long count) {
     return Math.clamp(count, 0, Integer.MAX_VALUE);
   }
 
-  /** The largest number of pods at any time; the max-replicas annotation. */
+  /** Returns the maximum number of pods at any time, which is the max-replicas annotation. */
   int most() {
     return limited((long) desired + surge);
   }
 
-  /** The size of the newest set, given all sets with it. */
+  /**
+   * Returns the next size of the new ReplicaSet, given its size and the total of all ReplicaSets.
+   */
   int newestSize(int newest, int total) {
     if (newest >= desired) {
       return desired;
@@ -81,7 +83,10 @@ record Rollout(int desired, int surge, int unavailable) {
     return room <= 0 ? newest : newest + Math.min(room, desired - newest);
   }
 
-  /** The smaller sizes of old sets that may lose pods now; sets that keep theirs are left out. */
+  /**
+   * Returns the reduced sizes of the old ReplicaSets that can scale down now. Unchanged ones are
+   * omitted.
+   */
   Map<ReplicaSet, Integer> shrunk(Optional<ReplicaSet> newest, List<ReplicaSet> old) {
     Map<ReplicaSet, Integer> out = new LinkedHashMap<>();
     List<ReplicaSet> all = new ArrayList<>(old);
@@ -96,7 +101,7 @@ record Rollout(int desired, int surge, int unavailable) {
     oldest.sort(
         Comparator.comparing((ReplicaSet s) -> s.getMetadata().getCreationTimestamp())
             .thenComparing(s -> s.getMetadata().getName()));
-    // Pods that do not work go first: their loss costs nothing.
+    // Remove unavailable pods first, since that does not reduce availability.
     int removed = 0;
     for (ReplicaSet set : oldest) {
       int broken = Math.min(spare - removed, replicas(set) - available(set));
@@ -118,7 +123,7 @@ record Rollout(int desired, int surge, int unavailable) {
     return out;
   }
 
-  /** The sizes after the Deployment itself was scaled: each set gets its share. */
+  /** Returns the sizes after the Deployment was scaled, distributing the change proportionally. */
   Map<ReplicaSet, Integer> shared(List<ReplicaSet> active, int statusReplicas) {
     Map<ReplicaSet, Integer> out = new LinkedHashMap<>();
     int add = (desired > 0 ? most() : 0) - total(active);

@@ -16,7 +16,7 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Owners;
 import org.jspecify.annotations.Nullable;
 
-/** Pod templates of a Deployment and of its ReplicaSets: equality, hash, and new sets. Pure. */
+/** Compares and hashes a Deployment's pod templates, and builds ReplicaSets from them. Pure. */
 final class Templates {
   static final String HASH = "pod-template-hash";
 
@@ -26,7 +26,7 @@ final class Templates {
 
   private Templates() {}
 
-  /** The oldest set whose template is the Deployment's. */
+  /** Returns the oldest ReplicaSet whose template matches the Deployment's. */
   static Optional<ReplicaSet> newest(Deployment deployment, List<ReplicaSet> sets) {
     PodTemplateSpec wanted = withoutHash(deployment.getSpec().getTemplate());
     return sets.stream()
@@ -45,8 +45,8 @@ final class Templates {
   }
 
   /**
-   * The hash label's value: FNV-1a of the template, written with letters that form no words, as
-   * Kubernetes writes it (its exact value depends on Go's in-memory form and is free to differ).
+   * Returns the pod-template-hash: FNV-1a of the template, encoded without vowels as in Kubernetes.
+   * The value differs from Kubernetes', which depends on Go's in-memory representation.
    */
   static String hash(PodTemplateSpec template, @Nullable Integer collisions) {
     int hash = FNV_OFFSET;
@@ -61,7 +61,7 @@ final class Templates {
     return out.toString();
   }
 
-  /** A set for the Deployment's present template. */
+  /** Builds a ReplicaSet for the Deployment's current template. */
   static ReplicaSet newSet(Deployment deployment, int replicas, Map<String, String> annotations) {
     Integer collisions =
         deployment.getStatus() == null ? null : deployment.getStatus().getCollisionCount();

@@ -1,3 +1,3 @@
-/** Rolls Deployments out through ReplicaSets. */
+/** Rolls out Deployments through ReplicaSets. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.deployment;

@@ -20,23 +20,24 @@ import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of one budget. Pure.
+ * The computed status of one PodDisruptionBudget. Pure.
  *
- * @param notDeleted pods whose eviction was granted long ago and that still run
- * @param recheck when the next such grant runs out
+ * @param notDeleted pods that still run although their granted eviction has timed out
+ * @param recheck when the next granted eviction times out
  */
 record BudgetPlan(
     PodDisruptionBudgetStatus status, List<Pod> notDeleted, Optional<Instant> recheck) {
-  /** How long a pod whose eviction was granted counts as gone. */
+  /** How long a pod counts as disrupted after its eviction was granted. */
   static final Duration DELETION_TIMEOUT = Duration.ofMinutes(2);
 
   private static final String CONDITION = "DisruptionAllowed";
 
   /**
-   * Decides.
+   * Computes the status.
    *
-   * @param pods those that the budget selects
-   * @param scale how many pods their workloads want; used where {@link #needsScale} says so
+   * @param pods the pods that the PDB selects
+   * @param scale the total desired replicas of their controllers; used only if {@link #needsScale}
+   *     is true
    */
   static BudgetPlan decide(PodDisruptionBudget budget, List<Pod> pods, int scale, Instant now) {
     int expected = needsScale(budget) ? scale : pods.size();
@@ -48,7 +49,8 @@ record BudgetPlan(
                 .filter(pod -> !Pods.isTerminating(pod) && Pods.isReady(pod))
                 .filter(pod -> !grants.open.containsKey(pod.getMetadata().getName()))
                 .count();
-    // Nothing is allowed while there are no pods: the first ones may come before the next look.
+    // Allow no disruptions while no pods are expected: the first ones may appear before the next
+    // sync.
     int allowed = expected <= 0 ? 0 : Math.max(0, healthy - desired);
     PodDisruptionBudgetStatus status =
         new PodDisruptionBudgetStatusBuilder()
@@ -69,7 +71,7 @@ record BudgetPlan(
     return new BudgetPlan(status, grants.overdue, grants.recheck());
   }
 
-  /** The status where the count could not be made: no eviction is granted. */
+  /** Returns the fail-safe status, which allows no evictions, for when the pod count is unknown. */
   static PodDisruptionBudgetStatus failed(PodDisruptionBudget budget, String why, Instant now) {
     PodDisruptionBudgetStatusBuilder status =
         budget.getStatus() == null
@@ -84,7 +86,7 @@ record BudgetPlan(
         .build();
   }
 
-  /** Whether the budget is a part of what the pods' workloads want. */
+  /** Returns whether the PDB is relative to the desired replicas of the pods' controllers. */
   static boolean needsScale(PodDisruptionBudget budget) {
     IntOrString least = budget.getSpec().getMinAvailable();
     return budget.getSpec().getMaxUnavailable() != null
@@ -100,7 +102,7 @@ record BudgetPlan(
     return least == null ? 0 : IntOrPercent.of(least, expected, true);
   }
 
-  /** The budget's own condition, and those that others have written. */
+  /** Returns the DisruptionAllowed condition and the conditions set by other clients. */
   private static List<Condition> conditions(
       PodDisruptionBudget budget, boolean allowed, String reason, String message, Instant now) {
     String value = allowed ? "True" : "False";
@@ -133,7 +135,7 @@ record BudgetPlan(
             .findFirst();
   }
 
-  /** The evictions that the API server has granted and that the pods do not show yet. */
+  /** The evictions that the API server has granted for pods that are not terminating yet. */
   private record Grants(Map<String, String> open, List<Pod> overdue) {
     static Grants of(PodDisruptionBudget budget, List<Pod> pods, Instant now) {
       @Nullable Map<String, String> granted =

@@ -28,8 +28,8 @@ import kontiki.orchestrator.controllers.pod.DisruptionTarget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in each PodDisruptionBudget how many of its pods may be evicted now, and takes the condition
- * DisruptionTarget from pods that were not deleted after all.
+ * Maintains in each PodDisruptionBudget the number of pods that may be evicted, and resets the
+ * DisruptionTarget condition of pods that were not deleted after all.
  */
 public final class DisruptionController implements Controller {
   private final Resource<PodDisruptionBudget> budgets;
@@ -127,7 +127,7 @@ public final class DisruptionController implements Controller {
     }
   }
 
-  /** A pod that was to go and is still there after a while is no target any more. */
+  /** Resets the DisruptionTarget condition of a pod that was not deleted within the timeout. */
   private @Nullable Duration forgive(String key) {
     Pod pod = podStore.get(key).orElse(null);
     Instant since = pod == null ? null : targetSince(pod).orElse(null);
@@ -150,7 +150,10 @@ public final class DisruptionController implements Controller {
     return null;
   }
 
-  /** Since when others have meant to delete the pod; a kubelet that ends it takes its time. */
+  /**
+   * Returns when the pod became a disruption target. Terminations by the kubelet are excluded
+   * because they can take longer.
+   */
   private static Optional<Instant> targetSince(Pod pod) {
     return Pods.isActive(pod)
         ? Pods.condition(pod, DisruptionTarget.TYPE)

@@ -23,7 +23,10 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** How many pods workloads want: those of the built-in kinds, and others by their scale. */
+/**
+ * Finds the desired replicas of workloads: from the cache for built-in kinds, and from the scale
+ * subresource for others.
+ */
 final class Scales {
   private final ApiClient client;
   private final Store<Deployment> deployments;
@@ -39,7 +42,7 @@ final class Scales {
     this.replicationControllers = context.cluster().replicationControllers.store();
   }
 
-  /** One workload and its replicas. */
+  /** A workload's UID and desired replicas. */
   private record Scale(String uid, int replicas) {
     static Scale of(HasMetadata owner, @Nullable Integer replicas) {
       return new Scale(owner.getMetadata().getUid(), replicas == null ? 1 : replicas);
@@ -47,9 +50,9 @@ final class Scales {
   }
 
   /**
-   * The replicas of all workloads that control these pods; those of none are left out.
+   * Sums the replicas of the workloads that control these pods. Unmanaged pods are ignored.
    *
-   * @throws ApiException where a workload has no scale, or the server cannot be asked
+   * @throws ApiException if a workload has no scale subresource or a request fails
    */
   int of(List<Pod> pods) {
     Map<String, Scale> byOwner = new HashMap<>();
@@ -81,7 +84,9 @@ final class Scales {
             "found no controllers for pod \"" + pod.getMetadata().getName() + "\""));
   }
 
-  /** A ReplicaSet's Deployment counts: during a rollout it has several. */
+  /**
+   * Uses the owning Deployment if there is one, since it has several ReplicaSets during a rollout.
+   */
   private Optional<Scale> ofReplicaSet(String namespace, OwnerReference owner) {
     Optional<OwnerReference> above =
         replicaSets

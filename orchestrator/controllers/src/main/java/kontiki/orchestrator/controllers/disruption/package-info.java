@@ -1,3 +1,3 @@
-/** Disruption budgets: how many pods may be evicted now. */
+/** Computes how many pods each PodDisruptionBudget allows to be evicted. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.disruption;

@@ -15,9 +15,10 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the Service {@code kube-dns} in {@code kube-system}, as kubeadm makes it: it holds the
- * address at which each node answers, and shows it to people and tools. One that is there is never
- * changed. Pods with the label {@code k8s-app=kube-dns} answer in place of the nodes.
+ * Ensures that the {@code kube-dns} Service exists in {@code kube-system}, as kubeadm creates it.
+ * The Service reserves the IP on which every node serves DNS and makes it visible to users and
+ * tools. An existing Service is never modified. Pods labelled {@code k8s-app=kube-dns} take over
+ * from the nodes.
  */
 public final class DnsServiceController implements Controller {
   private static final String NAMESPACE = "kube-system";
@@ -30,7 +31,7 @@ public final class DnsServiceController implements Controller {
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
-  /** Keeps it at this address. */
+  /** Creates a controller for a Service with this cluster IP. */
   public DnsServiceController(ControllerContext context, String address) {
     this.services = context.client().resource(Service.class);
     this.store = context.cluster().services.store();

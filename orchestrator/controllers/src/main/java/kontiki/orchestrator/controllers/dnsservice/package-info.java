@@ -1,3 +1,3 @@
-/** Keeps the service under which the cluster's DNS is known. */
+/** Maintains the Service for cluster DNS. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.dnsservice;

@@ -20,10 +20,10 @@ import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pod behind a service, with the ports that it serves it on. Pure.
+ * A pod that backs a Service, with its resolved ports. Pure.
  *
- * @param ready whether it takes new connections
- * @param serving whether it answers, be it ending or not
+ * @param ready whether the pod accepts new connections
+ * @param serving whether the pod is ready, even if it is terminating
  */
 record Backend(
     Pod pod,
@@ -33,19 +33,19 @@ record Backend(
     boolean serving,
     boolean terminating) {
 
-  /** A service's port with the number that this pod has for it. */
+  /** A Service port with its target port resolved for this pod. */
   record Port(String name, String protocol, int number, @Nullable String appProtocol) {}
 
   /**
-   * The most ports and labels in all slices of one service and address family together. Each slice
-   * repeats them, and pods that give a named port different numbers need different slices.
+   * The maximum total of ports and labels in all slices of one Service and IP family. Each slice
+   * repeats them, and pods that resolve a named port differently need separate slices.
    */
   static final int MAX_SLICE_ENTRIES = 100_000;
 
   /**
-   * The pods that a service selects, with an address of the given family, in order of name. Pods
-   * with the same ports share one list of them. Pods beyond {@link #MAX_SLICE_ENTRIES} are left
-   * out.
+   * Returns the pods that a Service selects and that have an IP of the given family, sorted by
+   * name. Pods with the same ports share one port list. Pods beyond {@link #MAX_SLICE_ENTRIES} are
+   * omitted.
    */
   static List<Backend> of(Service service, List<Pod> pods, String family) {
     List<Backend> out = new ArrayList<>();
@@ -74,7 +74,7 @@ record Backend(
     return out;
   }
 
-  /** Whether {@link #of} leaves out any pod. */
+  /** Returns whether {@link #of} omits any pod. */
   static boolean isOverLimit(Service service, List<Pod> pods) {
     return pods.size() > maxSlices(service)
         && families(service).stream()
@@ -148,7 +148,7 @@ record Backend(
         .collect(Collectors.toSet());
   }
 
-  /** The numbers that a pod has for the named target ports. */
+  /** Resolves the named target ports to the pod's port numbers. */
   private static Map<String, Integer> namedPorts(Pod pod, Set<String> targets) {
     if (targets.isEmpty()) {
       return Map.of();
@@ -171,7 +171,7 @@ record Backend(
     return "None".equals(service.getSpec().getClusterIP());
   }
 
-  /** Whether a service's addresses are found by its selector. */
+  /** Returns whether the Service's endpoints are derived from a selector. */
   static boolean isSelecting(Service service) {
     return !"ExternalName".equals(service.getSpec().getType())
         && service.getSpec().getSelector() != null

@@ -17,8 +17,8 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the EndpointSlices of each service with a selector. Level-triggered by service key. A
- * service whose selector was taken away keeps its slices: they are its owner's from then on.
+ * Maintains the EndpointSlices of each Service with a selector. Level-triggered by Service key. If
+ * the selector is removed, the slices remain and the user manages them from then on.
  */
 public final class EndpointSliceController implements Controller {
   private final Store<Service> services;
@@ -40,7 +40,7 @@ public final class EndpointSliceController implements Controller {
     context.cluster().nodes.handler(new NodeHandler());
   }
 
-  /** Endpoints tell the zone of their node, and hints follow from those of all nodes. */
+  /** Endpoints carry their node's zone, and topology hints depend on the zones of all nodes. */
   private final class NodeHandler implements ResourceHandler<Node> {
     @Override
     public void added(Node node) {
@@ -95,7 +95,7 @@ public final class EndpointSliceController implements Controller {
           "TooManyPorts",
           "Some pods get no traffic: the EndpointSlices would have more than "
               + Backend.MAX_SLICE_ENTRIES
-              + " ports and labels in all. Use fewer ports or labels.");
+              + " ports and labels in total. Use fewer ports or labels.");
     }
     slices.apply(
         key,

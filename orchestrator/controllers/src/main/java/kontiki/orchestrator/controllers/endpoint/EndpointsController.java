@@ -21,7 +21,9 @@ import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the Endpoints object of each service with a selector. Level-triggered by service key. */
+/**
+ * Maintains the Endpoints object of each Service with a selector. Level-triggered by Service key.
+ */
 public final class EndpointsController implements Controller {
   private final Resource<Endpoints> endpoints;
   private final Store<Endpoints> endpointStore;
@@ -97,14 +99,17 @@ public final class EndpointsController implements Controller {
         endpoints.create(wanted);
       }
     } catch (ApiException e) {
-      // Made a moment ago and not visible yet: its event brings the key again.
+      // AlreadyExists means that the cache is stale. The watch event will requeue the key.
       if (!e.isNamespaceTerminating() && !e.isAlreadyExists()) {
         throw e;
       }
     }
   }
 
-  /** Whether this controller made it: one that a person made for a service to come stays. */
+  /**
+   * Returns whether this controller created the object. Endpoints that a user created ahead of
+   * their Service must be kept.
+   */
   private static boolean isMine(Endpoints endpoints) {
     return "endpoint-controller"
         .equals(LabelSelectors.labels(endpoints).get("endpoints.kubernetes.io/managed-by"));

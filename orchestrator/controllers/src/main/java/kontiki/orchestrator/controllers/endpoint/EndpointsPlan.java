@@ -15,9 +15,9 @@ import java.util.Map;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 
-/** The content of the older Endpoints object of a service. Pure. */
+/** Computes the content of a Service's legacy Endpoints object. Pure. */
 final class EndpointsPlan {
-  /** The most addresses in one Endpoints object; more are left out. */
+  /** The maximum number of addresses in one Endpoints object; the rest are dropped. */
   static final int MOST = 1000;
 
   private EndpointsPlan() {}
@@ -33,7 +33,7 @@ final class EndpointsPlan {
     return labels;
   }
 
-  /** The addresses, grouped by the ports that their pods have. */
+  /** Returns the addresses, grouped by their pods' ports. */
   static List<EndpointSubset> subsets(Service service, List<Pod> pods) {
     boolean publishAll = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
     Map<List<Backend.Port>, EndpointSubsetBuilder> groups = new LinkedHashMap<>();

@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * For which zone and node ready endpoints are meant: by the service's annotation {@code
- * topology-mode}, or else by its {@code trafficDistribution}. Pure.
+ * Assigns zone and node hints to ready endpoints, based on the Service's {@code topology-mode}
+ * annotation or else its {@code trafficDistribution}. Pure.
  */
 final class Hints {
   private Hints() {}
@@ -30,7 +30,10 @@ final class Hints {
         .equalsIgnoreCase(said.getOrDefault("service.kubernetes.io/topology-aware-hints", mode));
   }
 
-  /** The endpoints of one family in their order, with the hints that the service wants. */
+  /**
+   * Returns the endpoints of one IP family in the same order, with the hints that the Service
+   * requests.
+   */
   static List<Endpoint> given(
       Service service, List<Endpoint> endpoints, Supplier<ZoneShares> shares) {
     if (!areWanted(service)) {

@@ -17,19 +17,19 @@ import java.util.Optional;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 
-/** Which slices say what an Endpoints object of somebody else says. Pure. */
+/** Computes the EndpointSlices that mirror a user-managed Endpoints object. Pure. */
 final class MirrorPlan {
-  /** The most addresses of one subset; more are left out. */
+  /** The maximum number of addresses per subset; the rest are dropped. */
   static final int MOST = 1000;
 
-  /** The most subsets that are mirrored; each needs slices of its own. */
+  /** The maximum number of mirrored subsets; each needs its own slices. */
   static final int MAX_SUBSETS = 100;
 
   static final String CONTROLLER = "endpointslicemirroring-controller.k8s.io";
 
   private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
-  /** What slices are told apart by. */
+  /** The key by which endpoints are grouped into slices. */
   private record Group(String family, List<EndpointPort> ports) {}
 
   private MirrorPlan() {}

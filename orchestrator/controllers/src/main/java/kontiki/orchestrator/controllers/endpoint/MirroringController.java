@@ -17,8 +17,8 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the Endpoints objects that people write for services without a selector into
- * EndpointSlices, which is what proxies and DNS read. Level-triggered by service key.
+ * Mirrors the user-managed Endpoints of selectorless Services into EndpointSlices, which the
+ * proxies and DNS read. Level-triggered by Service key.
  */
 public final class MirroringController implements Controller {
   private static final String SKIP = "endpointslice.kubernetes.io/skip-mirror";

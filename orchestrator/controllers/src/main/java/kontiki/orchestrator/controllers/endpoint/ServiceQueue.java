@@ -11,7 +11,10 @@ import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Cluster;
 
-/** Queues the services whose addresses may have changed: by the service itself, or by a pod. */
+/**
+ * Enqueues a Service when it, or a pod that it selects, changes in a way that may affect its
+ * endpoints.
+ */
 final class ServiceQueue {
   private final Store<Service> services;
   private final WorkQueue<String> queue;

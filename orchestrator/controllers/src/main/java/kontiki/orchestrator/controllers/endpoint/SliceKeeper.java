@@ -13,11 +13,11 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.Expectations;
 
 /**
- * The EndpointSlices that one controller keeps, known by their label: finds those of a service,
- * brings them to what a plan says, and queues the service when one of them changes.
+ * Manages the EndpointSlices of one controller, identified by label. Finds a Service's slices,
+ * applies a plan to them, and enqueues the Service when one of them changes.
  */
 final class SliceKeeper {
-  /** The index of slices by the key of their service. */
+  /** Index of slices by Service key. */
   private static final String BY_SERVICE = "service";
 
   private final String manager;
@@ -27,7 +27,7 @@ final class SliceKeeper {
   private final WorkQueue<String> queue;
 
   /**
-   * @param manager the value of the slices' label {@code endpointslice.kubernetes.io/managed-by}
+   * @param manager the value of the slices' {@code endpointslice.kubernetes.io/managed-by} label
    */
   SliceKeeper(ControllerContext context, String manager, WorkQueue<String> queue) {
     this.manager = manager;
@@ -77,12 +77,12 @@ final class SliceKeeper {
     }
   }
 
-  /** The slices of a service, as they were last seen. */
+  /** Returns the cached slices of a Service. */
   List<EndpointSlice> of(String service) {
     return store.byIndex(BY_SERVICE, service).stream().filter(this::isMine).toList();
   }
 
-  /** Whether everything that was written for a service has been seen. */
+  /** Returns whether the cache reflects all creations and deletions for a Service. */
   boolean isUpToDate(String service) {
     return expectations.met(service);
   }

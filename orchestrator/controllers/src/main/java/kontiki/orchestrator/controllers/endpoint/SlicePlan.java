@@ -26,12 +26,11 @@ import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which slices of a service to create, update and delete so that they hold exactly its backends.
- * Pure. An endpoint stays in its slice as long as it can, so that few slices change.
+ * The slices to create, update and delete so that a Service's slices contain exactly its backends.
+ * Pure. Endpoints stay in their current slice where possible, to minimize updates.
  */
 record SlicePlan(
     List<EndpointSlice> create, List<EndpointSlice> update, List<EndpointSlice> delete) {
-  /** The most endpoints in one slice. */
   static final int MOST = 100;
 
   static final String SERVICE_NAME = "kubernetes.io/service-name";

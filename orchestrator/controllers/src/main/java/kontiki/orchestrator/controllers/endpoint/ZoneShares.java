@@ -12,16 +12,16 @@ import java.util.TreeMap;
 import kontiki.orchestrator.client.LabelSelectors;
 
 /**
- * How much of the traffic is expected from each zone: as much as it has of the processors of ready
- * nodes that are no control planes (KEP-2433). Pure.
+ * The expected share of traffic from each zone, proportional to the allocatable CPU of its ready
+ * worker nodes (KEP-2433). Pure.
  *
- * @param processors by zone; empty if one of these nodes does not tell its zone or processors
+ * @param processors allocatable CPU by zone; empty if any such node has no zone or no CPU
  */
 record ZoneShares(SortedMap<String, Double> processors) {
-  /** So much of an even share an endpoint may get. */
+  /** The maximum load on an endpoint, as a multiple of an even share. */
   private static final double OVERLOAD = 1.2;
 
-  /** What a node adds. */
+  /** A node's zone and allocatable CPU. */
   record Weight(String zone, double processors) {}
 
   static ZoneShares of(List<Node> nodes) {
@@ -35,12 +35,12 @@ record ZoneShares(SortedMap<String, Double> processors) {
     return new ZoneShares(processors);
   }
 
-  /** Empty if the node is in none. */
+  /** Returns the node's zone, or an empty string. */
   static String zone(Node node) {
     return LabelSelectors.labels(node).getOrDefault(SlicePlan.ZONE, "");
   }
 
-  /** Empty for a node that does not count. */
+  /** Returns the node's weight; empty for control plane nodes and nodes that are not ready. */
   static Optional<Weight> weight(Node node) {
     Map<String, String> labels = LabelSelectors.labels(node);
     if (labels.containsKey("node-role.kubernetes.io/control-plane")
@@ -56,10 +56,10 @@ record ZoneShares(SortedMap<String, Double> processors) {
   }
 
   /**
-   * The zone that each endpoint is to serve: its own, unless that can spare it and another one
-   * needs it. Empty where some would be overloaded.
+   * Assigns each endpoint the zone it should serve: its own, unless that zone has a surplus and
+   * another needs it. Returns empty if some endpoints would be overloaded.
    *
-   * @param homes the zone that each is in
+   * @param homes the zone of each endpoint
    */
   Optional<List<String>> assign(List<String> homes) {
     double all = processors.values().stream().mapToDouble(Double::doubleValue).sum();

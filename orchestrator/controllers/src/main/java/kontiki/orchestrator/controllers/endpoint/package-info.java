@@ -1,3 +1,3 @@
-/** Lists the addresses behind each Service. */
+/** Maintains the Endpoints and EndpointSlices of Services. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.endpoint;

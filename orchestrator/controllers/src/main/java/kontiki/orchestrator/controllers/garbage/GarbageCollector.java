@@ -32,17 +32,17 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes objects whose owners are all gone, and carries out foreground and orphaning deletion.
- * Level-triggered by uid. Before it deletes it reads the object and its missing owners from the
- * server, because its own view may be behind.
+ * Deletes objects whose owners are all gone, and implements foreground and orphan deletion.
+ * Level-triggered by UID. Because the cache may be stale, it reads the object and its missing
+ * owners from the API server before deleting.
  */
 public final class GarbageCollector implements Controller {
   private static final String KINDS = "kinds";
   private static final Duration REFRESH = Duration.ofSeconds(30);
 
   /**
-   * The most owners of one object that one pass looks up; the others count as present until the
-   * next.
+   * The maximum number of owner lookups per object and sync. The remaining owners count as present
+   * until the next sync.
    */
   static final int MAX_OWNER_LOOKUPS = 100;
 
@@ -56,9 +56,10 @@ public final class GarbageCollector implements Controller {
   private volatile Map<String, ResourceRef> kinds = Map.of();
 
   /**
-   * Collects; starts the views of further kinds through {@code opener}.
+   * Creates the collector. Informers for newly discovered kinds are started through {@code
+   * informerStarter}.
    *
-   * @param observer makes a handler of another loop that hears of those kinds too
+   * @param observer creates another controller's handler, which is also registered for those kinds
    */
   public GarbageCollector(
       ControllerContext context,
@@ -75,7 +76,7 @@ public final class GarbageCollector implements Controller {
     for (Informer<? extends HasMetadata> informer : context.cluster().informers().all()) {
       if (informer == context.cluster().tokenSecrets
           || informer == context.cluster().bootstrapTokens) {
-        continue; // it shows some Secrets only
+        continue; // these informers see only some Secrets
       }
       informer.handler(new Handler(informer.ref()));
       watched.add(informer.name());
@@ -169,7 +170,7 @@ public final class GarbageCollector implements Controller {
     if (GcPlan.decide(seen.get(), dependents, known) instanceof GcPlan.Keep) {
       return null;
     }
-    // About to act: on the object as it is, not as it was seen.
+    // Decide again on the live object before acting, since the cached one may be stale.
     Optional<PartialObjectMetadata> live = live(seen.get());
     if (live.isEmpty()) {
       return null;
@@ -210,8 +211,8 @@ public final class GarbageCollector implements Controller {
     }
     ResourceRef ref = kinds.get(reference.getApiVersion() + "/" + reference.getKind());
     if (ref == null || (ref.namespaced() && item.namespace() == null)) {
-      // An unknown kind may only be unknown for now, and a namespaced owner of a cluster-scoped
-      // object cannot be looked up: never delete for that.
+      // An unknown kind may be discovered later, and a namespaced owner of a cluster-scoped object
+      // cannot be looked up. Never delete in either case.
 
       return GcPlan.Owner.SOLID;
     }

@@ -5,44 +5,44 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What garbage collection does about one object. Pure. */
+/** The garbage collector's next action for one object. Pure. */
 sealed interface GcPlan {
-  /** Nothing. */
+  /** Do nothing. */
   record Keep() implements GcPlan {}
 
-  /** Delete the object; its dependents by the given policy. */
+  /** Delete the object with the given propagation policy. */
   record Delete(String propagation) implements GcPlan {}
 
-  /** Take away references to owners that are gone or going. */
+  /** Remove the references to owners that are deleted or are waiting for their dependents. */
   record DropOwners(List<String> uids) implements GcPlan {}
 
-  /** No longer hold owners up that are going: they may wait for themselves. */
+  /** Clear {@code blockOwnerDeletion}, to break a possible cycle of foreground deletions. */
   record Unblock() implements GcPlan {}
 
-  /** Let the dependents go, then take the orphan finalizer away. */
+  /** Remove this owner from its dependents, then remove the orphan finalizer. */
   record LetGo(List<OwnerGraph.Item> dependents) implements GcPlan {}
 
-  /** Look at these dependents first: the object waits for them. */
+  /** Enqueue these dependents, which block the object's deletion. */
   record Await(List<String> uids) implements GcPlan {}
 
-  /** No dependent holds the object any more: take the foreground finalizer away. */
+  /** Remove the foreground finalizer, since no dependent blocks deletion any more. */
   record Release() implements GcPlan {}
 
-  /** How an owner stands. */
+  /** The state of an owner: present, being deleted in the foreground, or absent. */
   enum Owner {
     SOLID,
     GOING,
     GONE
   }
 
-  /** An owner reference with what was found out about the owner. */
+  /** An owner reference with the state of the owner. */
   record Known(OwnerReference reference, Owner state) {}
 
   /**
-   * Decides.
+   * Decides the next action.
    *
-   * @param dependents are asked for only where the object ends: an owner is looked at whenever one
-   *     of thousands goes
+   * @param dependents evaluated only if the object is being or about to be deleted, because an
+   *     owner is requeued whenever one of possibly thousands of dependents goes away
    */
   static GcPlan decide(
       OwnerGraph.Item item, Supplier<List<OwnerGraph.Item>> dependents, List<Known> owners) {
@@ -52,7 +52,8 @@ sealed interface GcPlan {
     if (item.isForeground()) {
       List<OwnerGraph.Item> blocking =
           dependents.get().stream().filter(dependent -> dependent.blocks(item.uid())).toList();
-      // Those that wait themselves are left out, or a cycle of owners would be queued without end.
+      // Skip dependents that are in foreground deletion themselves, or an ownership cycle would
+      // requeue forever.
       return blocking.isEmpty()
           ? new Release()
           : new Await(

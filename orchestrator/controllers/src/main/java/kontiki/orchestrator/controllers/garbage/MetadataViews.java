@@ -17,11 +17,11 @@ import kontiki.orchestrator.client.ResourceRef;
 import kontiki.orchestrator.controllers.ControllerContext;
 
 /**
- * Metadata informers for every kind that the server serves and no other loop watches, custom kinds
- * too. Not thread-safe: used by the collector's refreshing worker only.
+ * Metadata-only informers for every served kind that no other controller watches, including custom
+ * resources. Not thread-safe: only the garbage collector's discovery worker uses it.
  */
 final class MetadataViews {
-  /** Kinds without owners or with too many changes to be worth watching. */
+  /** Resources that have no owners or change too often to be worth watching. */
   private static final Set<String> LEFT_OUT =
       Set.of("events", "events.events.k8s.io", "componentstatuses", "bindings");
 
@@ -39,7 +39,10 @@ final class MetadataViews {
     this.handlers = List.copyOf(handlers);
   }
 
-  /** Opens views of kinds that are new and closes those of kinds that are gone. */
+  /**
+   * Creates and returns informers for new kinds, and closes those of kinds that are no longer
+   * served.
+   */
   List<Informer<PartialObjectMetadata>> refresh(List<Discovery.Served> served) {
     List<Informer<PartialObjectMetadata>> opened = new ArrayList<>();
     Set<String> wanted = new HashSet<>();

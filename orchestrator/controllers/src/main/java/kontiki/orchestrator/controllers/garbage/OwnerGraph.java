@@ -13,14 +13,14 @@ import kontiki.orchestrator.client.ResourceRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which objects own which, by uid, as the informers last showed it. Thread-safe. What it hands out
- * are immutable copies.
+ * The ownership graph by UID, as last observed by the informers. Thread-safe; returns immutable
+ * copies.
  */
 final class OwnerGraph {
   static final String FOREGROUND = "foregroundDeletion";
   static final String ORPHAN = "orphan";
 
-  /** One object. */
+  /** An object in the graph. */
   record Item(
       String uid,
       ResourceRef ref,
@@ -46,12 +46,12 @@ final class OwnerGraph {
           meta.getDeletionTimestamp() != null);
     }
 
-    /** Waits for its dependents to go first. */
+    /** Returns whether the object is waiting for its dependents to be deleted. */
     boolean isForeground() {
       return terminating && finalizers.contains(FOREGROUND);
     }
 
-    /** Waits for its dependents to be let go. */
+    /** Returns whether the object is waiting for its dependents to be orphaned. */
     boolean isOrphaning() {
       return terminating && finalizers.contains(ORPHAN);
     }
@@ -66,7 +66,7 @@ final class OwnerGraph {
   private final Map<String, Item> items = new HashMap<>();
   private final Map<String, Set<String>> dependents = new HashMap<>();
 
-  /** An object appeared or changed; gives its older form. */
+  /** Adds or updates an object and returns its previous state. */
   synchronized Optional<Item> put(Item item) {
     Item old = items.put(item.uid(), item);
     if (old != null) {
@@ -101,7 +101,7 @@ final class OwnerGraph {
     return Optional.ofNullable(items.get(uid));
   }
 
-  /** The objects that name this one as an owner, except those of other namespaces. */
+  /** Returns the dependents of an owner, excluding those in other namespaces. */
   synchronized List<Item> dependentsOf(String uid) {
     Set<String> found = dependents.get(uid);
     if (found == null) {

@@ -1,3 +1,3 @@
-/** Deletes what its owners no longer hold. */
+/** The garbage collector, which deletes objects whose owners are gone. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.garbage;

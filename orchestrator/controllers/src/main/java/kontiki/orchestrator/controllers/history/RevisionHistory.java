@@ -20,7 +20,7 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.pod.PodControl;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the ControllerRevisions of workloads: what {@code kubectl rollout history} shows. */
+/** Manages the ControllerRevisions of workloads, which {@code kubectl rollout history} shows. */
 public final class RevisionHistory {
   private static final int LIMIT = 10;
 
@@ -32,12 +32,12 @@ public final class RevisionHistory {
     this.store = context.cluster().controllerRevisions.store();
   }
 
-  /** All revisions of the owner that are visible, in no order. */
+  /** Returns the owner's cached revisions, unordered. */
   public List<ControllerRevision> of(HasMetadata owner) {
     return store.ownedBy(owner);
   }
 
-  /** Takes over the revisions that an earlier owner of the same pods left behind. */
+  /** Adopts the orphaned revisions that match the owner's selector. */
   public <T extends HasMetadata> void adopt(
       Resource<T> owners, T owner, @Nullable LabelSelector selector) {
     List<ControllerRevision> orphans =
@@ -57,7 +57,10 @@ public final class RevisionHistory {
     return in(orphan).mergePatch(orphan.getMetadata().getName(), Map.of("metadata", meta));
   }
 
-  /** The revision of the present template, made or brought to the front where needed. */
+  /**
+   * Returns the revision of the current template, creating it or giving it the highest number if
+   * needed.
+   */
   public ControllerRevision current(HasMetadata owner, PodTemplateSpec template) {
     List<ControllerRevision> history = of(owner);
     long next = Revisions.next(history);
@@ -73,7 +76,7 @@ public final class RevisionHistory {
     return in(found).mergePatch(found.getMetadata().getName(), Map.of("revision", next));
   }
 
-  /** The owner's revision of this name, also where it is not visible yet. */
+  /** Returns the owner's revision with this name, from the API server if it is not cached yet. */
   public Optional<ControllerRevision> named(HasMetadata owner, String name) {
     return of(owner).stream()
         .filter(revision -> revision.getMetadata().getName().equals(name))
@@ -83,8 +86,8 @@ public final class RevisionHistory {
   }
 
   /**
-   * Creates a revision. One that is there and not visible yet is the same by its name; one that an
-   * earlier owner of the name left behind is adopted.
+   * Creates a revision. If the owner already has one of that name that is not cached yet, returns
+   * it. An orphan of that name is adopted.
    */
   private ControllerRevision create(HasMetadata owner, ControllerRevision revision) {
     try {
@@ -105,11 +108,11 @@ public final class RevisionHistory {
   }
 
   /**
-   * Deletes the oldest revisions that are not in use.
+   * Deletes the oldest unused revisions.
    *
-   * @param hashes of the revisions that pods, or the status, are of; the present template's is kept
-   *     too
-   * @param limit how many idle ones stay; null for Kubernetes' default of 10
+   * @param hashes the hashes of the revisions that pods or the status refer to; the current
+   *     template's revision is also kept
+   * @param limit how many unused revisions to keep; null for the Kubernetes default of 10
    */
   public void prune(
       HasMetadata owner, PodTemplateSpec template, Set<String> hashes, @Nullable Integer limit) {

@@ -17,11 +17,11 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 
 /**
- * The history of a workload's pod template, kept in ControllerRevision objects as a patch that
- * brings a template back. Pure.
+ * Builds and reads ControllerRevisions, each of which stores a patch that restores one pod
+ * template. Pure.
  */
 public final class Revisions {
-  /** The label of pods and revisions that says which template they are of. */
+  /** The label that identifies the template of a pod or revision. */
   public static final String HASH = "controller-revision-hash";
 
   private static final String PATCH = "$patch";
@@ -31,7 +31,7 @@ public final class Revisions {
 
   private Revisions() {}
 
-  /** The patch that a revision holds. */
+  /** Returns the patch that a revision stores. */
   static Map<String, Object> data(PodTemplateSpec template) {
     Map<String, Object> body = new LinkedHashMap<>(Json.map(template));
     body.put(PATCH, "replace");
@@ -39,8 +39,8 @@ public final class Revisions {
   }
 
   /**
-   * The revision of this template, known by its hash: a server may write the template itself in
-   * another form.
+   * Finds the revision of a template by hash, because the API server may normalize the stored
+   * template.
    */
   public static Optional<ControllerRevision> find(
       PodTemplateSpec template, List<ControllerRevision> revisions) {
@@ -50,12 +50,12 @@ public final class Revisions {
         .max(Comparator.comparing(ControllerRevision::getRevision));
   }
 
-  /** The number of the next revision. */
+  /** Returns the next revision number. */
   public static long next(List<ControllerRevision> revisions) {
     return revisions.stream().mapToLong(ControllerRevision::getRevision).max().orElse(0) + 1;
   }
 
-  /** A revision of the owner's template. */
+  /** Builds a revision of the owner's template. */
   public static ControllerRevision make(
       HasMetadata owner, PodTemplateSpec template, Map<String, String> labels, long number) {
     String hash = hash(template);
@@ -74,7 +74,7 @@ public final class Revisions {
         .build();
   }
 
-  /** The template that a revision brings back. */
+  /** Returns the template stored in a revision. */
   public static PodTemplateSpec template(ControllerRevision revision) {
     if (Json.map(revision.getData()).get("spec") instanceof Map<?, ?> spec
         && spec.get("template") instanceof Map<?, ?> template) {
@@ -83,15 +83,15 @@ public final class Revisions {
       return Json.read(Json.write(body), PodTemplateSpec.class);
     }
     throw new IllegalArgumentException(
-        "revision " + revision.getMetadata().getName() + " holds no template");
+        "revision " + revision.getMetadata().getName() + " contains no pod template");
   }
 
-  /** The hash that a revision, or a pod, is labelled with; empty for none. */
+  /** Returns the hash label of a revision or pod, or an empty string. */
   public static String hashOf(HasMetadata revision) {
     return LabelSelectors.labels(revision).getOrDefault(HASH, "");
   }
 
-  /** The oldest revisions beyond the limit that no pod is of. */
+  /** Returns the oldest unused revisions beyond the limit. */
   public static List<ControllerRevision> surplus(
       List<ControllerRevision> revisions, Set<String> hashesInUse, int limit) {
     List<ControllerRevision> idle = new ArrayList<>();

@@ -1,3 +1,3 @@
-/** Revisions of the pod templates of DaemonSets and StatefulSets. */
+/** The revision history of DaemonSet and StatefulSet pod templates. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.history;

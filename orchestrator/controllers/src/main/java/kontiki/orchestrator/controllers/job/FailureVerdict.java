@@ -12,9 +12,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pod failure policy says about a failed pod: the first rule that matches decides. Pure.
+ * The result of matching a failed pod against a pod failure policy. The first matching rule wins.
+ * Pure.
  *
- * @param message why the job fails; empty for the other actions
+ * @param message why the Job fails; empty for the other actions
  */
 record FailureVerdict(Action action, String message) {
   private static final FailureVerdict COUNTED = new FailureVerdict(Action.COUNT, "");
@@ -47,7 +48,7 @@ record FailureVerdict(Action action, String message) {
     return COUNTED;
   }
 
-  /** What of the pod a rule is about; empty where it does not match. */
+  /** Describes how the pod matches the rule; empty if it does not. */
   private static Optional<String> match(PodFailurePolicyRule rule, Pod pod) {
     String name = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
     if (rule.getOnExitCodes() != null) {
@@ -84,7 +85,7 @@ record FailureVerdict(Action action, String message) {
                     .equals(condition.getStatus()));
   }
 
-  /** The exit code; 0 also where the container has not ended. */
+  /** Returns the exit code, or 0 if the container has not terminated. */
   private static int exitCode(ContainerStatus container) {
     var state = container.getState();
     return state == null || state.getTerminated() == null ? 0 : state.getTerminated().getExitCode();

@@ -18,8 +18,8 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes each Job, and its pods before it, {@code ttlSecondsAfterFinished} after its end. What
- * counts is the live object: somebody may have given it more time.
+ * Deletes each Job, after its pods, {@code ttlSecondsAfterFinished} after it finishes. Rechecks the
+ * live object first, in case the TTL was extended.
  */
 public final class FinishedJobController implements Controller {
   private final Resource<Job> jobs;
@@ -76,7 +76,7 @@ public final class FinishedJobController implements Controller {
     return expiry(job).map(end -> Duration.between(clock.instant(), end)).orElse(null);
   }
 
-  /** When a job is to be deleted; empty where it is not over, has no such time, or is going. */
+  /** Returns when a Job expires; empty if it is unfinished, has no TTL, or is being deleted. */
   static Optional<Instant> expiry(Job job) {
     Integer seconds = job.getSpec().getTtlSecondsAfterFinished();
     return seconds == null || job.getMetadata().getDeletionTimestamp() != null

@@ -16,15 +16,15 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Holds back a Job that another process ran until the views of it and its pods are as new as the
- * server: from older ones a pod could be counted, or made, again. Thread-safe.
+ * Holds back a Job that a previous leader managed until the cached Job and pods match the API
+ * server. With a stale cache, a pod could be counted or created twice. Thread-safe.
  */
 final class FirstLook {
   private final Resource<Job> jobs;
   private final Resource<Pod> pods;
   private final Store<Pod> podStore;
 
-  /** The uid of each job that this process runs, by key. */
+  /** The UID of each Job known to be in sync, by key. */
   private final Map<String, String> known = new ConcurrentHashMap<>();
 
   FirstLook(ApiClient client, Store<Pod> podStore) {
@@ -33,7 +33,10 @@ final class FirstLook {
     this.podStore = podStore;
   }
 
-  /** Whether to go on with a job. The server is asked once, and not for a job that is new. */
+  /**
+   * Returns whether the Job may be reconciled. Queries the API server until the check passes once,
+   * and never for a Job that has not started.
+   */
   boolean isDone(Job job) {
     boolean started = job.getStatus() != null && job.getStatus().getStartTime() != null;
     if (!started || job.getMetadata().getUid().equals(known.get(Store.key(job)))) {
@@ -46,7 +49,10 @@ final class FirstLook {
     return done;
   }
 
-  /** This process stored the job's status, so that its view of it was the newest. */
+  /**
+   * Marks the Job as in sync, for example after a successful status update proved the cached copy
+   * current.
+   */
   void passed(Job job) {
     known.put(Store.key(job), job.getMetadata().getUid());
   }

@@ -10,20 +10,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A set of completion indexes in the form that a Job's status has: {@code 1,3-5,7}. Immutable. */
+/** A set of completion indexes, in the format of a Job's status: {@code 1,3-5,7}. Immutable. */
 final class IndexRanges {
   static final IndexRanges NONE = new IndexRanges(new TreeMap<>());
 
   private static final Pattern RANGE = Pattern.compile("([0-9]{1,10})(?:-([0-9]{1,10}))?");
 
-  /** The last index of each range by its first; no two ranges touch. */
+  /** Maps the first index of each range to its last. Ranges never overlap or touch. */
   private final TreeMap<Integer, Integer> ranges;
 
   private IndexRanges(TreeMap<Integer, Integer> ranges) {
     this.ranges = ranges;
   }
 
-  /** Reads the text form; what is no range, or not below the number of completions, is left out. */
+  /**
+   * Parses the text form, ignoring malformed ranges and indexes at or above {@code completions}.
+   */
   static IndexRanges parse(@Nullable String text, int completions) {
     TreeMap<Integer, Integer> out = new TreeMap<>();
     for (String part : text == null ? new String[0] : text.split(",", -1)) {
@@ -85,12 +87,15 @@ final class IndexRanges {
     return new IndexRanges(out);
   }
 
-  /** How many indexes are in both. */
+  /** Returns the number of indexes in both sets. */
   int common(IndexRanges other) {
     return size() + other.size() - with(other).size();
   }
 
-  /** The lowest indexes that are not in here, below a number of completions. */
+  /**
+   * Returns up to {@code count} of the lowest indexes below {@code completions} that are not in
+   * this set.
+   */
   List<Integer> lacking(int count, int completions) {
     List<Integer> out = new ArrayList<>();
     int index = 0;
@@ -105,7 +110,7 @@ final class IndexRanges {
     return out;
   }
 
-  /** The text form; two neighbours stand as {@code 1,2}, three as {@code 1-3}. */
+  /** Returns the text form. Two consecutive indexes are written {@code 1,2}, three {@code 1-3}. */
   @Override
   public String toString() {
     StringJoiner text = new StringJoiner(",");

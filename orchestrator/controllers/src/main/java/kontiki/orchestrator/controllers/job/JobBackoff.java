@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import kontiki.orchestrator.client.Pods;
 
-/** How long a Job waits after failures before it makes pods again: from 10 s to 10 min. Pure. */
+/** The exponential backoff, from 10 s to 10 min, before a Job replaces failed pods. Pure. */
 final class JobBackoff {
   static final Duration FIRST = Duration.ofSeconds(10);
   static final Duration MOST = Duration.ofMinutes(10);
@@ -15,7 +15,10 @@ final class JobBackoff {
 
   private JobBackoff() {}
 
-  /** The wait after the pods that failed since the last success; zero or less for none. */
+  /**
+   * Returns the remaining backoff for the failures since the last success; zero or negative if
+   * none.
+   */
   static Duration left(List<Pod> pods, Instant now) {
     Instant success =
         pods.stream()
@@ -35,7 +38,7 @@ final class JobBackoff {
         : left(failures.size(), failures.get(failures.size() - 1), now);
   }
 
-  /** The wait after so many failures, the last of them at this time. */
+  /** Returns the remaining backoff, given the number of failures and the time of the last one. */
   static Duration left(int failures, Instant last, Instant now) {
     Duration wait = FIRST.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
     return Duration.between(now, last.plus(wait.compareTo(MOST) > 0 ? MOST : wait));

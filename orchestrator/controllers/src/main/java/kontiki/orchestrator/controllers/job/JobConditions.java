@@ -11,7 +11,7 @@ import java.util.Optional;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/** The conditions of Jobs. Pure. */
+/** Reads and builds Job conditions. Pure. */
 public final class JobConditions {
   static final String COMPLETE = "Complete";
   static final String FAILED = "Failed";
@@ -21,7 +21,7 @@ public final class JobConditions {
 
   private JobConditions() {}
 
-  /** The condition of this type, where it is true. */
+  /** Returns the condition of this type if its status is True. */
   static Optional<JobCondition> holding(@Nullable JobStatus status, String type) {
     return find(status, type).filter(condition -> "True".equals(condition.getStatus()));
   }
@@ -32,12 +32,12 @@ public final class JobConditions {
         : status.getConditions().stream().filter(c -> type.equals(c.getType())).findFirst();
   }
 
-  /** The condition that says that the job is over: Complete or Failed. */
+  /** Returns the Complete or Failed condition if the Job has finished. */
   public static Optional<JobCondition> end(Job job) {
     return holding(job.getStatus(), COMPLETE).or(() -> holding(job.getStatus(), FAILED));
   }
 
-  /** Whether the job is over and succeeded. */
+  /** Returns whether the Job finished successfully. */
   public static boolean isComplete(Job job) {
     return holding(job.getStatus(), COMPLETE).isPresent();
   }
@@ -53,7 +53,7 @@ public final class JobConditions {
         .build();
   }
 
-  /** The conditions with this one in the place of that of its type, or behind them. */
+  /** Returns the conditions with this one replacing the one of the same type, or appended. */
   static List<JobCondition> with(List<JobCondition> conditions, JobCondition added) {
     List<JobCondition> out = new ArrayList<>(conditions);
     for (int i = 0; i < out.size(); i++) {

@@ -30,8 +30,9 @@ import kontiki.orchestrator.controllers.pod.PodWords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the pods of each Job until it is over. Level-triggered by Job key; several workers, never
- * two on one key. No pod is counted twice: each step acts only on a view that shows the one before.
+ * Runs the pods of each Job until it finishes. Level-triggered by Job key; no two workers process
+ * the same key. No pod is counted twice, because each step acts only on a cache that reflects the
+ * previous step.
  */
 public final class JobController implements Controller {
   private static final Duration ADOPTION = Duration.ofSeconds(1);
@@ -125,7 +126,7 @@ public final class JobController implements Controller {
     store(job, plan.status());
     plan.release().forEach(podControl::removeFinalizers);
     check(act(key, job, plan.scale()));
-    // What is expected and never seen is given up then.
+    // Always requeue, so that expectations that are never observed can expire.
     return plan.again().filter(d -> d.compareTo(EXPIRY) < 0).orElse(EXPIRY);
   }
 
@@ -135,7 +136,7 @@ public final class JobController implements Controller {
     }
   }
 
-  /** Nothing of a job that is over runs on or is held. */
+  /** Removes the finalizers from a finished Job's pods and deletes those that are still active. */
   private void clear(Job job) {
     List<Pod> pods = podStore.ownedBy(job);
     pods.forEach(podControl::removeFinalizers);
@@ -191,7 +192,10 @@ public final class JobController implements Controller {
     return Optional.empty();
   }
 
-  /** The pod with a name of its own, so that the server can be asked whether it was made. */
+  /**
+   * Names the pod on the client, so that the controller can check whether a creation without a
+   * response succeeded.
+   */
   private Pod named(Pod pod) {
     StringBuilder name = new StringBuilder(pod.getMetadata().getGenerateName());
     for (int i = 0; i < SUFFIX; i++) {

@@ -12,12 +12,14 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 
-/** Why a Job is over, in Kubernetes' words. What was decided once stays so. Pure. */
+/**
+ * The outcome of a Job, with Kubernetes' reason and message. Once recorded, it never changes. Pure.
+ */
 record JobEnd(boolean success, String reason, String message) {
   /**
-   * Decides; failure goes before success where both are due.
+   * Returns the outcome, if there is one yet. Failure takes precedence over success.
    *
-   * @param settled whether all that was done before is visible in the pods
+   * @param settled whether the pod cache reflects all earlier writes
    */
   static Optional<JobEnd> decide(JobState state, boolean settled, Instant now) {
     return stored(state, JobConditions.SUCCESS_MET)
@@ -65,7 +67,7 @@ record JobEnd(boolean success, String reason, String message) {
         .map(d -> failure("DeadlineExceeded", "Job was active longer than specified deadline"));
   }
 
-  /** Until when the job may run. The time in which it was suspended does not count. */
+  /** Returns the Job's active deadline. Time spent suspended does not count. */
   static Optional<Instant> deadline(JobState state) {
     Long seconds = state.rules.spec().getActiveDeadlineSeconds();
     boolean paused =

@@ -16,17 +16,17 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 
 /**
- * What to do for one Job now, in this order: store the status, take the finalizer from pods, delete
- * pods, create pods. Pure: the same view gives the same plan.
+ * The next actions for one Job, in order: update the status, remove pod finalizers, delete pods,
+ * create pods. Pure: the same input gives the same plan.
  *
- * @param again after how long to look again without any event
+ * @param again when to reconcile again if no event arrives
  */
 record JobPlan(JobStatus status, List<Pod> release, JobScale scale, Optional<Duration> again) {
   /**
-   * Decides for a job that is not over.
+   * Computes the plan for an unfinished Job.
    *
-   * @param pods the job's own pods
-   * @param settled whether all that was done before is visible in the pods
+   * @param pods the pods that the Job owns
+   * @param settled whether the pod cache reflects all earlier writes
    */
   static JobPlan decide(Job job, List<Pod> pods, boolean settled, Instant now) {
     JobState state = new JobState(job, pods);
@@ -35,7 +35,7 @@ record JobPlan(JobStatus status, List<Pod> release, JobScale scale, Optional<Dur
     JobScale scale = scale(state, end, settled, now);
     List<Pod> release = new ArrayList<>(tracking.release());
     if (end.isEmpty()) {
-      // Pods that are too many neither succeed nor fail.
+      // Surplus pods count as neither succeeded nor failed.
       scale.delete().stream().filter(JobPods::isTracked).forEach(release::add);
     }
     boolean over =
@@ -76,7 +76,10 @@ record JobPlan(JobStatus status, List<Pod> release, JobScale scale, Optional<Dur
         .build();
   }
 
-  /** The first condition stops the job; the last one comes when none of its pods is left. */
+  /**
+   * Adds the interim condition that stops the Job, and the terminal condition once no pods are
+   * left.
+   */
   private static JobStatus ended(JobStatus status, JobEnd end, boolean over, Instant now) {
     String first = end.success() ? JobConditions.SUCCESS_MET : JobConditions.FAILURE_TARGET;
     String last = end.success() ? JobConditions.COMPLETE : JobConditions.FAILED;
@@ -115,12 +118,12 @@ record JobPlan(JobStatus status, List<Pod> release, JobScale scale, Optional<Dur
         .build();
   }
 
-  /** Whether a status says something else than the job has. */
+  /** Returns whether the desired status differs from the current one. */
   static boolean differs(JobStatus old, JobStatus wanted) {
     return !comparable(old).equals(comparable(wanted));
   }
 
-  /** A status in which nothing stands in two forms: a server may leave out what is zero. */
+  /** Normalizes a status for comparison, because the API server may omit zero values. */
   private static JobStatus comparable(JobStatus status) {
     var uncounted = status.getUncountedTerminatedPods();
     return new JobStatusBuilder(status)

@@ -17,14 +17,14 @@ import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
 import org.jspecify.annotations.Nullable;
 
-/** The pods of Jobs: how they are made, and what their annotations say. Pure. */
+/** Builds Job pods and reads their annotations. Pure. */
 final class JobPods {
-  /** Keeps a pod from vanishing before it is counted. */
+  /** Prevents a pod from being removed before it is counted. */
   static final String FINALIZER = "batch.kubernetes.io/job-tracking";
 
   static final String INDEX = "batch.kubernetes.io/job-completion-index";
 
-  /** The index of a pod that has none. */
+  /** The index of a pod without a completion index. */
   static final int NO_INDEX = -1;
 
   private static final String FAILURES = "batch.kubernetes.io/job-index-failure-count";
@@ -32,12 +32,12 @@ final class JobPods {
   private static final String INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
-  /** The longest name that still has room for five random letters. */
+  /** The longest name prefix that leaves room for five random characters. */
   private static final int MAX_PREFIX = 58;
 
   private JobPods() {}
 
-  /** A pod of a job whose pods are all alike. */
+  /** Builds a pod for a non-indexed Job. */
   static Pod make(Job job) {
     Pod pod = PodTemplates.pod(job.getSpec().getTemplate(), job);
     if (isTracked(pod)) {
@@ -47,9 +47,9 @@ final class JobPods {
   }
 
   /**
-   * The pod for an index.
+   * Builds the pod for an index.
    *
-   * @param previous the failed pod that it replaces, null for none
+   * @param previous the failed pod that it replaces, or null
    */
   static Pod make(JobRules rules, Job job, int index, @Nullable Pod previous) {
     String text = Integer.toString(index);
@@ -108,12 +108,12 @@ final class JobPods {
         : Map.of(FAILURES, Integer.toString(counted), IGNORED, Integer.toString(uncounted));
   }
 
-  /** How often the pod's index had failed before it, as far as that counts. */
+  /** Returns the number of counted failures of the pod's index before this pod. */
   static int failures(Pod pod) {
     return number(pod, FAILURES);
   }
 
-  /** How often the pod's index had failed before it, for whatever reason. */
+  /** Returns the number of failures of the pod's index before this pod, including ignored ones. */
   static int allFailures(Pod pod) {
     return number(pod, FAILURES) + number(pod, IGNORED);
   }
@@ -122,7 +122,7 @@ final class JobPods {
     return Math.max(0, annotated(pod, annotation));
   }
 
-  /** The completion index of a pod, {@link #NO_INDEX} for none. */
+  /** Returns the pod's completion index, or {@link #NO_INDEX}. */
   static int index(Pod pod) {
     return annotated(pod, INDEX);
   }
@@ -133,13 +133,13 @@ final class JobPods {
     return text != null && NUMBER.matcher(text).matches() ? Integer.parseInt(text) : NO_INDEX;
   }
 
-  /** Whether the pod is held until it is counted. */
+  /** Returns whether the pod has the tracking finalizer. */
   static boolean isTracked(Pod pod) {
     List<String> finalizers = pod.getMetadata().getFinalizers();
     return finalizers != null && finalizers.contains(FINALIZER);
   }
 
-  /** When a pod ended, as well as it can be told. */
+  /** Returns the best available estimate of when the pod finished. */
   static Instant finishedAt(Pod pod) {
     return containersFinishedAt(pod)
         .or(() ->
@@ -169,7 +169,7 @@ final class JobPods {
     return Optional.ofNullable(latest);
   }
 
-  /** The deletion time of a pod lies ahead by its grace period. */
+  /** Returns when deletion was requested: the deletion timestamp minus the grace period. */
   private static Optional<Instant> deletedAt(Pod pod) {
     Long grace = pod.getMetadata().getDeletionGracePeriodSeconds();
     return Timestamps.parse(pod.getMetadata().getDeletionTimestamp())

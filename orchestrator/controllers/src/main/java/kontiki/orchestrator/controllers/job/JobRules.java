@@ -7,12 +7,14 @@ import java.util.OptionalInt;
 import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 
-/** The spec of a Job, with Kubernetes' defaults for what it leaves out. Pure. */
+/** A Job's spec with Kubernetes defaults for unset fields. Pure. */
 record JobRules(JobSpec spec) {
   private static final String THIS_CONTROLLER = "kubernetes.io/job-controller";
   private static final int BACKOFF_LIMIT = 6;
 
-  /** Whether this controller is to run the job, not another that {@code managedBy} names. */
+  /**
+   * Returns whether this controller manages the Job, rather than one named in {@code managedBy}.
+   */
   static boolean isOurs(Job job) {
     String manager = job.getSpec().getManagedBy();
     return manager == null || manager.equals(THIS_CONTROLLER);
@@ -22,7 +24,10 @@ record JobRules(JobSpec spec) {
     return or(spec.getParallelism(), 1);
   }
 
-  /** How many pods, or indexes, must succeed; empty where one success ends a work queue. */
+  /**
+   * Returns how many pods or indexes must succeed; empty for a work queue Job, which needs one
+   * success.
+   */
   OptionalInt completions() {
     if (spec.getCompletions() != null) {
       return OptionalInt.of(spec.getCompletions());
@@ -50,19 +55,19 @@ record JobRules(JobSpec spec) {
     return or(spec.getBackoffLimit(), hasLimitPerIndex() ? Integer.MAX_VALUE : BACKOFF_LIMIT);
   }
 
-  /** Whether a pod is replaced only when it has ended, not while it is still ending. */
+  /** Returns whether a pod is replaced only after it has failed, not while it is terminating. */
   boolean replacesOnlyFailed() {
     return spec.getPodFailurePolicy() != null || "Failed".equals(spec.getPodReplacementPolicy());
   }
 
-  /** Whether a pod counts as failed. One that was deleted may never get to say so itself. */
+  /** Returns whether a pod counts as failed. A deleted pod may never reach the Failed phase. */
   boolean isFailed(Pod pod) {
     String phase = Pods.phase(pod);
     return phase.equals("Failed")
         || (!replacesOnlyFailed() && Pods.isTerminating(pod) && !phase.equals("Succeeded"));
   }
 
-  /** What the pod failure policy says about a failed pod. */
+  /** Matches a failed pod against the pod failure policy. */
   FailureVerdict verdict(Pod pod) {
     return FailureVerdict.of(spec.getPodFailurePolicy(), pod);
   }

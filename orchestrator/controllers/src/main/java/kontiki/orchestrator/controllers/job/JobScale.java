@@ -18,12 +18,11 @@ import kontiki.orchestrator.controllers.pod.CreationLimit;
 import kontiki.orchestrator.controllers.pod.PodRanking;
 
 /**
- * Which pods a running Job needs, and which are too many; never both at once. Pure.
+ * The pods to create or to delete for a running Job; never both at once. Pure.
  *
- * @param later after how long more pods may be made
+ * @param later the remaining backoff before more pods may be created
  */
 record JobScale(List<Pod> create, List<Pod> delete, Optional<Duration> later) {
-  /** At most so many pods are deleted in one pass. */
   static final int BURST = 500;
 
   static final JobScale NONE = new JobScale(List.of(), List.of(), Optional.empty());
@@ -68,14 +67,18 @@ record JobScale(List<Pod> create, List<Pod> delete, Optional<Duration> later) {
   private static int wanted(JobState state) {
     OptionalInt completions = state.rules.completions();
     if (completions.isEmpty()) {
-      // One success says that the work queue is empty: the others finish, and none is replaced.
+      // One success means that the work queue is empty. The other pods finish, and none is
+      // replaced.
       return state.succeeded() > 0 ? state.active.size() : state.rules.parallelism();
     }
     int open = completions.getAsInt() - state.succeeded() - state.failedIndexes.size();
     return Math.max(0, Math.min(open, state.rules.parallelism()));
   }
 
-  /** Pods without a place of their own among the indexes, and then those that cost least. */
+  /**
+   * Selects pods to delete: first those with an invalid, finished or duplicate index, then the
+   * lowest ranked.
+   */
   private static List<Pod> surplus(JobState state, int atLeast) {
     List<Pod> out = new ArrayList<>();
     List<Pod> rest = new ArrayList<>(state.active);
@@ -112,7 +115,7 @@ record JobScale(List<Pod> create, List<Pod> delete, Optional<Duration> later) {
         .lacking(count, state.rules.completions().orElse(0));
   }
 
-  /** An index that failed waits for itself only. */
+  /** Plans pod creations with a separate backoff for each failed index. */
   private static JobScale eachIndexOnItsOwn(JobState state, int missing, Instant now) {
     List<Pod> create = new ArrayList<>();
     List<Duration> waits = new ArrayList<>();

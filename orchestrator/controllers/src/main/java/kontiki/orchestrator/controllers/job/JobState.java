@@ -15,8 +15,8 @@ import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Job and its pods as they stand, with what the pods add to the counts of the status: what every
- * decision about the job starts from. Pure, and never changed.
+ * An immutable snapshot of a Job and its pods, including the results that the status does not count
+ * yet. All decisions about the Job are based on it.
  */
 final class JobState {
   final Job job;
@@ -25,16 +25,16 @@ final class JobState {
   final List<Pod> pods;
   final List<Pod> active;
 
-  /** Being deleted, and not ended yet. */
+  /** Pods that are being deleted and have not finished. */
   final List<Pod> terminating;
 
   /** Indexes that succeeded. */
   final IndexRanges completed;
 
-  /** Indexes that failed for good. */
+  /** Indexes that failed permanently. */
   final IndexRanges failedIndexes;
 
-  /** By index without a pod: its last failed pod, which carries the count of failures. */
+  /** For each index without an active pod, its last failed pod, which carries the failure count. */
   final Map<Integer, Pod> lastFailed;
 
   private final Set<String> listed = new HashSet<>();
@@ -107,7 +107,7 @@ final class JobState {
     return out;
   }
 
-  /** The uids of succeeded pods that are about to be counted. */
+  /** Returns the UIDs of the succeeded pods in {@code uncountedTerminatedPods}. */
   List<String> uncountedSucceeded() {
     UncountedTerminatedPods uncounted = status.getUncountedTerminatedPods();
     return uncounted == null || uncounted.getSucceeded() == null
@@ -115,23 +115,23 @@ final class JobState {
         : uncounted.getSucceeded();
   }
 
-  /** The uids of failed pods that are about to be counted. */
+  /** Returns the UIDs of the failed pods in {@code uncountedTerminatedPods}. */
   List<String> uncountedFailed() {
     UncountedTerminatedPods uncounted = status.getUncountedTerminatedPods();
     return uncounted == null || uncounted.getFailed() == null ? List.of() : uncounted.getFailed();
   }
 
-  /** Whether the status lists the pod as about to be counted. */
+  /** Returns whether the pod is listed in {@code uncountedTerminatedPods}. */
   boolean isListed(Pod pod) {
     return listed.contains(pod.getMetadata().getUid());
   }
 
-  /** Whether the status knows nothing of how the pod ends. */
+  /** Returns whether the pod is tracked and its result is not in the status yet. */
   boolean isUncounted(Pod pod) {
     return JobPods.isTracked(pod) && !isListed(pod) && belongs(pod);
   }
 
-  /** Whether the pod has an index that the job has, where pods have such. */
+  /** Returns whether the pod's index is in range. Always true for a non-indexed Job. */
   boolean belongs(Pod pod) {
     int index = JobPods.index(pod);
     return !rules.isIndexed() || (index != JobPods.NO_INDEX && index < indexes());
@@ -145,7 +145,7 @@ final class JobState {
     return job.getMetadata().getDeletionTimestamp() != null;
   }
 
-  /** The pods, or indexes, that succeeded. */
+  /** Returns the number of succeeded pods or indexes. */
   int succeeded() {
     if (rules.isIndexed()) {
       return completed.size();
@@ -157,7 +157,7 @@ final class JobState {
     return number(status.getSucceeded()) + uncountedSucceeded().size() + (int) more;
   }
 
-  /** The failed pods that count. */
+  /** Returns the number of failed pods, excluding ignored failures. */
   int failed() {
     long more =
         pods.stream()

@@ -12,14 +12,15 @@ import java.util.Set;
 import kontiki.orchestrator.client.Pods;
 
 /**
- * Counts each ended pod once, whatever fails in between: the status first lists it as uncounted,
- * then it loses its finalizer, and then it moves from the list to the count. Pure.
+ * Counts each finished pod exactly once, even if a step fails. The pod is first listed as uncounted
+ * in the status, then its finalizer is removed, and then it moves from the list to the counter.
+ * Pure.
  *
- * @param status the status with its counts brought up to date; to be stored first
- * @param release pods to take the finalizer from after that
+ * @param status the status with updated counters, which must be written first
+ * @param release the pods whose finalizer is removed afterwards
  */
 record JobTracking(JobStatus status, List<Pod> release) {
-  /** At most so many pods are listed at once, so that the status stays small. */
+  /** The maximum number of pods listed as uncounted, which keeps the status small. */
   static final int MAX_UNCOUNTED = 500;
 
   static JobTracking of(JobState state, Optional<JobEnd> end) {
@@ -47,7 +48,7 @@ record JobTracking(JobStatus status, List<Pod> release) {
         continue;
       }
       if (Pods.phase(pod).equals("Succeeded")) {
-        // An index counts once by itself.
+        // Indexed Jobs record successes in completedIndexes, which cannot count twice.
         if (!indexed) {
           succeeded.add(pod.getMetadata().getUid());
         }
@@ -76,7 +77,7 @@ record JobTracking(JobStatus status, List<Pod> release) {
         || (state.rules.isFailed(pod) && state.lastFailed.get(JobPods.index(pod)) != pod);
   }
 
-  /** Pods that still run when their job fails have failed too. */
+  /** Pods that are still running when their Job fails count as failed. */
   private static boolean isFailure(JobState state, Optional<JobEnd> end, Pod pod) {
     return state.rules.isFailed(pod) || end.filter(e -> !e.success()).isPresent();
   }

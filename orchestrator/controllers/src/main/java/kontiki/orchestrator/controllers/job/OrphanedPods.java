@@ -16,8 +16,8 @@ import kontiki.orchestrator.controllers.pod.PodControl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the finalizer from pods whose Job is gone: nobody will count them, and with it nothing
- * could ever delete them. Level-triggered by pod key.
+ * Removes the tracking finalizer from pods whose Job is gone, which could otherwise never be
+ * deleted. Level-triggered by pod key.
  */
 final class OrphanedPods {
   private final Resource<Job> jobs;
@@ -65,7 +65,7 @@ final class OrphanedPods {
     return null;
   }
 
-  /** Asks the server: the view of jobs may lack one that is new. */
+  /** Checks with the API server, because a new Job may not be cached yet. */
   private boolean hasJob(Pod pod) {
     return reference(pod)
         .flatMap(owner ->

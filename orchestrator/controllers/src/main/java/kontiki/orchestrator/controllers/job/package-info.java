@@ -1,3 +1,3 @@
-/** Runs the pods of Jobs until enough of them succeeded, and deletes Jobs that are long over. */
+/** Runs Jobs to completion, and deletes finished Jobs after their TTL. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.job;

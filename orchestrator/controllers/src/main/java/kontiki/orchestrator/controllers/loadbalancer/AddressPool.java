@@ -8,9 +8,9 @@ import java.util.Set;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** The addresses that services may get, in their order. Pure. */
+/** The ordered IP ranges from which LoadBalancer Services get their addresses. Pure. */
 public record AddressPool(List<Range> ranges) {
-  /** Addresses of one family as numbers, both ends included. */
+  /** An inclusive range of addresses of one IP family, as numbers. */
   record Range(IpFamily family, BigInteger first, BigInteger last) {
     boolean has(String address) {
       BigInteger number = IpAddresses.number(address);
@@ -25,10 +25,10 @@ public record AddressPool(List<Range> ranges) {
   }
 
   /**
-   * Reads ranges with commas between them: {@code 192.168.1.240-192.168.1.250}, {@code
-   * 10.0.8.0/24}, {@code fd00::f0-fd00::ff}, or one address.
+   * Parses comma-separated ranges: {@code 192.168.1.240-192.168.1.250}, {@code 10.0.8.0/24}, {@code
+   * fd00::f0-fd00::ff}, or a single address.
    *
-   * @throws IllegalArgumentException when one is no range; the message says how they are written
+   * @throws IllegalArgumentException if a range is invalid; the message shows the accepted formats
    */
   public static AddressPool of(String text) {
     List<Range> ranges = new ArrayList<>();
@@ -60,23 +60,23 @@ public record AddressPool(List<Range> ranges) {
       }
     }
     throw new IllegalArgumentException(
-        "'"
+        "invalid address range '"
             + text
-            + "' is no range of addresses: write it as 192.168.1.240-192.168.1.250, 10.0.8.0/24 or"
+            + "': use a form such as 192.168.1.240-192.168.1.250, 10.0.8.0/24 or"
             + " fd00::f0-fd00::ff");
   }
 
-  /** Whether an address is one of the pool's. */
+  /** Returns whether the pool contains the address. */
   public boolean has(String address) {
     return IpAddresses.isAddress(address) && ranges.stream().anyMatch(range -> range.has(address));
   }
 
-  /** Whether it has addresses of a family at all. */
+  /** Returns whether the pool has any address of this family. */
   boolean has(IpFamily family) {
     return ranges.stream().anyMatch(range -> range.family() == family);
   }
 
-  /** The first address of a family that is not taken; empty when all are. */
+  /** Returns the first free address of a family; empty if all are taken. */
   public Optional<String> next(IpFamily family, Set<String> taken) {
     for (Range range : ranges) {
       if (range.family() == family) {

@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Which Services use which address of the pool, and which may join them. Services share an address
- * if they have the same sharing key and no port in common; Services of different namespaces must
- * also name each other's namespace. For one thread.
+ * Tracks which Services use each pool address, and which others may share it. Services can share an
+ * address if they have the same sharing key and no port in common. Services in different namespaces
+ * must also list each other's namespace. Not thread-safe.
  */
 final class AddressUsers {
-  /** The annotations with the sharing key, as MetalLB has them. */
+  /** The MetalLB annotations that hold the sharing key. */
   private static final List<String> SHARING_KEYS =
       List.of("metallb.io/allow-shared-ip", "metallb.universe.tf/allow-shared-ip");
 
@@ -37,7 +37,7 @@ final class AddressUsers {
     users.computeIfAbsent(address, _ -> new ArrayList<>()).add(service);
   }
 
-  /** Why a Service cannot use an address; empty if it can. */
+  /** Returns why a Service cannot use an address; empty if it can. */
   Optional<String> conflict(String address, Service service) {
     return users.getOrDefault(address, List.of()).stream()
         .flatMap(other -> conflict(service, other).stream())
@@ -46,7 +46,8 @@ final class AddressUsers {
 
   private static Optional<String> conflict(Service one, Service other) {
     if (key(one).isEmpty() || !key(one).equals(key(other))) {
-      return Optional.of("to share it, give both the same annotation " + SHARING_KEYS.getFirst());
+      return Optional.of(
+          "to share it, set the same annotation " + SHARING_KEYS.getFirst() + " on both");
     }
     if (!consents(one, other) || !consents(other, one)) {
       return Optional.of("to share it, each must list the other's namespace in " + NAMESPACES);
@@ -54,7 +55,7 @@ final class AddressUsers {
     if (!Collections.disjoint(ports(one), ports(other))) {
       return Optional.of("they cannot share it because they have a port in common");
     }
-    // One node announces the address, and it must have pods of both.
+    // A single node announces the address, so it must have pods of both Services.
     if ((isLocal(one) || isLocal(other))
         && !(isLocal(one) && isLocal(other) && hasSamePods(one, other))) {
       return Optional.of(
@@ -63,7 +64,7 @@ final class AddressUsers {
     return Optional.empty();
   }
 
-  /** An address in use that a Service can share. */
+  /** Returns an address in use that the Service can share. */
   Optional<String> shareable(IpFamily family, Service service) {
     return key(service).isEmpty()
         ? Optional.empty()

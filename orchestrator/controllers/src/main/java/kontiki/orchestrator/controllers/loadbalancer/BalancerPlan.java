@@ -17,12 +17,12 @@ import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
-/** Who gets which address. Pure: services in, steps out. */
+/** Decides which pool addresses each LoadBalancer Service gets. Pure. */
 final class BalancerPlan {
-  /** Services that name this class, or none, get addresses here. */
+  /** Services with this {@code loadBalancerClass}, or none, get addresses from the pool. */
   static final String CLASS = "kontiki.io/load-balancer";
 
-  /** Who was there first has its address first. */
+  /** Older Services take precedence for an address. */
   private static final Comparator<Service> AGE =
       Comparator.comparing((Service one) ->
               Objects.requireNonNullElse(one.getMetadata().getCreationTimestamp(), ""))
@@ -30,24 +30,24 @@ final class BalancerPlan {
 
   private BalancerPlan() {}
 
-  /** What is done for one service. */
+  /** An action for one Service. */
   sealed interface Step {
     Service service();
 
-    /** It gets these addresses, and no others. */
+    /** Set the Service's addresses to exactly these. */
     record Give(Service service, List<String> addresses) implements Step {}
 
-    /** It loses the addresses that it has. */
+    /** Remove all of the Service's addresses. */
     record Take(Service service) implements Step {}
 
-    /** It gets none but those that it has. */
+    /** Allocation failed, and the Service gets no new address. */
     record Refuse(Service service, String why) implements Step {}
   }
 
   /**
-   * What is to be done.
+   * Computes the steps.
    *
-   * @param given addresses by the uid of their service that were written, and may not be seen yet
+   * @param given addresses that were written but may not be cached yet, by Service UID
    */
   static List<Step> decide(
       Collection<Service> services, AddressPool pool, Map<String, List<String>> given) {
@@ -80,7 +80,7 @@ final class BalancerPlan {
       List<String> has = given.getOrDefault(service.getMetadata().getUid(), addresses(service));
       if (step instanceof Step.Refuse
           && has.stream().anyMatch(one -> pool.has(one) && !kept.contains(one))) {
-        // Another Service may get what this one has given up.
+        // Release first, because another Service may be assigned the address that this one gave up.
         steps.addFirst(kept.isEmpty() ? new Step.Take(service) : new Step.Give(service, kept));
       }
       steps.add(step);
@@ -88,20 +88,21 @@ final class BalancerPlan {
     return steps;
   }
 
-  /** What it has of a family stays. */
+  /** Allocates an address for each IP family, keeping those that the Service already has. */
   private static Step place(
       Service service, List<String> kept, AddressPool pool, AddressUsers users) {
     String wanted = wanted(service);
     if (!wanted.isEmpty() && !pool.has(wanted)) {
-      return new Step.Refuse(service, wanted + " is not in the pool of addresses");
+      return new Step.Refuse(service, wanted + " is not in the load balancer address pool");
     }
     List<IpFamily> families = families(service, pool);
     if (families.isEmpty()) {
       return new Step.Refuse(
-          service, "the pool has no address of " + String.join(", ", words(service)));
+          service,
+          "the load balancer pool has no address of family " + String.join(", ", words(service)));
     }
     if (!wanted.isEmpty() && !families.contains(IpFamily.of(wanted))) {
-      return new Step.Refuse(service, wanted + " is of another family than the service");
+      return new Step.Refuse(service, wanted + " does not match the IP families of the Service");
     }
     List<String> addresses = new ArrayList<>();
     for (IpFamily family : families) {
@@ -119,8 +120,10 @@ final class BalancerPlan {
         return new Step.Refuse(
             service,
             isWanted
-                ? wanted + " is another service's: " + users.conflict(wanted, service).orElseThrow()
-                : "no address is left in the pool");
+                ? wanted
+                    + " is in use by another Service: "
+                    + users.conflict(wanted, service).orElseThrow()
+                : "the load balancer address pool is exhausted");
       }
       addresses.add(address.get());
     }
@@ -128,7 +131,10 @@ final class BalancerPlan {
     return new Step.Give(service, addresses);
   }
 
-  /** Whether a service may have an address: who asks for one has no other of its family. */
+  /**
+   * Returns whether the Service may have an address. If it requests a specific IP, it may have no
+   * other of that family.
+   */
   private static boolean suits(Service service, String address) {
     String wanted = wanted(service);
     IpFamily family = IpFamily.of(address);
@@ -140,23 +146,23 @@ final class BalancerPlan {
     return canonical(Objects.requireNonNullElse(service.getSpec().getLoadBalancerIP(), ""));
   }
 
-  /** Addresses are compared as texts, and IPv6 has many spellings of each. */
+  /** Addresses are compared as strings, and an IPv6 address has many text forms. */
   private static String canonical(String text) {
     return IpAddresses.isAddress(text) ? IpAddresses.text(InetAddress.ofLiteral(text)) : text;
   }
 
-  /** Those of a service by their names, in its order. */
+  /** Returns the names of the Service's IP families, in order. */
   private static List<String> words(Service service) {
     List<String> words = service.getSpec().getIpFamilies();
     return words == null || words.isEmpty() ? List.of(IpFamily.IPV4.word()) : words;
   }
 
-  /** Those of them that the pool has addresses of: clients of the others do without. */
+  /** Returns the Service's IP families that the pool covers. The others get no address. */
   private static List<IpFamily> families(Service service, AddressPool pool) {
     return words(service).stream().map(IpFamily::named).filter(pool::has).toList();
   }
 
-  /** Whether a service gets its addresses here. */
+  /** Returns whether this controller assigns the Service's addresses. */
   static boolean isServed(Service service) {
     String of = service.getSpec() == null ? null : service.getSpec().getLoadBalancerClass();
     return service.getSpec() != null
@@ -164,7 +170,7 @@ final class BalancerPlan {
         && (of == null || of.equals(CLASS));
   }
 
-  /** The addresses that a service shows. */
+  /** Returns the addresses in the Service's status. */
   static List<String> addresses(Service service) {
     @Nullable List<LoadBalancerIngress> ingress =
         service.getStatus() == null || service.getStatus().getLoadBalancer() == null

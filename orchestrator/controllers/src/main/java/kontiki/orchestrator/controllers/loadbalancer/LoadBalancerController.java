@@ -24,13 +24,12 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each Service of type LoadBalancer an address of the pool, one of each of its families. A
- * condition in the service's status tells the proxies that one of them answers for the address. All
- * services are one key, so that one worker at a time gives out addresses; what it gave but does not
- * see yet it remembers.
+ * Assigns each LoadBalancer Service one pool address per IP family. A status condition tells the
+ * proxies that one of them must announce the address. All Services share one queue key, so only one
+ * worker allocates at a time. Assignments are remembered until the cache reflects them.
  */
 public final class LoadBalancerController implements Controller {
-  /** The condition of a service whose address a node answers for. */
+  /** The condition that marks a Service whose address a node announces. */
   static final String CONDITION = "kontiki.io/AddressFromPool";
 
   private static final String ALL = "services";
@@ -85,7 +84,8 @@ public final class LoadBalancerController implements Controller {
           carryOut(step);
         }
       } catch (ApiException refusedWrite) {
-        // Other Services carry on, but get no address that this one still shows.
+        // Continue with the other Services, but do not give them an address that this one still
+        // has.
         notReleased.addAll(BalancerPlan.addresses(step.service()));
         failure = refusedWrite;
       }
@@ -108,7 +108,7 @@ public final class LoadBalancerController implements Controller {
         events.normal(
             give.service(),
             "EnsuredLoadBalancer",
-            "its address is " + String.join(" and ", give.addresses()));
+            "Assigned address " + String.join(" and ", give.addresses()));
       }
       case BalancerPlan.Step.Take take -> {
         write(take.service(), List.of(), List.of());
@@ -122,7 +122,7 @@ public final class LoadBalancerController implements Controller {
     }
   }
 
-  /** Conditions of others stay. */
+  /** Patches the status, preserving conditions set by other clients. */
   private void write(Service service, List<Object> ingress, List<Object> own) {
     List<Object> conditions = new ArrayList<>(own);
     if (service.getStatus() != null && service.getStatus().getConditions() != null) {
@@ -152,7 +152,7 @@ public final class LoadBalancerController implements Controller {
         "reason",
         "Given",
         "message",
-        "one of the nodes answers for the address",
+        "a node announces the address",
         "lastTransitionTime",
         Timestamps.format(clock.instant()));
   }

@@ -1,3 +1,3 @@
-/** Gives Services of type LoadBalancer their addresses. */
+/** Assigns addresses to Services of type LoadBalancer. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.loadbalancer;

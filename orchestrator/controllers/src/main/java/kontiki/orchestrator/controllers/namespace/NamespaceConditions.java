@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.Timestamps;
 
-/** What a namespace that is being emptied says about it, in Kubernetes' words. Pure. */
+/**
+ * Builds the conditions of a terminating namespace, with Kubernetes' reasons and messages. Pure.
+ */
 final class NamespaceConditions {
   private NamespaceConditions() {}
 

@@ -28,9 +28,9 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Empties a namespace that is being deleted: first of its pods, then of every object of every kind
- * that the server serves in namespaces, custom ones too. It takes the namespace's finalizer away
- * when nothing is left. Level-triggered by namespace name.
+ * Deletes the content of a terminating namespace: first its pods, then the objects of every other
+ * namespaced kind, including custom resources. Removes the namespace's finalizer once nothing
+ * remains. Level-triggered by namespace name.
  */
 public final class NamespaceController implements Controller {
   private static final String FINALIZER = "kubernetes";
@@ -86,7 +86,7 @@ public final class NamespaceController implements Controller {
     kinds.stream()
         .filter(NamespaceController::isPods)
         .forEach(pods -> empty(pods, name, left, finalizers, failures));
-    // What pods live by, such as their network policies, outlasts them (KEP-5080).
+    // Objects that pods depend on, such as NetworkPolicies, must outlive them (KEP-5080).
     if (left.isEmpty() && failures.isEmpty()) {
       kinds.stream()
           .filter(kind -> !isPods(kind))
@@ -129,7 +129,7 @@ public final class NamespaceController implements Controller {
         item.getMetadata().getFinalizers().forEach(f -> finalizers.merge(f, 1, Integer::sum));
       }
     } catch (ApiException e) {
-      // A kind may vanish or forbid deletion; what counts is whether it is empty in the end.
+      // A kind may have been removed or may not support deletion. Neither is a failure.
       if (!e.isNotFound() && e.code() != 405) {
         failures.add(served.ref().qualifiedName() + ": " + e.getMessage());
       }

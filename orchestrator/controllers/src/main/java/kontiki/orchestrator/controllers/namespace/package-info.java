@@ -1,3 +1,3 @@
-/** Empties and removes namespaces that are being deleted. */
+/** Deletes the content of terminating namespaces and finalizes them. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.namespace;

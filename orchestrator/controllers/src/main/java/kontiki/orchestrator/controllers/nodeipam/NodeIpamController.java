@@ -20,9 +20,9 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each node without pod addresses a free range of each of the cluster's. All nodes are one
- * key, so that one worker at a time gives out ranges; what it gave but does not see yet it
- * remembers.
+ * Assigns each node without a pod CIDR a free one from each cluster CIDR. All nodes share one queue
+ * key, so only one worker allocates at a time. Assignments are remembered until the cache reflects
+ * them.
  */
 public final class NodeIpamController implements Controller {
   private static final String ALL = "nodes";
@@ -56,7 +56,7 @@ public final class NodeIpamController implements Controller {
     return List.of(loop);
   }
 
-  /** A look goes through all nodes, so it is for those that want something. */
+  /** A sync scans all nodes, so only a node that needs a CIDR triggers one. */
   private void changed(Node node) {
     if (ranges(node).isEmpty()) {
       queue.add(ALL);
@@ -84,7 +84,7 @@ public final class NodeIpamController implements Controller {
         full |= !give(node, taken);
       } catch (ApiException e) {
         if (e.isRetriable()) {
-          // The node may have its ranges now, so no other node may get them in this pass.
+          // The write may have succeeded, so no other node may get these CIDRs in this sync.
           throw e;
         }
         events.warning(node, "CIDRAssignmentFailed", "cannot set the pod CIDR: " + e.getMessage());
@@ -105,7 +105,7 @@ public final class NodeIpamController implements Controller {
     return spec.getPodCIDRs().isEmpty() ? List.of(spec.getPodCIDR()) : spec.getPodCIDRs();
   }
 
-  /** Gives a node its ranges where it has none; false when none is left. */
+  /** Assigns pod CIDRs to a node that has none. Returns false if a cluster CIDR is exhausted. */
   private boolean give(Node node, Set<String> taken) {
     String uid = node.getMetadata().getUid();
     if (!ranges(node).isEmpty() || given.containsKey(uid)) {
@@ -113,7 +113,7 @@ public final class NodeIpamController implements Controller {
     }
     List<String> free = ranges.stream().flatMap(range -> range.next(taken).stream()).toList();
     if (free.size() < ranges.size()) {
-      events.warning(node, "CIDRNotAvailable", "no pod address range is left in the cluster's");
+      events.warning(node, "CIDRNotAvailable", "no free pod CIDR is left in the cluster CIDR");
       return false;
     }
     nodes.mergePatch(

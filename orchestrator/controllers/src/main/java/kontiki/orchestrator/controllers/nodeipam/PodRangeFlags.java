@@ -6,7 +6,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which addresses pods have, and how many of them a node. */
+/** The flags for the cluster CIDR and the size of each node's pod CIDR. */
 public final class PodRangeFlags {
   private static final int USUAL_V4 = 24;
   private static final int USUAL_V6 = 64;
@@ -16,8 +16,8 @@ public final class PodRangeFlags {
       defaultValue = "10.244.0.0/16",
       paramLabel = "RANGE",
       description = {
-        "The addresses of all pods (default: 10.244.0.0/16); a range of IPv4 and one of IPv6,",
-        "with a comma, for pods with both."
+        "CIDR for all pod IPs (default: 10.244.0.0/16). For dual-stack, an IPv4 and an IPv6",
+        "CIDR separated by a comma."
       })
   private String clusterCidr = "10.244.0.0/16";
 
@@ -25,30 +25,32 @@ public final class PodRangeFlags {
       names = "--node-cidr-mask-size",
       paramLabel = "BITS",
       description = {
-        "The prefix length of one node's pod addresses (default: 24 for IPv4, 64 for IPv6);",
-        "not with two ranges."
+        "Prefix length of each node's pod CIDR (default: 24 for IPv4, 64 for IPv6).",
+        "Single-stack only."
       })
   private @Nullable Integer mask;
 
   @Option(
       names = "--node-cidr-mask-size-ipv4",
       paramLabel = "BITS",
-      description = "The same for IPv4, beside a range of IPv6 (default: 24).")
+      description = "Prefix length of IPv4 node CIDRs, for dual-stack (default: 24).")
   private @Nullable Integer maskV4;
 
   @Option(
       names = "--node-cidr-mask-size-ipv6",
       paramLabel = "BITS",
-      description = "The same for IPv6, beside a range of IPv4 (default: 64).")
+      description = "Prefix length of IPv6 node CIDRs, for dual-stack (default: 64).")
   private @Nullable Integer maskV6;
 
   /**
-   * @throws IllegalArgumentException where the flags do not go together, with the reason
+   * Returns one CIDR set per IP family.
+   *
+   * @throws IllegalArgumentException if the flags are invalid or conflict
    */
   public List<PodRanges> ranges() {
     if (mask != null && clusterCidr.contains(",")) {
       throw new IllegalArgumentException(
-          "--node-cidr-mask-size is for one range: with two say --node-cidr-mask-size-ipv4 and"
+          "--node-cidr-mask-size cannot be used with dual-stack: use --node-cidr-mask-size-ipv4 and"
               + " --node-cidr-mask-size-ipv6");
     }
     return PodRanges.all(clusterCidr, this::mask);
@@ -67,7 +69,8 @@ public final class PodRangeFlags {
   }
 
   /**
-   * Why {@code --cluster-cidr} would not be taken without a flag about prefixes; empty if it is.
+   * Returns why {@code --cluster-cidr} is invalid with the default mask sizes; empty if it is
+   * valid.
    */
   public static Optional<String> problem(String clusterCidr) {
     try {

@@ -10,20 +10,20 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Cuts a cluster's range of pod addresses into equal ranges, one a node. Pure.
+ * Divides a cluster CIDR into equally sized pod CIDRs, one per node. Pure.
  *
- * @param first the first address of the cluster's range, as a number
- * @param prefix the length of the cluster's prefix in bits
- * @param nodePrefix the length of a node's prefix in bits
+ * @param first the first address of the cluster CIDR, as a number
+ * @param prefix the prefix length of the cluster CIDR
+ * @param nodePrefix the prefix length of each node's CIDR
  */
 public record PodRanges(IpFamily family, BigInteger first, int prefix, int nodePrefix) {
   private static final int MOST_NODE_BITS = 16;
 
   /**
-   * Reads ranges such as {@code 10.244.0.0/16,fd00:10:244::/56}: one, or one of each family.
+   * Parses one CIDR or one per IP family, such as {@code 10.244.0.0/16,fd00:10:244::/56}.
    *
-   * @param nodePrefix the length of a node's prefix in each family
-   * @throws IllegalArgumentException when they are none, or hold no or too many node ranges
+   * @param nodePrefix the node prefix length for each family
+   * @throws IllegalArgumentException if a CIDR is invalid, or holds no or too many node CIDRs
    */
   public static List<PodRanges> all(String cidrs, ToIntFunction<IpFamily> nodePrefix) {
     List<PodRanges> ranges =
@@ -33,44 +33,44 @@ public record PodRanges(IpFamily family, BigInteger first, int prefix, int nodeP
             .toList();
     if (ranges.stream().map(PodRanges::family).distinct().count() < ranges.size()) {
       throw new IllegalArgumentException(
-          "the ranges of pods " + cidrs + ": give one, or one of IPv4 and one of IPv6");
+          "invalid cluster CIDRs " + cidrs + ": give one CIDR, or one IPv4 and one IPv6 CIDR");
     }
     return ranges;
   }
 
   /**
-   * Reads a range such as {@code 10.244.0.0/16}.
+   * Parses a CIDR such as {@code 10.244.0.0/16}.
    *
-   * @throws IllegalArgumentException when it is none, or holds no or too many node ranges
+   * @throws IllegalArgumentException if it is invalid, or holds no or too many node CIDRs
    */
   public static PodRanges of(String cidr, int nodePrefix) {
     if (!IpAddresses.isCidr(cidr)) {
-      throw new IllegalArgumentException("no address range: " + cidr);
+      throw new IllegalArgumentException("invalid CIDR: " + cidr);
     }
     int slash = cidr.indexOf('/');
     int prefix = Integer.parseInt(cidr.substring(slash + 1));
     IpFamily family = IpFamily.of(cidr);
     if (nodePrefix < prefix || nodePrefix > family.bits() || nodePrefix - prefix > MOST_NODE_BITS) {
       throw new IllegalArgumentException(
-          "the range " + cidr + " cannot be cut into nodes' ranges of /" + nodePrefix);
+          "the cluster CIDR " + cidr + " cannot be divided into node CIDRs of size /" + nodePrefix);
     }
     int rest = family.bits() - prefix;
     BigInteger address = IpAddresses.number(cidr.substring(0, slash));
     return new PodRanges(family, address.shiftRight(rest).shiftLeft(rest), prefix, nodePrefix);
   }
 
-  /** How many nodes the range is enough for. */
+  /** Returns the number of node CIDRs. */
   public int size() {
     return 1 << (nodePrefix - prefix);
   }
 
-  /** The range with this number, counted from 0. */
+  /** Returns the node CIDR with this zero-based index. */
   public String range(int number) {
     BigInteger step = BigInteger.valueOf(number).shiftLeft(family.bits() - nodePrefix);
     return IpAddresses.text(first.add(step), family) + "/" + nodePrefix;
   }
 
-  /** The first range that is not taken; empty when all are. */
+  /** Returns the first free node CIDR; empty if all are taken. */
   public Optional<String> next(Set<String> taken) {
     for (int i = 0; i < size(); i++) {
       String range = range(i);

@@ -1,3 +1,3 @@
-/** Gives each node its range of pod addresses. */
+/** Assigns pod CIDRs to nodes. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.nodeipam;

@@ -3,27 +3,27 @@ package kontiki.orchestrator.controllers.nodelifecycle;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** How soon nodes count as lost, and how fast those that are lost may be emptied. */
+/** The rate limits and zone thresholds for evicting pods from unhealthy nodes. */
 public final class EvictionOptions {
   @Option(
       names = "--node-eviction-rate",
       defaultValue = "0.1",
       paramLabel = "RATE",
-      description = "Lost nodes of a zone that are emptied a second (default: 0.1).")
+      description = "Unhealthy nodes per second and zone whose pods are evicted (default: 0.1).")
   double rate = 0.1;
 
   @Option(
       names = "--secondary-node-eviction-rate",
       defaultValue = "0.01",
       paramLabel = "RATE",
-      description = "The same where a large zone has lost many nodes (default: 0.01).")
+      description = "Eviction rate in a large zone that is unhealthy (default: 0.01).")
   double secondaryRate = 0.01;
 
   @Option(
       names = "--unhealthy-zone-threshold",
       defaultValue = "0.55",
       paramLabel = "PART",
-      description = "The part of a zone's nodes that is many (default: 0.55).")
+      description = "Fraction of NotReady nodes that makes a zone unhealthy (default: 0.55).")
   double threshold = 0.55;
 
   @Option(
@@ -31,15 +31,18 @@ public final class EvictionOptions {
       defaultValue = "50",
       paramLabel = "COUNT",
       description = {
-        "A zone with more nodes is large; a smaller one that has lost many is not emptied at all",
+        "A zone with more nodes is large. Evictions stop in a smaller zone that is unhealthy",
         "(default: 50)."
       })
   int largeZone = 50;
 
-  /** With the defaults of Kubernetes; the command line fills it. */
+  /** Creates options with the Kubernetes defaults, which command-line flags override. */
   public EvictionOptions() {}
 
-  /** The time between two nodes of a zone that are emptied; negative for never. */
+  /**
+   * Returns the minimum interval between node evictions in a zone; negative if evictions are
+   * stopped.
+   */
   Duration pause(ZoneState state, int nodes) {
     double perSecond =
         switch (state) {
@@ -49,7 +52,7 @@ public final class EvictionOptions {
     return perSecond <= 0 ? Duration.ofSeconds(-1) : Duration.ofNanos((long) (1e9 / perSecond));
   }
 
-  /** What the nodes of a zone say about it. */
+  /** Classifies a zone by its total and unhealthy node counts. */
   ZoneState state(int nodes, int lost) {
     if (lost > 0 && lost == nodes) {
       return ZoneState.ALL_LOST;
@@ -57,7 +60,7 @@ public final class EvictionOptions {
     return lost > 2 && lost >= threshold * nodes ? ZoneState.MANY_LOST : ZoneState.NORMAL;
   }
 
-  /** How many nodes of a zone are lost. */
+  /** The health of a zone. */
   enum ZoneState {
     NORMAL,
     MANY_LOST,

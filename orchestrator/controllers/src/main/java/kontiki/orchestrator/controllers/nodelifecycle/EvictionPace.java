@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 import kontiki.orchestrator.client.LabelSelectors;
 
 /**
- * Says when a lost node may be emptied: one after another in each zone, slowly where many are lost,
- * because then it is more likely the network than the nodes, and not at all where every node of the
- * cluster is lost, because then it is this process that sees nothing. Any thread.
+ * Rate-limits evictions from unhealthy nodes, one node at a time per zone. Evictions slow down if
+ * many nodes are unhealthy, which suggests a network partition. They stop if all nodes are
+ * unhealthy, which suggests that this process is cut off. Thread-safe.
  */
 final class EvictionPace {
-  /** Nodes are counted at most so often. */
+  /** The minimum interval between node counts. */
   private static final Duration FRESH = Duration.ofSeconds(1);
 
   private static final String REGION_LABEL = "topology.kubernetes.io/region";
@@ -36,7 +36,7 @@ final class EvictionPace {
   private Instant seeing = Instant.MIN;
 
   /**
-   * @param grace after nothing was seen at all, nodes have so long to be heard again
+   * @param grace how long nodes have to send a heartbeat after a full disruption ends
    */
   EvictionPace(
       EvictionOptions options, Duration grace, Supplier<? extends Collection<Node>> nodes) {
@@ -45,15 +45,15 @@ final class EvictionPace {
     this.nodes = nodes;
   }
 
-  /** Whether every node is lost: then those that were to be emptied are so no more. */
+  /** Returns whether all nodes are unhealthy, in which case pending evictions are cancelled. */
   synchronized boolean isBlind(Instant now) {
     count(now);
     return allLost;
   }
 
   /**
-   * Whether a node that was to be emptied is so no more. Those that a split cuts off are missed one
-   * after the other, and the first looks like a single loss.
+   * Returns whether a node's pending eviction should be cancelled. Nodes behind a partition time
+   * out one by one, so the first looks like an isolated failure.
    */
   synchronized boolean spares(Node node, Instant now) {
     if (isBlind(now)) {
@@ -64,7 +64,10 @@ final class EvictionPace {
         && options.pause(options.state(zone.nodes, zone.lost), zone.nodes).isNegative();
   }
 
-  /** Whether a lost node may be emptied now; the next one of its zone then has to wait. */
+  /**
+   * Returns whether an unhealthy node may be evicted now. If so, the next node in its zone has to
+   * wait.
+   */
   synchronized boolean allows(Node node, Instant now) {
     count(now);
     Zone zone = zones.computeIfAbsent(zoneOf(node), key -> new Zone());

@@ -9,13 +9,13 @@ import java.util.Optional;
 import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.client.Tolerations;
 
-/** When a pod must leave a node for the node's evicting taints. Pure. */
+/** Computes when a node's NoExecute taints evict a pod. Pure. */
 final class Evictions {
   private Evictions() {}
 
   /**
-   * The time at which the pod must go: {@code now} where it does not tolerate a taint at all, later
-   * where it tolerates for a while, empty where it may stay.
+   * Returns when the pod must be evicted: {@code now} if it does not tolerate a taint, later if its
+   * toleration is limited, and empty if it may stay.
    */
   static Optional<Instant> deadline(Pod pod, List<Taint> taints, Instant now) {
     Instant earliest = null;

@@ -14,7 +14,7 @@ import java.util.Optional;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/** What a node's conditions mean, and the taints that follow from them. Pure. */
+/** Interprets node conditions and derives the corresponding taints. Pure. */
 final class NodeHealth {
   static final String NOT_READY = "node.kubernetes.io/not-ready";
   static final String UNREACHABLE = "node.kubernetes.io/unreachable";
@@ -44,7 +44,10 @@ final class NodeHealth {
         .findFirst();
   }
 
-  /** True, False or Unknown; Unknown also where the node has never said. */
+  /**
+   * Returns the status of the Ready condition: True, False or Unknown. A missing condition is
+   * Unknown.
+   */
   static String ready(Node node) {
     return condition(node, "Ready").map(NodeCondition::getStatus).orElse("Unknown");
   }
@@ -56,10 +59,10 @@ final class NodeHealth {
   }
 
   /**
-   * The taints that the node should have: those of others as they are, those of conditions as the
-   * conditions say. A taint that stays keeps its time.
+   * Returns the taints that the node should have. Condition taints follow the conditions, and all
+   * others are preserved. An existing taint keeps its timestamp.
    *
-   * @param evict whether a node that is not ready has an evicting taint, too
+   * @param evict whether a node that is not ready also gets a NoExecute taint
    */
   static List<Taint> wanted(Node node, boolean evict, Instant now) {
     List<Taint> out = new ArrayList<>();
@@ -88,7 +91,7 @@ final class NodeHealth {
     return out;
   }
 
-  /** Whether it has a taint that empties it because it is lost. */
+  /** Returns whether the node has the not-ready or unreachable NoExecute taint. */
   static boolean isEmptied(Node node) {
     return taints(node).stream()
         .anyMatch(taint ->
@@ -116,7 +119,10 @@ final class NodeHealth {
                 .build());
   }
 
-  /** The conditions of a node that fell silent: what the node itself reports is unknown now. */
+  /**
+   * Returns the conditions of an unreachable node, with those that the kubelet reports set to
+   * Unknown.
+   */
   static List<NodeCondition> silenced(Node node, Instant now) {
     List<NodeCondition> out = new ArrayList<>();
     Map<String, NodeCondition> left = new LinkedHashMap<>();

@@ -33,15 +33,15 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks nodes that fell silent, and keeps the taints that follow from nodes' conditions. A node is
- * silent when neither its lease nor its Ready condition was seen to change for the grace period;
- * nodes' clocks are not read. Level-triggered by node name.
+ * Marks unreachable nodes and maintains the taints that follow from node conditions. A node is
+ * unreachable if no change to its Lease or Ready condition was observed for the grace period. Node
+ * clocks are not trusted. Level-triggered by node name.
  */
 public final class NodeLifecycleController implements Controller {
   private static final String LEASES = "kube-node-lease";
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
-  /** The last sign of life that was seen, and when. */
+  /** The last heartbeat and when it was observed. */
   private record Sign(Object content, Instant seen) {}
 
   private final Resource<Node> nodes;
@@ -154,7 +154,10 @@ public final class NodeLifecycleController implements Controller {
         node.getMetadata().getName(), Map.of("metadata", meta, "spec", Map.of("taints", wanted)));
   }
 
-  /** Pods of a node that is not ready take no traffic, whatever the silent node last said. */
+  /**
+   * Marks the pods of a NotReady node as not ready, so that they get no traffic whatever the node
+   * last reported.
+   */
   private void markPods(String node, Instant now) {
     for (Pod pod : podStore.byIndex(Indexes.NODE, node)) {
       if (!Pods.isReady(pod)) {

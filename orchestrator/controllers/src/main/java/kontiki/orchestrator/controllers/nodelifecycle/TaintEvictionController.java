@@ -22,8 +22,8 @@ import kontiki.orchestrator.controllers.pod.DisruptionTarget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes pods from nodes with NoExecute taints that they do not tolerate, or no longer.
- * Level-triggered by pod key; a deadline in the future comes back when it is due.
+ * Evicts pods from nodes with NoExecute taints that they do not tolerate, or no longer tolerate.
+ * Level-triggered by pod key; a pod with a future deadline is requeued for that time.
  */
 public final class TaintEvictionController implements Controller {
   private final Resource<Pod> pods;

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Since when nodes have their taints. People's taints do not say when they were added: for these it
- * is the time at which they were first seen. Thread-safe.
+ * Tracks when each node's taints were added. For user taints without {@code timeAdded}, this is
+ * when they were first observed. Thread-safe.
  */
 final class TaintTimes {
-  /** By the nodes' names. */
+  /** Keyed by node name. */
   private final Map<String, Map<Taint, Instant>> seen = new ConcurrentHashMap<>();
 
-  /** The taints that a node has now, each with its time; those that it lost are forgotten. */
+  /** Returns the node's current taints with {@code timeAdded} set, and forgets removed taints. */
   List<Taint> of(Node node, Instant now) {
     Map<Taint, Instant> times = new LinkedHashMap<>();
     Map<Taint, Instant> before =

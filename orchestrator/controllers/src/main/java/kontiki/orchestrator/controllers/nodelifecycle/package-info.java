@@ -1,3 +1,3 @@
-/** Watches over nodes: health, taints, eviction. */
+/** Monitors node health, taints unhealthy nodes and evicts their pods. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.nodelifecycle;

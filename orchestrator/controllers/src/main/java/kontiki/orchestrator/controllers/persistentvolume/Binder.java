@@ -15,9 +15,9 @@ import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.Written;
 
 /**
- * Ties a claim and a volume together: first the volume names the claim, then the claim the volume.
- * Each write holds only for the object as it was seen, so that a volume never gets two claims; who
- * is interrupted goes on where it stopped.
+ * Binds a PVC and a PV: first sets the PV's {@code claimRef}, then the PVC's {@code volumeName}.
+ * Each write is conditional on the cached resource version, so a PV is never bound to two PVCs. An
+ * interrupted binding resumes where it stopped.
  */
 final class Binder {
   private final Resource<PersistentVolume> volumes;
@@ -90,7 +90,7 @@ final class Binder {
     }
   }
 
-  /** Writes the phase of a claim that has no volume. */
+  /** Sets the phase of an unbound PVC. */
   void phase(PersistentVolumeClaim claim, String phase) {
     if (claim.getStatus() == null || !phase.equals(claim.getStatus().getPhase())) {
       wrote(

@@ -21,9 +21,9 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks after claims that ask for more than their volumes have. A directory on the disk of a node
- * gets its limit from its volume, so that it is enough to say so; other volumes are made larger by
- * their drivers. Level-triggered by claim.
+ * Handles PVCs that request more than their current capacity. A node-local directory takes its
+ * limit from its PV, so updating the capacity is enough. Other volumes are expanded by their
+ * drivers. Level-triggered by PVC key.
  */
 public final class ClaimGrowthController implements Controller {
   private final Resource<PersistentVolume> volumes;
@@ -53,7 +53,7 @@ public final class ClaimGrowthController implements Controller {
             }));
   }
 
-  /** Whether it asks for more than it is said to have. */
+  /** Returns whether a bound PVC requests more than the capacity in its status. */
   private static boolean isShort(PersistentVolumeClaim claim) {
     var status = claim.getStatus();
     return Claims.isBound(claim)

@@ -11,16 +11,16 @@ import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 
 /**
- * Decides about a claim, in Kubernetes' order and words: what it names, what is reserved for it,
- * what is free, what can be made. Pure.
+ * Decides how to bind a PVC, with Kubernetes' order and messages: the PV that it names, a PV
+ * reserved for it, an available PV, then dynamic provisioning. Pure.
  *
- * @param volumes all that there are
+ * @param volumes all PVs in the cluster
  */
 record ClaimPlan(Collection<PersistentVolume> volumes, Collection<StorageClass> classes) {
   private static final String DEFAULT = "storageclass.kubernetes.io/is-default-class";
   private static final String OLD_DEFAULT = "storageclass.beta.kubernetes.io/is-default-class";
 
-  /** The provisioner of classes whose volumes people make. */
+  /** The provisioner of StorageClasses whose PVs are created manually. */
   private static final String NOBODY = "kubernetes.io/no-provisioner";
 
   ClaimStep decide(PersistentVolumeClaim claim) {
@@ -61,7 +61,7 @@ record ClaimPlan(Collection<PersistentVolume> volumes, Collection<StorageClass> 
             "Two claims are bound to the same volume, this one is bound incorrectly");
   }
 
-  /** Its author has chosen the volume. */
+  /** Handles a PVC whose {@code volumeName} was set by the user. */
   private static ClaimStep named(
       PersistentVolumeClaim claim, String name, Optional<PersistentVolume> volume) {
     if (volume.isEmpty()) {
@@ -90,7 +90,7 @@ record ClaimPlan(Collection<PersistentVolume> volumes, Collection<StorageClass> 
             .filter(each -> "WaitForFirstConsumer".equals(each.getVolumeBindingMode()))
             .isPresent();
     Optional<PersistentVolume> volume = VolumeMatch.reserved(claim, volumes);
-    // Only the scheduler knows which free volume the pod would reach.
+    // With delayed binding, only the scheduler knows which available PV the pod can reach.
     if (volume.isEmpty() && !waits) {
       volume = VolumeMatch.free(claim, volumes, null);
     }
@@ -112,11 +112,13 @@ record ClaimPlan(Collection<PersistentVolume> volumes, Collection<StorageClass> 
     return provisioner.equals(NOBODY)
         ? ClaimStep.refused(
             "ProvisioningFailed",
-            "no volume plugin matched name: " + NOBODY + "; make a PersistentVolume of this class")
+            "no volume plugin matched name: "
+                + NOBODY
+                + "; create a PersistentVolume of this class")
         : new ClaimStep.Provision(provisioner);
   }
 
-  /** An empty name is a choice; none at all leaves it to the newest default. */
+  /** An empty class name means no class. An unset one gets the newest default StorageClass. */
   private ClaimStep withoutClass(PersistentVolumeClaim claim) {
     Optional<StorageClass> byDefault =
         claim.getSpec().getStorageClassName() != null

@@ -2,22 +2,22 @@ package kontiki.orchestrator.controllers.persistentvolume;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 
-/** What is to be done about one claim. */
+/** The next action for one PVC. */
 sealed interface ClaimStep {
-  /** It gets this volume, or has it already. */
+  /** Bind the PVC to this PV, or confirm the existing binding. */
   record Bind(PersistentVolume volume) implements ClaimStep {}
 
-  /** Somebody else makes a volume for it. */
+  /** Ask an external provisioner to create a PV. */
   record Provision(String provisioner) implements ClaimStep {}
 
-  /** It asks for no class, and there is one by default. */
+  /** Assign the default StorageClass to a PVC that has none. */
   record UseClass(String name) implements ClaimStep {}
 
   /**
-   * It stays in, or gets into, a phase.
+   * Keep the PVC in, or move it to, a phase.
    *
    * @param phase Pending or Lost
-   * @param reason of the event
+   * @param reason the event reason
    */
   record Stay(String phase, boolean isWarning, String reason, String message)
       implements ClaimStep {}

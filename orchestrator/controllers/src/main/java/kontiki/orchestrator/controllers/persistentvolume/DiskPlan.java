@@ -18,10 +18,10 @@ import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 
 /**
- * Decides which volume a claim gets on the disk of a node, or why it gets none. Pure.
+ * Decides which node-local PV to provision for a PVC, or why none can be. Pure.
  *
- * @param claims finds one by its key
- * @param volumes finds one by its name
+ * @param claims looks up a PVC by key
+ * @param volumes looks up a PV by name
  */
 record DiskPlan(
     Function<String, Optional<PersistentVolumeClaim>> claims,
@@ -38,18 +38,19 @@ record DiskPlan(
   record Elsewhere(String why) implements Outcome {}
 
   /**
-   * Decides about one claim.
+   * Decides how to provision one PVC.
    *
-   * @param node that the scheduler chose; empty where it chose none, or that one is gone
+   * @param node the node that the scheduler selected; empty if it selected none or the node was
+   *     deleted
    */
   Outcome decide(PersistentVolumeClaim claim, StorageClass of, Optional<Node> node) {
     String selected = Claims.annotation(claim.getMetadata(), Claims.SELECTED_NODE);
     if (node.isEmpty()) {
       return selected.isEmpty()
           ? new Refuse(
-              "a disk of a node is chosen with its pod: the class needs volumeBindingMode"
-                  + " WaitForFirstConsumer")
-          : new Elsewhere("the selected node \"" + selected + "\" is gone");
+              "a node-local volume is provisioned on its pod's node: the StorageClass needs"
+                  + " volumeBindingMode WaitForFirstConsumer")
+          : new Elsewhere("the selected node \"" + selected + "\" no longer exists");
     }
     Optional<String> problem = problem(claim).or(() -> problem(of));
     if (problem.isPresent()) {
@@ -63,17 +64,17 @@ record DiskPlan(
 
   private static Optional<String> problem(PersistentVolumeClaim claim) {
     if ("Block".equals(claim.getSpec().getVolumeMode())) {
-      return Optional.of("a directory on a node's disk is no block device");
+      return Optional.of("node-local volumes are directories and cannot be used as a block device");
     }
     if (claim.getSpec().getSelector() != null) {
       return Optional.of(
-          "spec.selector chooses among volumes that are there, and none is made for it: make the"
-              + " claim without it, or a PersistentVolume with these labels");
+          "spec.selector is not supported for dynamic provisioning: create the PVC without it, or"
+              + " create a PersistentVolume with these labels");
     }
     return DataSource.of(claim)
         .filter(source -> !source.isClaimBeside(claim))
         .map(source ->
-            "a directory on a node's disk cannot be filled from the %s %s/%s: name a claim of the same namespace, or the class of a CSI driver"
+            "a node-local volume cannot be populated from the %s %s/%s: use a PVC in the same namespace, or the StorageClass of a CSI driver"
                 .formatted(source.kind(), source.namespace(), source.name()));
   }
 
@@ -82,12 +83,12 @@ record DiskPlan(
     for (var each : new TreeMap<>(parameters(of)).entrySet()) {
       if (!each.getKey().equals(NodeDisk.MODE)) {
         return Optional.of(
-            "the class \"%s\" has the unknown parameter \"%s\": make it anew with none but \"%s\""
+            "StorageClass \"%s\" has the unknown parameter \"%s\": recreate it with no parameter other than \"%s\""
                 .formatted(name, each.getKey(), NodeDisk.MODE));
       }
       if (!NodeDisk.isMode(each.getValue())) {
         return Optional.of(
-            "the class \"%s\" has the mode \"%s\": make it anew with an octal one, as \"0770\""
+            "StorageClass \"%s\" has the invalid mode \"%s\": recreate it with an octal mode such as \"0770\""
                 .formatted(name, each.getValue()));
       }
     }
@@ -100,7 +101,7 @@ record DiskPlan(
 
   private Outcome copy(
       PersistentVolumeClaim claim, DataSource source, PersistentVolume empty, Node node) {
-    String named = "the claim \"" + source.name() + "\" that is to be cloned ";
+    String named = "the source PVC \"" + source.name() + "\" ";
     Optional<PersistentVolume> found =
         claims
             .apply(Store.key(source.namespace(), source.name()))
@@ -109,15 +110,16 @@ record DiskPlan(
             .flatMap(each ->
                 volumes.apply(Claims.volumeName(each)).filter(its -> VolumeMatch.isFor(its, each)));
     if (found.isEmpty()) {
-      return new Refuse(named + "is not there, not bound, or being deleted");
+      return new Refuse(named + "does not exist, is not bound, or is being deleted");
     }
     Optional<String> handle = NodeDisk.handle(found.get());
     if (handle.isEmpty()) {
-      return new Refuse(named + "is no directory on a node's disk: ask for its class");
+      return new Refuse(
+          named + "is not a node-local volume: use the same StorageClass as the source");
     }
     var capacity = found.get().getSpec().getCapacity();
     if (Claims.storage(capacity) > Claims.bytes(claim)) {
-      return new Refuse(named + "is larger: ask for at least " + capacity.get("storage"));
+      return new Refuse(named + "is larger: request at least " + capacity.get("storage"));
     }
     if (!VolumeMatch.isReachedFrom(found.get(), node)) {
       return new Elsewhere(named + "is not on node \"" + node.getMetadata().getName() + "\"");

@@ -8,29 +8,32 @@ import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 
-/** What is to be done next for a volume on the disk of a node. Pure. */
+/** The next action for a node-local PV. Pure. */
 enum DiskStep {
-  /** Holds it, so that it never goes before its directory. */
+  /** Add the finalizer, so that the PV is never removed before its directory. */
   HOLD,
-  /** Has its node fill it from its source. */
+  /** Ask the node to copy the clone's data from its source. */
   COPY,
   DELETE,
-  /** It would be let go, but a clone is still being filled from it. */
+  /** Delay deletion, because a clone is still being copied from this PV. */
   WAIT,
-  /** Deletes the directory, unless it is to be retained, and lets the volume go. */
+  /** Delete the directory unless it is retained, then remove the finalizer. */
   LET_GO,
   NOTHING;
 
-  /** On each volume: it has, or may have, a directory on its node. */
+  /** The finalizer on every PV that has, or may have, a directory on its node. */
   static final String HELD = NodeDisk.DRIVER + "/directory";
 
-  /** On a clone until it is filled: the handle of its source. No claim is bound to it so long. */
+  /**
+   * The annotation that holds a clone's source handle until the copy completes. The clone is not
+   * bound until then.
+   */
   static final String COPY_OF = NodeDisk.DRIVER + "/to-be-copied-from";
 
   /**
-   * The next step of a volume.
+   * Returns the next step for a PV.
    *
-   * @param all volumes; asked only for one that is about to go
+   * @param all supplies all PVs; called only if this PV is about to be removed
    */
   static DiskStep of(PersistentVolume volume, Supplier<List<PersistentVolume>> all) {
     Optional<String> handle = NodeDisk.handle(volume);
@@ -39,7 +42,7 @@ enum DiskStep {
     }
     boolean isHeld = volume.getMetadata().getFinalizers().contains(HELD);
     if (volume.getMetadata().getDeletionTimestamp() != null) {
-      // Somebody may have deleted it while a claim has it: then its data stays until that is gone.
+      // If the PV was deleted while bound, keep its data until the PVC is gone.
       if (!isHeld || VolumeMatch.phase(volume).equals("Bound")) {
         return NOTHING;
       }
@@ -56,13 +59,16 @@ enum DiskStep {
     return source(volume).isEmpty() ? NOTHING : COPY;
   }
 
-  /** The handle of the volume from which it is still to be filled; empty for none. */
+  /**
+   * Returns the handle of the volume that this clone still has to be copied from, or an empty
+   * string.
+   */
   static String source(PersistentVolume volume) {
     String source = Claims.annotation(volume.getMetadata(), COPY_OF);
     return NodeDisk.isHandle(source) ? source : "";
   }
 
-  /** Of a clone that was never finished there is nothing to retain. */
+  /** Returns whether the directory outlives the PV. An incomplete clone is never retained. */
   static boolean isRetained(PersistentVolume volume) {
     return !"Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())
         && source(volume).isEmpty();

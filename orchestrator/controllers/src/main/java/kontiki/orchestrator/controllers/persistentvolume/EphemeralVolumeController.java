@@ -23,8 +23,8 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the claims of pods' ephemeral volumes. They belong to their pods, and go with them.
- * Level-triggered by pod.
+ * Creates the PVCs for generic ephemeral volumes. Each PVC is owned by its pod and deleted with it.
+ * Level-triggered by pod key.
  */
 public final class EphemeralVolumeController implements Controller {
   private final Resource<PersistentVolumeClaim> claims;
@@ -99,7 +99,7 @@ public final class EphemeralVolumeController implements Controller {
     try {
       claims.inNamespace(pod.getMetadata().getNamespace()).create(claim.build());
     } catch (ApiException e) {
-      // Somebody's claim of that name: the scheduler says so to the pod.
+      // If an unrelated PVC has this name, the scheduler reports that on the pod.
       if (!e.isAlreadyExists()) {
         throw e;
       }

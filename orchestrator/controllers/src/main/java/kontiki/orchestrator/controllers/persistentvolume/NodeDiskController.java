@@ -33,15 +33,17 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes volumes on nodes' own disks, and a class by default whose claims get them. A node makes the
- * directory when the first pod comes, that of a clone before its claim is bound, and deletes it
- * when it is asked to: after the claim is gone, and before the volume is, which a finalizer holds
- * until then, whoever deletes it. Nothing is ever deleted because something else was not found.
+ * Provisions PVs on the nodes' local disks and maintains the default StorageClass for them.
+ *
+ * <p>A node creates the directory when the first pod starts, or for a clone before its PVC is
+ * bound. It deletes the directory only on request, after the PVC is gone. A finalizer keeps the PV
+ * until then, no matter who deletes it. Data is never deleted merely because another object was not
+ * found.
  */
 public final class NodeDiskController implements Controller {
   private static final String FAILED = "ProvisioningFailed";
 
-  /** What hinders a claim or holds a volume may go without a change to them. */
+  /** A blocked PVC or PV may become unblocked without any change to the object itself. */
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(15);
 
   private static final Duration STILL_COPYING = Duration.ofSeconds(1);
@@ -61,7 +63,7 @@ public final class NodeDiskController implements Controller {
   private final WorkLoop<String> volumeLoop;
 
   /**
-   * @param className of the class that is kept
+   * @param className the name of the StorageClass to maintain
    */
   public NodeDiskController(ControllerContext context, String className) {
     this.volumes = context.client().resource(PersistentVolume.class);
@@ -122,7 +124,7 @@ public final class NodeDiskController implements Controller {
     return List.of(classLoop, claimLoop, volumeLoop);
   }
 
-  /** Made when it is missing; what people change in it stays. */
+  /** Creates the StorageClass if it is missing. User changes to it are preserved. */
   private @Nullable Duration keepClass(String name) {
     if (classStore.get(name).isEmpty()) {
       StorageClass made =
@@ -185,7 +187,7 @@ public final class NodeDiskController implements Controller {
         return LOOK_AGAIN;
       }
       case DiskPlan.Elsewhere(String why) -> {
-        events.warning(claim, FAILED, why + ": the scheduler chooses again");
+        events.warning(claim, FAILED, why + "; rescheduling the pod");
         var open =
             new PersistentVolumeClaimBuilder(claim)
                 .editMetadata()
@@ -243,7 +245,10 @@ public final class NodeDiskController implements Controller {
     return null;
   }
 
-  /** Whether a container has run with the volume, and the volume does not say so yet. */
+  /**
+   * Returns whether a container has run with the volume and the PV is not annotated accordingly
+   * yet.
+   */
   private boolean isNewlyUsed(PersistentVolume volume) {
     var claim = volume.getSpec().getClaimRef();
     String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
@@ -258,7 +263,7 @@ public final class NodeDiskController implements Controller {
             .anyMatch(pod -> hasRunSince(pod, volume.getMetadata().getCreationTimestamp()));
   }
 
-  /** A pod that ended before the volume was created has used an earlier claim of the same name. */
+  /** A pod that ran before the PV was created used an earlier PVC of the same name. */
   private static boolean hasRunSince(Pod pod, String created) {
     return pod.getStatus() != null
         && Stream.of(
@@ -276,7 +281,10 @@ public final class NodeDiskController implements Controller {
     return time != null && !Instant.parse(time).isBefore(Instant.parse(other));
   }
 
-  /** The node answers 409 until the copy is whole and on its disk. */
+  /**
+   * Asks the node to copy a clone. The node responds with 409 until the copy is complete and synced
+   * to disk.
+   */
   private @Nullable Duration copy(PersistentVolume volume) {
     String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
     String source = DiskStep.source(volume);
@@ -293,7 +301,7 @@ public final class NodeDiskController implements Controller {
       events.warning(
           about,
           FAILED,
-          "node %s has not copied the volume %s, and is asked again: %s"
+          "node %s failed to copy the volume %s, will retry: %s"
               .formatted(node, source, notYet.getMessage()));
       return COPY_AGAIN;
     }
@@ -312,7 +320,8 @@ public final class NodeDiskController implements Controller {
 
   private void deleteDirectory(PersistentVolume volume) {
     String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
-    // The disk of a node that is gone for good is gone with it; one that people made may name none.
+    // There is nothing to delete if the node was removed, or if a manually created PV names no
+    // node.
     if (!node.isEmpty() && nodes.find(node).isPresent()) {
       var _ = nodes.subresource("DELETE", node, path(volume), Map.of());
     }

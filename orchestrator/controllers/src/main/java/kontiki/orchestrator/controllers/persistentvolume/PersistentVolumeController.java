@@ -24,11 +24,11 @@ import kontiki.orchestrator.controllers.Written;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives claims their volumes and releases volumes whose claims are gone. Two loops, one by claim
- * and one by volume; whatever one of them writes brings the other half again.
+ * Binds PVCs to PVs and releases PVs whose PVCs were deleted. Runs one loop for PVCs and one for
+ * PVs. A write by either loop requeues the other side of the binding.
  */
 public final class PersistentVolumeController implements Controller {
-  /** A claim that waits is looked at again, because volumes come and go. */
+  /** Pending PVCs are retried periodically, because PVs come and go. */
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(15);
 
   private static final Duration BEHIND = Duration.ofSeconds(1);
@@ -71,7 +71,8 @@ public final class PersistentVolumeController implements Controller {
         .handler(
             ResourceHandler.each(claim -> {
               claimQueue.add(Store.key(claim));
-              // Also one that the claim does not name: it may have taken another, or be gone.
+              // Include PVs that the PVC does not name: it may have bound another PV or been
+              // deleted.
               volumeStore
                   .byIndex(Indexes.CLAIM, Store.key(claim))
                   .forEach(volume -> volumeQueue.add(Store.key(volume)));
@@ -151,7 +152,7 @@ public final class PersistentVolumeController implements Controller {
     return LOOK_AGAIN;
   }
 
-  /** The view of the volumes may lag behind that of the claims. */
+  /** Checks with the API server, because the PV cache may lag behind the PVC cache. */
   private boolean isThere(String volume) {
     return !volume.isEmpty()
         && volumeStore.get(volume).isEmpty()
@@ -171,7 +172,7 @@ public final class PersistentVolumeController implements Controller {
     binder.phase(claim, stay.phase());
   }
 
-  /** Tells the provisioner, which watches claims, that this one is for it. */
+  /** Annotates the PVC so that the external provisioner picks it up. */
   private void provision(PersistentVolumeClaim claim, String provisioner) {
     if (!provisioner.equals(Claims.annotation(claim.getMetadata(), PROVISIONER))) {
       binder.wrote(
@@ -220,11 +221,14 @@ public final class PersistentVolumeController implements Controller {
     } else if (!Claims.volumeName(claim.get()).isEmpty()) {
       giveBack(volume);
     }
-    // Else the claim is about to name a volume, and brings this one again.
+    // Otherwise the PVC is about to be bound, which requeues this PV.
     return null;
   }
 
-  /** Before a volume is given up the server is asked: the view of the claims may lag behind. */
+  /**
+   * Finds the PV's claim. The cache may be stale, so this checks with the API server before the PV
+   * is released.
+   */
   private Optional<PersistentVolumeClaim> claimOf(PersistentVolume volume, ObjectReference to) {
     Optional<PersistentVolumeClaim> known =
         claimStore
@@ -288,18 +292,18 @@ public final class PersistentVolumeController implements Controller {
     return retry.orElse(null);
   }
 
-  /** Its claim has taken another one. */
+  /** Handles a PV whose PVC was bound to a different PV. */
   private void giveBack(PersistentVolume volume) {
     if (!Claims.annotation(volume.getMetadata(), PROVISIONED_BY).isEmpty()
         && "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())) {
-      // It was made for this claim alone; who made it deletes it.
+      // The PV was provisioned for this PVC only, so its provisioner deletes it.
       release(volume);
     } else {
       unbind(volume);
     }
   }
 
-  /** Makes a volume available. A reservation by its author stays. */
+  /** Makes a PV available again. A {@code claimRef} set by the user is kept, without the UID. */
   private void unbind(PersistentVolume volume) {
     boolean isChosen = !Claims.annotation(volume.getMetadata(), Claims.CHOSEN).isEmpty();
     PersistentVolumeBuilder free = new PersistentVolumeBuilder(volume);

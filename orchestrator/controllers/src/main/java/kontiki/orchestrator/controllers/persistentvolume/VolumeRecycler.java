@@ -14,8 +14,8 @@ import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.ControllerContext;
 
 /**
- * Has kubelets empty a released volume whose reclaim policy is Recycle. A pod may have used a
- * hostPath volume on any node that its affinity allows, so all of those nodes empty it.
+ * Asks kubelets to scrub a released PV with the Recycle reclaim policy. A hostPath volume may have
+ * been used on any node that its affinity allows, so all of those nodes scrub it.
  */
 final class VolumeRecycler {
   private static final Duration STILL_DELETING = Duration.ofSeconds(1);
@@ -35,7 +35,7 @@ final class VolumeRecycler {
     return spec.getHostPath() != null || spec.getNfs() != null;
   }
 
-  /** Returns when to try again; empty once the volume is empty. */
+  /** Returns when to retry; empty once the volume has been scrubbed. */
   Optional<Duration> recycle(PersistentVolume volume) {
     boolean shared = volume.getSpec().getNfs() != null;
     List<String> names =
@@ -62,7 +62,7 @@ final class VolumeRecycler {
       }
     }
     events.warning(
-        volume, "VolumeFailedRecycle", "cannot empty the volume, and will retry: " + problem);
+        volume, "VolumeFailedRecycle", "cannot recycle the volume, will retry: " + problem);
     return Optional.of(RETRY);
   }
 }

@@ -1,3 +1,3 @@
-/** Claims get their volumes, and volumes that lost their claims are released. */
+/** Binds, provisions, expands and reclaims PersistentVolumes. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.persistentvolume;

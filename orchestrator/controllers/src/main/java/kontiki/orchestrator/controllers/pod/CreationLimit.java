@@ -10,24 +10,24 @@ import kontiki.orchestrator.client.Pods;
  * the memory of the control plane. Pods that have started are limited by the nodes' capacity. Pure.
  */
 public final class CreationLimit {
-  /** The most pods that one reconciliation creates. */
+  /** The maximum number of pods created in one reconciliation. */
   static final int MAX_BURST = 500;
 
-  /** The same in bytes of JSON. */
+  /** The maximum total size of those pods, in bytes of JSON. */
   static final int MAX_BURST_BYTES = 2 << 20;
 
   /** A workload with this many Pending pods gets no more until some of them start. */
   static final int MAX_PENDING = 5000;
 
-  /** The same in bytes of JSON. */
+  /** The maximum total size of a workload's Pending pods, in bytes of JSON. */
   static final int MAX_PENDING_BYTES = 32 << 20;
 
   private CreationLimit() {}
 
   /**
-   * How many pods one reconciliation may create; at least one.
+   * Returns how many pods one reconciliation may create; at least one.
    *
-   * @param spec the workload's spec, whose size stands for that of each pod
+   * @param spec the workload's spec, whose size approximates the size of each pod
    */
   public static int burst(Object spec) {
     return burstOf(Json.write(spec).length);
@@ -37,7 +37,7 @@ public final class CreationLimit {
     return Math.clamp(MAX_BURST_BYTES / bytes, 1, MAX_BURST);
   }
 
-  /** How many pods a workload that owns these may create now. */
+  /** Returns how many more pods a workload with these pods may create now. */
   public static int allowed(Object spec, List<Pod> owned) {
     int bytes = Json.write(spec).length;
     long pending =

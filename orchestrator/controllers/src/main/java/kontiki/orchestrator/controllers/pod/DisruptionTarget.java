@@ -7,15 +7,15 @@ import java.time.Instant;
 import kontiki.orchestrator.client.Timestamps;
 
 /**
- * The condition of a pod that is ended for a reason that is not its own, so that a Job need not
- * count it as a failure. Pure.
+ * The condition that marks a pod as terminated by a disruption, so that a Job need not count it as
+ * a failure. Pure.
  */
 public final class DisruptionTarget {
   public static final String TYPE = "DisruptionTarget";
 
   private DisruptionTarget() {}
 
-  /** The pod with the condition; other conditions stay as they are. */
+  /** Returns a copy of the pod with the condition set. Other conditions are preserved. */
   public static Pod mark(Pod pod, String reason, String message, Instant now) {
     return new PodBuilder(pod)
         .editOrNewStatus()

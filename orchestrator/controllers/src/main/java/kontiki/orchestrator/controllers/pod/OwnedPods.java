@@ -15,9 +15,8 @@ import kontiki.orchestrator.controllers.Expectations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears of pods for a controller that owns some: queues the key of the owner whose pod changed, or
- * of each that could adopt it, and keeps the expectations. A pod that is being deleted counts as
- * gone.
+ * Handles pod events for a controller that owns pods. Enqueues the pod's owner, or every object
+ * that could adopt an orphan, and updates the expectations. A terminating pod counts as deleted.
  */
 public final class OwnedPods<T extends HasMetadata> implements ResourceHandler<Pod> {
   private final String kind;
@@ -82,7 +81,7 @@ public final class OwnedPods<T extends HasMetadata> implements ResourceHandler<P
     }
   }
 
-  /** The key of the object that controls the pod, whether or not that is known yet. */
+  /** Returns the key of the pod's controller, whether or not that object is cached yet. */
   private Optional<String> owner(Pod pod) {
     return Owners.controllerOf(pod)
         .filter(owner -> owner.getKind().equals(kind) && owner.getApiVersion().equals(apiVersion))

@@ -12,8 +12,7 @@ import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which pods belong to a controller: those that it controls and that match, those to adopt and
- * those to release. Pure.
+ * Classifies pods for a controller: those that it owns, those to adopt and those to release. Pure.
  */
 public record PodClaim(List<Pod> owned, List<Pod> adopt, List<Pod> release) {
   public PodClaim {
@@ -22,16 +21,18 @@ public record PodClaim(List<Pod> owned, List<Pod> adopt, List<Pod> release) {
     release = List.copyOf(release);
   }
 
-  /** Sorts the pods of the owner's namespace. An owner that is being deleted adopts nothing. */
+  /**
+   * Classifies the pods in the owner's namespace. An owner that is being deleted adopts nothing.
+   */
   public static PodClaim of(
       HasMetadata owner, @Nullable LabelSelector selector, List<Pod> candidates) {
     return of(owner, selector, candidates, Pods::isActive);
   }
 
   /**
-   * The same for an owner that adopts other pods than active ones.
+   * Classifies pods with a custom adoption filter.
    *
-   * @param adoptable which pods without a controller it takes
+   * @param adoptable selects the orphans that may be adopted
    */
   public static PodClaim of(
       HasMetadata owner,

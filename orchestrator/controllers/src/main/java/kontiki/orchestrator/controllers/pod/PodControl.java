@@ -29,11 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, deletes, adopts and releases the pods of an owner, keeps its expectations and reports
- * each act as an event of the owner. Thread-safe.
+ * Creates, deletes, adopts and releases an owner's pods, updates its expectations, and records
+ * events on the owner. Thread-safe.
  */
 public final class PodControl {
-  /** The first batch of creations; each next one is twice as large while all succeed. */
+  /** The size of the first batch of creations. The size doubles after each successful batch. */
   public static final int SLOW_START = 1;
 
   private static final Logger LOG = LoggerFactory.getLogger(PodControl.class);
@@ -52,7 +52,7 @@ public final class PodControl {
   }
 
   /**
-   * @param finalizers to put on pods that are adopted, and to take from those that are released
+   * @param finalizers the finalizers to add to adopted pods and remove from released pods
    */
   public PodControl(
       Resource<Pod> pods,
@@ -70,8 +70,8 @@ public final class PodControl {
   }
 
   /**
-   * Whether all that was done to the owner's pods is visible in them. Creations of pods with names
-   * that got no answer are asked for; until that is known they count as done.
+   * Returns whether the pod cache reflects all writes to the owner's pods. Named pods whose
+   * creation got no response are looked up on the API server; until then they count as created.
    */
   public boolean isSettled(HasMetadata owner) {
     String key = Store.key(owner);
@@ -85,28 +85,30 @@ public final class PodControl {
     return expectations.met(key);
   }
 
-  /** Records a Warning event if {@link CreationLimit} holds back its next pods. */
+  /**
+   * Records a Warning event if {@link CreationLimit} prevents the owner from creating more pods.
+   */
   public void warnIfLimited(HasMetadata owner, Object spec, List<Pod> owned) {
     if (!owned.isEmpty() && CreationLimit.allowed(spec, owned) == 0) {
       events.warning(
           owner,
           "TooManyPendingPods",
-          "No more pods are created until some of the Pending pods start. Add nodes or ask for"
+          "No more pods are created until some of the Pending pods start. Add nodes or request"
               + " fewer pods.");
     }
   }
 
-  /** The owner is gone: nothing more is expected. */
+  /** Drops the expectations of a deleted owner. */
   public void forget(String key) {
     doubtful.remove(key);
     expectations.forget(key);
   }
 
   /**
-   * Creates pods in batches of 1, 2, 4 ..., each side by side, and stops after the first batch with
-   * a failure, so that a template that cannot be created costs few requests.
+   * Creates pods in parallel batches of 1, 2, 4 and so on. Stops after the first batch with a
+   * failure, so that an invalid template costs few requests.
    *
-   * @return the failure, empty where all were created
+   * @return the failure, or empty if all pods were created
    */
   public Optional<ApiException> create(HasMetadata owner, List<Pod> wanted) {
     int done = 0;
@@ -151,7 +153,7 @@ public final class PodControl {
       String name = made.getMetadata().getName();
       events.normal(owner, "SuccessfulCreate", words.done(Act.CREATE, owner, name));
     } catch (ApiException e) {
-      // A pod with a name of its own that exists is one that is not visible yet, or about to go.
+      // AlreadyExists means that a pod of this name is not cached yet or is terminating.
       if (!e.isNamespaceTerminating() && !e.isAlreadyExists()) {
         String name = Objects.requireNonNullElse(pod.getMetadata().getName(), "");
         events.warning(
@@ -163,7 +165,7 @@ public final class PodControl {
     }
   }
 
-  /** Deletes pods; gives the first failure. A pod that is gone already is no failure. */
+  /** Deletes pods and returns the first failure. A pod that is already gone is not a failure. */
   public Optional<ApiException> delete(HasMetadata owner, List<Pod> unwanted) {
     Queue<ApiException> failures = new ConcurrentLinkedQueue<>();
     sideBySide.each(unwanted, pod -> delete(owner, pod).ifPresent(failures::add));
@@ -192,10 +194,10 @@ public final class PodControl {
   }
 
   /**
-   * Adopts and releases. Where there is something of that to do the server is asked for the owner
-   * first, because the copy at hand may be of one that is gone.
+   * Adopts and releases pods. If there are any, first checks the owner on the API server, because
+   * the cached owner may have been deleted.
    *
-   * @return whether the owner is still there, not being deleted; if not, nothing was done
+   * @return false if the owner is deleted or being deleted, in which case nothing was changed
    */
   public <T extends HasMetadata> boolean claim(Resource<T> owners, T owner, PodClaim claim) {
     if (claim.adopt().isEmpty() && claim.release().isEmpty()) {
@@ -209,7 +211,7 @@ public final class PodControl {
     return there;
   }
 
-  /** Asks the server whether this very owner exists and is not being deleted. */
+  /** Checks on the API server that the owner exists with the same UID and is not being deleted. */
   public static <T extends HasMetadata> boolean isThere(Resource<T> owners, T owner) {
     return owners
         .inNamespace(owner.getMetadata().getNamespace())
@@ -219,7 +221,7 @@ public final class PodControl {
         .isPresent();
   }
 
-  /** Makes the owner the controller of pods that match it and have no controller. */
+  /** Sets the owner as the controller of matching orphans. */
   private void adopt(HasMetadata owner, List<Pod> orphans) {
     for (Pod pod : orphans) {
       List<OwnerReference> owners = new ArrayList<>(pod.getMetadata().getOwnerReferences());
@@ -230,7 +232,7 @@ public final class PodControl {
     }
   }
 
-  /** Gives a pod back labels that say which of the owner's it is. */
+  /** Restores the identity labels of a pod. */
   public void label(HasMetadata owner, Pod pod, Map<String, String> labels) {
     String name = pod.getMetadata().getName();
     try {
@@ -245,7 +247,7 @@ public final class PodControl {
     }
   }
 
-  /** Gives up the control of pods that no longer match. */
+  /** Removes the owner reference from pods that no longer match. */
   private void release(HasMetadata owner, List<Pod> strays) {
     String uid = owner.getMetadata().getUid();
     for (Pod pod : strays) {
@@ -258,10 +260,10 @@ public final class PodControl {
   }
 
   /**
-   * Takes the finalizers of this controller from a pod; one that is gone is no failure. A pod that
-   * was active and has changed is left alone: it may have succeeded.
+   * Removes this controller's finalizers from a pod. A pod that is already gone is not a failure. A
+   * pod that was active and has changed is left alone, because it may have succeeded.
    *
-   * @throws ApiException a conflict, when the pod was left alone
+   * @throws ApiException a conflict, if the pod was left alone
    */
   public void removeFinalizers(Pod pod) {
     try {

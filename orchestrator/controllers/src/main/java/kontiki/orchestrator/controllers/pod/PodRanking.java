@@ -11,8 +11,8 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 
 /**
- * The order in which a controller deletes pods that are too many: first those whose loss costs
- * least. The order is that of Kubernetes' ActivePodsWithRanks.
+ * Orders surplus pods for deletion, least valuable first. The order matches Kubernetes'
+ * ActivePodsWithRanks.
  */
 public final class PodRanking {
   private static final String DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
@@ -31,10 +31,10 @@ public final class PodRanking {
   private PodRanking() {}
 
   /**
-   * Chooses pods to delete.
+   * Selects the pods to delete.
    *
-   * @param candidates the active pods of the controller
-   * @param related active pods that count as doubled up on a node; may contain the candidates
+   * @param candidates the controller's active pods
+   * @param related the active pods used to detect doubling up on a node; may include the candidates
    */
   public static List<Pod> choose(List<Pod> candidates, List<Pod> related, int count) {
     if (count <= 0) {
@@ -54,7 +54,7 @@ public final class PodRanking {
         .toList();
   }
 
-  /** What counts of a pod, read once and not for each comparison. */
+  /** A pod's sort keys, computed once instead of for every comparison. */
   private record Ranked(
       Pod pod,
       boolean placed,

@@ -13,13 +13,13 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Owners;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the pods of a template, as the workload controllers do. */
+/** Builds pods from templates for the workload controllers. */
 public final class PodTemplates {
   private static final int MAX_PREFIX = 57;
 
   private PodTemplates() {}
 
-  /** A pod of the template, owned and controlled by the owner, named by the server. */
+  /** Builds a pod from the template, controlled by the owner and with a server-generated name. */
   public static Pod pod(PodTemplateSpec template, HasMetadata owner) {
     String prefix = owner.getMetadata().getName();
     if (prefix.length() > MAX_PREFIX) {

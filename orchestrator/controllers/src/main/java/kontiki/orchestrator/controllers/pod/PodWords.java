@@ -3,9 +3,12 @@ package kontiki.orchestrator.controllers.pod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Locale;
 
-/** How the events of an owner tell of its pods. Clients search them, so they are Kubernetes'. */
+/**
+ * Formats the events that an owner records about its pods. Clients search these messages, so they
+ * match Kubernetes'.
+ */
 public interface PodWords {
-  /** What is done to a pod. */
+  /** An operation on a pod. */
   enum Act {
     CREATE("Created", "creating"),
     UPDATE("Updated", "updating"),
@@ -19,7 +22,7 @@ public interface PodWords {
       this.present = present;
     }
 
-    /** The imperative, such as {@code create}. */
+    /** Returns the lowercase verb, such as {@code create}. */
     public String verb() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -27,10 +30,10 @@ public interface PodWords {
 
   String done(Act act, HasMetadata owner, String pod);
 
-  /** Tells of a failure; the pod's name is empty where the server would have given it. */
+  /** Formats a failure. The pod name is empty if the server would have generated it. */
   String failed(Act act, HasMetadata owner, String pod, String why);
 
-  /** The words of most owners. */
+  /** Returns the messages that most controllers use. */
   static PodWords plain() {
     return new PodWords() {
       @Override

@@ -1,3 +1,3 @@
-/** What the loops that make pods have in common. */
+/** Code shared by the controllers that create pods. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.pod;

@@ -27,8 +27,9 @@ import kontiki.orchestrator.controllers.pod.DisruptionTarget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes pods that no node will remove: on nodes that are gone or out of service, never placed but
- * being deleted, or ended and too many. It looks at all pods every {@link #PERIOD}.
+ * Deletes pods that no kubelet will clean up: pods on deleted or out-of-service nodes, terminating
+ * pods that were never scheduled, and finished pods above the threshold. Scans all pods every
+ * {@link #PERIOD}.
  */
 public final class PodGcController implements Controller {
   static final Duration PERIOD = Duration.ofSeconds(20);
@@ -107,7 +108,7 @@ public final class PodGcController implements Controller {
     return PERIOD;
   }
 
-  /** With many nodes the plan is minutes old by now: others may have removed its pods. */
+  /** With many nodes the plan may be minutes old by now, and its pods may already be deleted. */
   private void removeOrphans(String node, List<Pod> planned) {
     List<Pod> left =
         planned.stream().filter(pod -> podStore.get(Store.key(pod)).isPresent()).toList();
@@ -125,7 +126,7 @@ public final class PodGcController implements Controller {
     }
   }
 
-  /** A pod that cannot be removed does not hold up the others; the next pass tries it again. */
+  /** Runs a deletion so that its failure does not block the others. The next sync retries it. */
   private void alone(Pod pod, Runnable removal) {
     try {
       removal.run();
@@ -138,7 +139,7 @@ public final class PodGcController implements Controller {
     }
   }
 
-  /** Lets the pod's controller see that it ended, not just vanished. */
+  /** Sets the phase to Failed, so that the pod's controller sees it finish rather than vanish. */
   private void fail(Pod pod) {
     if (Pods.isFinished(pod)) {
       return;
@@ -155,7 +156,7 @@ public final class PodGcController implements Controller {
 
   private void remove(Pod pod) {
     if (Long.valueOf(0).equals(pod.getMetadata().getDeletionGracePeriodSeconds())) {
-      return; // It is asked for, and only a finalizer holds the pod.
+      return; // Already force-deleted; only a finalizer remains.
     }
     pods.inNamespace(pod.getMetadata().getNamespace())
         .deleteIfPresent(

@@ -9,22 +9,25 @@ import java.util.Map;
 import kontiki.orchestrator.client.Pods;
 
 /**
- * Which pods to remove by force. Pure.
+ * The pods to force-delete. Pure.
  *
- * @param orphaned pods on nodes that are not there any more
- * @param unscheduled pods being deleted that never had a node, so that no node confirms it
- * @param abandoned pods being deleted on nodes that somebody declared out of service
- * @param finished ended pods beyond the number that is kept
+ * @param orphaned pods on nodes that no longer exist
+ * @param unscheduled terminating pods that were never scheduled, so no kubelet confirms their
+ *     deletion
+ * @param abandoned terminating pods on nodes with the out-of-service taint
+ * @param finished finished pods above the threshold
  */
 record PodGcPlan(
     List<Pod> orphaned, List<Pod> unscheduled, List<Pod> abandoned, List<Pod> finished) {
-  /** How many ended pods are kept. */
+  /** How many finished pods are kept. */
   static final int KEPT = 12_500;
 
   private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
   /**
-   * @param nodes by name
+   * Computes the plan.
+   *
+   * @param nodes all nodes, by name
    */
   static PodGcPlan decide(List<Pod> pods, Map<String, Node> nodes, int kept) {
     List<Pod> orphaned = new ArrayList<>();
@@ -50,7 +53,7 @@ record PodGcPlan(
         orphaned, unscheduled, abandoned, List.copyOf(finished.subList(0, tooMany)));
   }
 
-  /** Nothing runs there any more, says the taint; a node that reports is believed more. */
+  /** The taint asserts that nothing runs on the node, but a Ready condition overrides it. */
   private static boolean isOutOfService(Node node) {
     boolean tainted =
         node.getSpec() != null

@@ -1,3 +1,3 @@
-/** Removes pods that nobody else would. */
+/** The pod garbage collector. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.podgc;

@@ -19,13 +19,13 @@ import kontiki.orchestrator.controllers.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A kind that keeps a number of pods. What is decided for one is decided for the ReplicaSet that
- * says the same.
+ * Adapts a ReplicaSet or ReplicationController to the ReplicaSet type, so that both share one
+ * controller.
  *
- * @param component from which its events come
- * @param asSet the ReplicaSet that says the same, with the metadata of the object; not to be
- *     changed
- * @param withStatus a copy of the object with this status
+ * @param component the source of the events
+ * @param asSet converts to an equivalent ReplicaSet that shares the object's metadata and must not
+ *     be modified
+ * @param withStatus returns a copy of the object with the given status
  */
 record ReplicaKind<T extends HasMetadata>(
     Class<T> type,
@@ -52,7 +52,7 @@ record ReplicaKind<T extends HasMetadata>(
                   .withStatus(Json.read(Json.write(status), ReplicationControllerStatus.class))
                   .build());
 
-  /** The kind's name as in {@code kubectl get}. */
+  /** Returns the kind's singular name, as in {@code kubectl get}. */
   String name() {
     return HasMetadata.getSingular(type);
   }
@@ -68,7 +68,7 @@ record ReplicaKind<T extends HasMetadata>(
     same.setReplicas(spec.getReplicas());
     same.setMinReadySeconds(spec.getMinReadySeconds());
     same.setTemplate(spec.getTemplate());
-    // Without a selector it would own every pod.
+    // An empty selector would match every pod.
     if (labels != null && !labels.isEmpty()) {
       same.setSelector(new LabelSelector(null, labels));
     }

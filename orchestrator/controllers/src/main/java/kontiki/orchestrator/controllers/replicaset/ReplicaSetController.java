@@ -28,8 +28,8 @@ import kontiki.orchestrator.controllers.pod.PodTemplates;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps as many pods as each ReplicaSet, or each ReplicationController, wants. Level-triggered by
- * key; several workers, never two on one key.
+ * Maintains the desired number of pods of each ReplicaSet or ReplicationController. Level-triggered
+ * by key; no two workers process the same key.
  */
 public final class ReplicaSetController<T extends HasMetadata> implements Controller {
   private final ReplicaKind<T> kind;
@@ -139,7 +139,7 @@ public final class ReplicaSetController<T extends HasMetadata> implements Contro
     return String.valueOf(e.getMessage());
   }
 
-  /** The pods of all that have the same owner, for example of one Deployment. */
+  /** Returns the pods of all ReplicaSets with the same owner, such as one Deployment. */
   private List<Pod> related(T object) {
     List<Pod> out = new ArrayList<>();
     Optional<OwnerReference> owner = Owners.controllerOf(object);

@@ -9,22 +9,22 @@ import kontiki.orchestrator.controllers.pod.PodClaim;
 import kontiki.orchestrator.controllers.pod.PodRanking;
 
 /**
- * What to do for one ReplicaSet now. Pure: the same view gives the same plan.
+ * The next actions for one ReplicaSet. Pure: the same input gives the same plan.
  *
- * @param claim the pods that are its own, to adopt and to release
+ * @param claim the pods that it owns, adopts and releases
  * @param create how many pods to create
- * @param delete which pods to delete
+ * @param delete the pods to delete
  */
 record ReplicaSetPlan(PodClaim claim, int create, List<Pod> delete) {
-  /** At most so many pods are deleted in one pass. */
   static final int BURST = 500;
 
   /**
-   * Decides.
+   * Computes the plan.
    *
-   * @param pods the pods of the ReplicaSet's namespace
-   * @param related pods of ReplicaSets with the same owner: where they double up, pods go first
-   * @param settled whether all that was done before is visible in the pods
+   * @param pods the pods in the ReplicaSet's namespace
+   * @param related the pods of ReplicaSets with the same owner; pods that share a node with them
+   *     are deleted first
+   * @param settled whether the pod cache reflects all earlier writes
    */
   static ReplicaSetPlan decide(ReplicaSet set, List<Pod> pods, List<Pod> related, boolean settled) {
     PodClaim claim = PodClaim.of(set, set.getSpec().getSelector(), pods);

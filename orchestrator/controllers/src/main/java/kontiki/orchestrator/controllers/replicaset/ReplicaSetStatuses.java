@@ -18,7 +18,7 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/** The status of a ReplicaSet, computed from its pods. Pure. */
+/** Computes a ReplicaSet's status from its pods. Pure. */
 final class ReplicaSetStatuses {
   private static final String FAILURE = "ReplicaFailure";
 
@@ -50,7 +50,7 @@ final class ReplicaSetStatuses {
         .build();
   }
 
-  /** Whether a status says something else than the set has. */
+  /** Returns whether the desired status differs from the current one. */
   static boolean differs(ReplicaSet set, ReplicaSetStatus wanted) {
     ReplicaSetStatus now = set.getStatus();
     return now == null
@@ -62,7 +62,7 @@ final class ReplicaSetStatuses {
         || !Objects.equals(now.getConditions(), wanted.getConditions());
   }
 
-  /** After how long a ready pod becomes available; empty where none is on its way. */
+  /** Returns the time until the next ready pod becomes available; empty if none is waiting. */
   static Optional<Duration> untilAvailable(ReplicaSet set, List<Pod> owned, Instant now) {
     return Pods.untilAvailable(owned, minReadySeconds(set), now);
   }

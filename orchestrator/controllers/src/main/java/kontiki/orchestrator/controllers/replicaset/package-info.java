@@ -1,3 +1,3 @@
-/** Keeps the wanted number of pods of each ReplicaSet and each ReplicationController. */
+/** Maintains the desired number of pods of ReplicaSets and ReplicationControllers. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.replicaset;

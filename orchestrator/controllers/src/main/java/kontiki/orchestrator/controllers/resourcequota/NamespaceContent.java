@@ -15,11 +15,10 @@ import kontiki.orchestrator.client.ResourceRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in a namespace now, asked from the API server and not from a view that may be behind: a
- * quota must not be given back too early. Thread-safe.
+ * Lists the objects in a namespace from the API server. A stale cache could release quota too
+ * early. Thread-safe.
  */
 final class NamespaceContent {
-  /** Objects of one answer. */
   private static final int CHUNK = 500;
 
   private final ApiClient client;
@@ -33,7 +32,7 @@ final class NamespaceContent {
     return read(namespace, resource, false).objects();
   }
 
-  /** What is there of a resource; nothing where no such resource is served. */
+  /** Returns the existing objects of a resource; none if the resource is not served. */
   QuotaCount.Present present(String namespace, String resource) {
     Listed listed = read(namespace, resource, !QuotaUsage.measures(resource));
     return new QuotaCount.Present(listed.count(), listed.objects());
@@ -90,7 +89,7 @@ final class NamespaceContent {
     return found.get(resource);
   }
 
-  /** Asks for the kinds again after one was not found: its definition may have been deleted. */
+  /** Clears the discovery cache after a 404, because the CRD may have been deleted. */
   void forget(ApiException refusal) {
     if (refusal.isNotFound()) {
       kinds = Map.of();

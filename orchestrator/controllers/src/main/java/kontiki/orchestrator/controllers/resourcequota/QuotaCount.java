@@ -10,14 +10,14 @@ import kontiki.orchestrator.api.quota.QuotaUsage;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
-/** Counts what is used of a quota. Pure. */
+/** Computes the usage of a ResourceQuota. Pure. */
 final class QuotaCount {
-  /** What is there of one resource in a namespace. */
+  /** The existing objects of one resource in a namespace. */
   record Present(long count, Iterable<JsonObject> objects) {}
 
   private QuotaCount() {}
 
-  /** The resources that a quota's limits count. */
+  /** Returns the resources that a quota's hard limits apply to. */
   static Set<String> resources(Amounts hard) {
     Set<String> resources = new TreeSet<>();
     hard.names().forEach(name -> resources.add(QuotaUsage.resourceOf(name)));
@@ -26,9 +26,9 @@ final class QuotaCount {
   }
 
   /**
-   * What is used, for each limit of the quota's spec whose name says what it counts.
+   * Returns the usage for each recognized hard limit in the quota's spec.
    *
-   * @param present what is there of each of {@link #resources}
+   * @param present the existing objects of each of the {@link #resources}
    */
   static Amounts used(JsonObject quotaSpec, Map<String, Present> present, Instant now) {
     Amounts hard = Amounts.of(quotaSpec.object("hard"));

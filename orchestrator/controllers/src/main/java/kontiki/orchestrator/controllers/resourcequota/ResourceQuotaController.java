@@ -30,26 +30,24 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acknowledges the limits of ResourceQuotas and counts what is used of them. Admission charges a
- * quota before the object is stored, so a count that is lower than what was charged is believed
- * only when the quota has not changed for {@link #SETTLED}: by then every object that was charged
- * is stored, or never will be. Keys are namespaces.
+ * Copies the hard limits of ResourceQuotas into their status and recomputes their usage. Admission
+ * charges a quota before the object is stored, so a count below the charged usage is trusted only
+ * after the quota has been unchanged for {@link #SETTLED}. By then every charged object has been
+ * stored or never will be. Keyed by namespace.
  */
 public final class ResourceQuotaController implements Controller {
-  /** How long a quota must have been still before it is lowered. */
+  /** How long a quota must be unchanged before its usage is lowered. */
   static final Duration SETTLED = Duration.ofSeconds(2);
 
-  /**
-   * After how long a quota that was charged is counted again, in case an object came to nothing.
-   */
+  /** The delay before recounting a charged quota, in case the object was never stored. */
   static final Duration AFTER_CHARGE = Duration.ofSeconds(5);
 
-  /** How often everything is counted without any event. */
+  /** The interval between full recounts. */
   static final Duration RESYNC = Duration.ofMinutes(5);
 
   private static final String QUOTAS = "resourcequotas";
 
-  /** A quota that is to be lowered, and since when it has had this version. */
+  /** The resource version of a quota whose usage is to be lowered, and when it was first seen. */
   private record Still(String version, Instant since) {}
 
   private final Resource<ResourceQuota> quotas;
@@ -105,7 +103,9 @@ public final class ResourceQuotaController implements Controller {
     }
   }
 
-  /** Hears of objects of any kind that may take less than before. */
+  /**
+   * Returns a handler that triggers a recount when an object of this kind may have released quota.
+   */
   public ResourceHandler<HasMetadata> observer(ResourceRef ref) {
     boolean claims = ref.qualifiedName().equals("persistentvolumeclaims");
     return new ResourceHandler<>() {
@@ -148,7 +148,7 @@ public final class ResourceQuotaController implements Controller {
     } catch (ApiException e) {
       content.forget(e);
       if (e.isConflict() || e.isNotFound()) {
-        return SETTLED; // a charge came in between, or the quota is gone
+        return SETTLED; // admission charged the quota concurrently, or it was deleted
       }
       throw e;
     }
@@ -177,7 +177,10 @@ public final class ResourceQuotaController implements Controller {
     return SETTLED;
   }
 
-  /** Writes what was counted, or the greater of it and what was charged where it is too early. */
+  /**
+   * Writes the counted usage, or the maximum of the counted and charged usage until the quota has
+   * settled.
+   */
   private void settle(
       String namespace,
       JsonObject quota,

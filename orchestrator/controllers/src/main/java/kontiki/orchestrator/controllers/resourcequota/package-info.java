@@ -1,3 +1,3 @@
-/** Keeps the status of ResourceQuotas true. */
+/** Keeps the status of ResourceQuotas up to date. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.resourcequota;

@@ -2,7 +2,7 @@ package kontiki.orchestrator.controllers.serviceaccount;
 
 import io.fabric8.kubernetes.api.model.Namespace;
 
-/** Which namespaces still take new objects. */
+/** Checks whether a namespace still accepts new objects. */
 final class Namespaces {
   private Namespaces() {}
 

@@ -18,8 +18,8 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the ConfigMap {@code kube-root-ca.crt} in each namespace, so that pods can check the API
- * server's certificate. Level-triggered by namespace name.
+ * Maintains the {@code kube-root-ca.crt} ConfigMap in every namespace, so that pods can verify the
+ * API server's certificate. Level-triggered by namespace name.
  */
 public final class RootCaPublisher implements Controller {
   static final String NAME = "kube-root-ca.crt";
@@ -37,7 +37,7 @@ public final class RootCaPublisher implements Controller {
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
-  /** Publishes these certificates, and those that follow them. */
+  /** Creates a publisher for this CA bundle, including later updates to it. */
   public RootCaPublisher(ControllerContext context, RootCertificates certificates) {
     this.configMaps = context.client().resource(ConfigMap.class);
     this.configMapStore = context.cluster().configMaps.store();

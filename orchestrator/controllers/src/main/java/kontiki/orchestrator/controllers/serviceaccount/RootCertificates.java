@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates that pods check the API server's with. They change when an authority is
- * replaced, and whoever has handed them on is told. Thread-safe.
+ * The CA bundle that pods use to verify the API server. Notifies listeners when a CA rotation
+ * changes it. Thread-safe.
  */
 public final class RootCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(RootCertificates.class);
 
-  /** How stale a look at the file may be. */
+  /** How often the file is checked for changes. */
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   private final List<Runnable> readers = new CopyOnWriteArrayList<>();
@@ -28,7 +28,7 @@ public final class RootCertificates {
     this.pem = pem;
   }
 
-  /** Those in a file, which is followed from now on. */
+  /** Loads the bundle from a file and keeps polling the file for changes. */
   public static RootCertificates following(Path file) throws IOException {
     RootCertificates certificates = new RootCertificates(TextFiles.readPem(file));
     Thread.ofVirtual().name("root-certificates").start(() -> certificates.follow(file));
@@ -39,12 +39,12 @@ public final class RootCertificates {
     return pem;
   }
 
-  /** Runs this after each change, on the thread that has noticed it. */
+  /** Registers a listener, which runs after each change on the thread that detected it. */
   void onChange(Runnable reader) {
     readers.add(reader);
   }
 
-  /** From now on these count. */
+  /** Replaces the bundle and notifies the listeners if it changed. */
   public void change(String other) {
     if (!other.equals(pem)) {
       pem = other;

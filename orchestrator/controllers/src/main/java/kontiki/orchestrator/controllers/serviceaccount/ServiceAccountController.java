@@ -16,8 +16,8 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a service account {@code default} in each namespace that is not being deleted.
- * Level-triggered by namespace name.
+ * Ensures that every active namespace has a {@code default} ServiceAccount. Level-triggered by
+ * namespace name.
  */
 public final class ServiceAccountController implements Controller {
   private static final String DEFAULT = "default";

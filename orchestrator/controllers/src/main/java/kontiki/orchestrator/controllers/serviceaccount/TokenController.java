@@ -22,8 +22,9 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills Secrets of type {@code kubernetes.io/service-account-token} with a token, the namespace and
- * the root certificates, and deletes them with their service account. Level-triggered by Secret.
+ * Populates Secrets of type {@code kubernetes.io/service-account-token} with a token, the namespace
+ * and the root CA bundle, and deletes them with their ServiceAccount. Level-triggered by Secret
+ * key.
  */
 public final class TokenController implements Controller {
   private static final String TYPE = "kubernetes.io/service-account-token";
@@ -39,7 +40,7 @@ public final class TokenController implements Controller {
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
-  /** Fills them with these certificates, and with those that follow them. */
+  /** Creates a controller that writes this CA bundle, including later updates to it. */
   public TokenController(ControllerContext context, TokenSigner signer, RootCertificates rootCa) {
     this.secrets = context.client().resource(Secret.class);
     this.accounts = context.client().resource(ServiceAccount.class);
@@ -96,7 +97,7 @@ public final class TokenController implements Controller {
     String uid = annotation(secret, ACCOUNT_UID);
     Optional<ServiceAccount> account = accountStore.get(namespace, name);
     if (account.isEmpty()) {
-      // The view may be behind: ask before deleting somebody's token.
+      // The cache may be stale, so check with the API server before deleting a token.
       account = accounts.inNamespace(namespace).find(name);
     }
     boolean same =

@@ -14,8 +14,8 @@ import java.util.Map;
 import kontiki.orchestrator.client.Json;
 
 /**
- * Signs the tokens that Secrets of type {@code kubernetes.io/service-account-token} hold: JSON Web
- * Tokens without expiry, with the claims that Kubernetes gives them. Thread-safe.
+ * Signs the tokens in Secrets of type {@code kubernetes.io/service-account-token}: non-expiring
+ * JWTs with the same claims as in Kubernetes. Thread-safe.
  */
 public final class TokenSigner {
   private static final String ISSUER = "kubernetes/serviceaccount";
@@ -28,9 +28,9 @@ public final class TokenSigner {
   }
 
   /**
-   * A signer with a private key, RSA or P-256, as PKCS #8 in PEM.
+   * Creates a signer from a PEM-encoded PKCS #8 private key, RSA or P-256.
    *
-   * @throws IllegalArgumentException when the text holds no such key
+   * @throws IllegalArgumentException if the text contains no such key
    */
   public static TokenSigner ofPem(String pem) {
     String base64 =
@@ -39,7 +39,7 @@ public final class TokenSigner {
     try {
       der = Base64.getDecoder().decode(base64);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("the service-account key is no PEM", e);
+      throw new IllegalArgumentException("the service-account key is not valid PEM", e);
     }
     GeneralSecurityException last = null;
     for (String algorithm : List.of("RSA", "EC")) {
@@ -51,10 +51,10 @@ public final class TokenSigner {
       }
     }
     throw new IllegalArgumentException(
-        "the service-account key is no RSA or EC key in PKCS #8", last);
+        "the service-account key is not an RSA or EC key in PKCS #8 format", last);
   }
 
-  /** The token of a service account, bound to the Secret that holds it. */
+  /** Returns a token for a ServiceAccount, bound to the Secret that holds it. */
   String sign(String namespace, String account, String accountUid, String secret) {
     boolean elliptic = key instanceof ECPrivateKey;
     Map<String, Object> header = new LinkedHashMap<>();
@@ -75,7 +75,7 @@ public final class TokenSigner {
       signature.update(signed.getBytes(StandardCharsets.US_ASCII));
       return signed + "." + encode(signature.sign());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the service-account key cannot sign", e);
+      throw new IllegalStateException("cannot sign with the service-account key", e);
     }
   }
 

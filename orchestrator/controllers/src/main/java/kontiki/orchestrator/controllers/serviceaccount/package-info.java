@@ -1,3 +1,3 @@
-/** Gives each namespace its default service account and the cluster's root certificates. */
+/** Provides each namespace with its default ServiceAccount and the cluster's root CA bundle. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.serviceaccount;

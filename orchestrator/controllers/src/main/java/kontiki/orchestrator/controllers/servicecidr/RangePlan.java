@@ -11,32 +11,32 @@ import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.api.value.IpAddresses;
 
-/** What a range needs next (kubernetes, pkg/controller/servicecidrs). Pure. */
+/** The next action for a ServiceCIDR (see Kubernetes' pkg/controller/servicecidrs). Pure. */
 sealed interface RangePlan {
   String FINALIZER = "networking.k8s.io/service-cidr-finalizer";
 
-  /** How long API servers may go on to take addresses from a range that is being deleted. */
+  /** How long API servers may keep allocating IPs from a ServiceCIDR that is being deleted. */
   Duration ANNOUNCED = Duration.ofSeconds(10);
 
-  /** Nothing. */
+  /** Do nothing. */
   record Rest() implements RangePlan {}
 
-  /** It gets the finalizer. */
+  /** Add the finalizer. */
   record Hold() implements RangePlan {}
 
-  /** It says in its status whether it can be used, and why it cannot. */
+  /** Set the Ready condition. */
   record Tell(boolean ready, String reason, String message) implements RangePlan {}
 
-  /** Nobody needs it; it is looked at again when every API server knows that it goes. */
+  /** The ServiceCIDR is unused. Check again once all API servers have observed its deletion. */
   record Wait(Duration time) implements RangePlan {}
 
-  /** It loses the finalizer, and is gone. */
+  /** Remove the finalizer, which completes the deletion. */
   record Release() implements RangePlan {}
 
   /**
-   * Decides on one range.
+   * Decides the next action for one ServiceCIDR.
    *
-   * @param all ranges, this one among them or not
+   * @param all all ServiceCIDRs; may or may not include this one
    */
   static RangePlan decide(
       ServiceCIDR range, List<ServiceCIDR> all, Collection<IPAddress> addresses, Instant now) {
@@ -81,7 +81,9 @@ sealed interface RangePlan {
             .findFirst();
   }
 
-  /** Whether a service has an address that is in no range that stays. */
+  /**
+   * Returns whether a Service has an IP in this ServiceCIDR that no remaining ServiceCIDR covers.
+   */
   private static boolean isNeeded(
       ServiceCIDR range, List<ServiceCIDR> all, Collection<IPAddress> addresses) {
     List<String> staying =
@@ -106,7 +108,7 @@ sealed interface RangePlan {
     return range.getSpec() == null ? List.of() : range.getSpec().getCidrs();
   }
 
-  /** Others may keep addresses too, which are not taken from these ranges. */
+  /** IPAddresses managed by other allocators do not come from ServiceCIDRs. */
   private static boolean isOfService(IPAddress address) {
     Map<String, String> labels = address.getMetadata().getLabels();
     return labels != null

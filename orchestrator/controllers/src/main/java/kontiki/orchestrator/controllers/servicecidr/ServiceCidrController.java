@@ -21,8 +21,8 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares ranges for the addresses of services ready, and keeps one that is being deleted as long
- * as a service has an address that is in no other.
+ * Marks ServiceCIDRs as ready, and blocks the deletion of one while a Service has an IP that no
+ * other ServiceCIDR covers.
  */
 public final class ServiceCidrController implements Controller {
   private final Resource<ServiceCIDR> ranges;
@@ -76,7 +76,8 @@ public final class ServiceCidrController implements Controller {
     ServiceCIDR range = known.get();
     RangePlan plan = decide(range, knownAddresses.list());
     if (plan instanceof RangePlan.Release) {
-      // The view of the cluster may lag behind: only the API server knows of every address.
+      // The cache may be stale, so list the IPAddresses from the API server before removing the
+      // finalizer.
       plan = decide(range, addresses.listAll(ListOptions.ALL).items());
     }
     return carryOut(plan, range);

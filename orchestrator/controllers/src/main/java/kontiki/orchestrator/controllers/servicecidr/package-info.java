@@ -1,3 +1,3 @@
-/** Ranges for the addresses of services are ready to be used, and go when nobody needs them. */
+/** Marks ServiceCIDRs as ready and protects them from deletion while they are in use. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.servicecidr;

@@ -13,7 +13,7 @@ import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
 
-/** Makes the volume claims of a StatefulSet's pods and keeps their owners. Thread-safe. */
+/** Creates the PVCs of a StatefulSet's pods and maintains their owner references. Thread-safe. */
 final class ClaimControl {
   private final Resource<PersistentVolumeClaim> claims;
   private final Store<PersistentVolumeClaim> store;
@@ -27,9 +27,9 @@ final class ClaimControl {
   }
 
   /**
-   * Makes the claims of an ordinal that are missing.
+   * Creates the missing PVCs of an ordinal.
    *
-   * @return whether a pod may use them all; not so while one of them is going
+   * @return whether a pod can use all of them; false while one is about to be deleted
    */
   boolean provide(StatefulSet set, int ordinal) {
     String pod = StatefulPods.name(set, ordinal);
@@ -62,7 +62,7 @@ final class ClaimControl {
     }
   }
 
-  /** Gives the claims of a pod the owners that the set's retention policy asks for. */
+  /** Sets the owner references of a pod's PVCs according to the retention policy. */
   void keepOwners(StatefulSet set, Pod pod) {
     int ordinal = StatefulPods.ordinal(set, pod).orElseThrow();
     boolean wanted = StatefulPods.isWanted(set, ordinal);
@@ -71,7 +71,7 @@ final class ClaimControl {
       Resource<PersistentVolumeClaim> there = claims.inNamespace(set.getMetadata().getNamespace());
       store
           .get(set.getMetadata().getNamespace(), name)
-          // The pod is about to go: this is the last moment at which its claim can follow it.
+          // The pod is about to be deleted, so this is the last chance to make it the PVC's owner.
           .or(() -> wanted ? Optional.empty() : there.find(name))
           .ifPresent(claim ->
               StatefulClaims.owners(set, pod, wanted, claim)

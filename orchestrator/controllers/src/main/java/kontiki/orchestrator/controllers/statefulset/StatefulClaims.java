@@ -17,8 +17,8 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 
 /**
- * The volume claims of a StatefulSet's pods, and who owns them: the garbage collector deletes a
- * claim after its owner, which is how the set's retention policy is kept. Pure.
+ * Builds the PVCs of a StatefulSet's pods and computes their owners. The retention policy is
+ * implemented through owner references, which the garbage collector acts on. Pure.
  */
 final class StatefulClaims {
   private StatefulClaims() {}
@@ -27,14 +27,14 @@ final class StatefulClaims {
     return template.getMetadata().getName() + "-" + StatefulPods.name(set, ordinal);
   }
 
-  /** Whether a claim has the name of one of the set's, of whatever ordinal. */
+  /** Returns whether a PVC's name matches one of the set's templates, for any ordinal. */
   static boolean isOf(StatefulSet set, PersistentVolumeClaim claim) {
     String infix = "-" + set.getMetadata().getName() + "-";
     return set.getSpec().getVolumeClaimTemplates().stream()
         .anyMatch(t -> claim.getMetadata().getName().startsWith(t.getMetadata().getName() + infix));
   }
 
-  /** The claims of an ordinal, as they are made. */
+  /** Builds the PVCs of an ordinal. */
   static List<PersistentVolumeClaim> of(StatefulSet set, int ordinal) {
     List<PersistentVolumeClaim> out = new ArrayList<>();
     for (PersistentVolumeClaim template : set.getSpec().getVolumeClaimTemplates()) {
@@ -60,11 +60,11 @@ final class StatefulClaims {
   }
 
   /**
-   * The owners that a claim shall have instead of those that it has; empty for no change. A claim
-   * that belongs to an older set or pod of the same name, or to somebody else, gets no new owner.
+   * Returns the new owner references of a PVC; empty if no change is needed. A PVC that belongs to
+   * an older set or pod of the same name, or to another controller, gets no new owner.
    *
-   * @param pod the pod of the set that uses the claim
-   * @param wanted whether the set still wants a pod of this ordinal
+   * @param pod the pod of the set that uses the PVC
+   * @param wanted whether the pod's ordinal is still within the set's range
    */
   static Optional<List<OwnerReference>> owners(
       StatefulSet set, Pod pod, boolean wanted, PersistentVolumeClaim claim) {
@@ -83,7 +83,10 @@ final class StatefulClaims {
     return next.equals(now) ? Optional.empty() : Optional.of(next);
   }
 
-  /** Whether a claim is about to go, with the pod that had the ordinal before. */
+  /**
+   * Returns whether a PVC is being deleted, or will be deleted with the previous pod of its
+   * ordinal.
+   */
   static boolean isLeaving(PersistentVolumeClaim claim, String pod) {
     return claim.getMetadata().getDeletionTimestamp() != null
         || claim.getMetadata().getOwnerReferences().stream()

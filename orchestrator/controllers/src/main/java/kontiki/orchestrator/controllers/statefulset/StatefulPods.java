@@ -17,9 +17,7 @@ import kontiki.orchestrator.controllers.history.Revisions;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The identity of a StatefulSet's pods: each has an ordinal, and all that follows from it. Pure.
- */
+/** Builds a StatefulSet's pods and derives their identity from their ordinals. Pure. */
 final class StatefulPods {
   private static final String POD_NAME = "statefulset.kubernetes.io/pod-name";
   private static final String POD_INDEX = "apps.kubernetes.io/pod-index";
@@ -31,7 +29,7 @@ final class StatefulPods {
     return set.getMetadata().getName() + "-" + ordinal;
   }
 
-  /** The ordinal in a pod's name; empty for a pod that cannot be one of the set. */
+  /** Returns the ordinal in a pod's name; empty if the name does not belong to the set. */
   static OptionalInt ordinal(StatefulSet set, Pod pod) {
     String prefix = set.getMetadata().getName() + "-";
     String name = pod.getMetadata().getName();
@@ -46,24 +44,27 @@ final class StatefulPods {
     return number ? OptionalInt.of(Integer.parseInt(digits)) : OptionalInt.empty();
   }
 
-  /** The first ordinal that the set wants. */
+  /** Returns the set's first ordinal. */
   static int start(StatefulSet set) {
     var ordinals = set.getSpec().getOrdinals();
     return ordinals == null ? 0 : number(ordinals.getStart(), 0);
   }
 
-  /** Not more than there are ordinals from the first one to the largest int. */
+  /** Returns the replica count, capped so that the last ordinal fits in an int. */
   static int replicas(StatefulSet set) {
     return (int)
         Math.min(number(set.getSpec().getReplicas(), 1), Integer.MAX_VALUE + 1L - start(set));
   }
 
-  /** Whether the set wants a pod of this ordinal. */
+  /** Returns whether the set should have a pod with this ordinal. */
   static boolean isWanted(StatefulSet set, int ordinal) {
     return ordinal >= start(set) && ordinal - start(set) < replicas(set);
   }
 
-  /** The first ordinal that a rolling update changes; all below stay at the current revision. */
+  /**
+   * Returns the lowest ordinal that a rolling update replaces. Lower ones stay at the current
+   * revision.
+   */
   static long firstUpdated(StatefulSet set) {
     var strategy = set.getSpec().getUpdateStrategy();
     var rolling = strategy == null ? null : strategy.getRollingUpdate();
@@ -76,9 +77,9 @@ final class StatefulPods {
   }
 
   /**
-   * The pod of an ordinal.
+   * Builds the pod for an ordinal.
    *
-   * @param template of the revision that the pod shall be of
+   * @param template the template of the pod's revision
    */
   static Pod make(StatefulSet set, int ordinal, PodTemplateSpec template, String revision) {
     Pod pod = PodTemplates.pod(template, set);
@@ -96,7 +97,7 @@ final class StatefulPods {
         .build();
   }
 
-  /** The labels that say which pod of the set this is. */
+  /** Returns the pod-name and pod-index labels. */
   static Map<String, String> identity(StatefulSet set, int ordinal) {
     return Map.of(POD_NAME, name(set, ordinal), POD_INDEX, Integer.toString(ordinal));
   }
@@ -105,7 +106,7 @@ final class StatefulPods {
     return LabelSelectors.matches(identity(set, ordinal), LabelSelectors.labels(pod));
   }
 
-  /** The set's claims take the place of the template's volumes of the same name. */
+  /** Returns the pod's volumes. The set's PVCs replace template volumes of the same name. */
   private static List<Volume> volumes(StatefulSet set, int ordinal, List<Volume> others) {
     List<Volume> out = new ArrayList<>();
     Set<String> names = new HashSet<>();

@@ -34,8 +34,8 @@ import kontiki.orchestrator.controllers.pod.PodControl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the numbered pods of each StatefulSet, with their claims. Level-triggered by key; several
- * workers, never two on one key.
+ * Manages the pods and PVCs of each StatefulSet. Level-triggered by key; no two workers process the
+ * same key.
  */
 public final class StatefulSetController implements Controller {
   private final Resource<StatefulSet> sets;
@@ -49,7 +49,7 @@ public final class StatefulSetController implements Controller {
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
-  /** The revision from which an update goes out, and that to which it leads. */
+  /** The current and update revisions of a StatefulSet. */
   private record Versions(ControllerRevision current, ControllerRevision update) {
     String currentName() {
       return current.getMetadata().getName();
@@ -157,10 +157,11 @@ public final class StatefulSetController implements Controller {
     return new Versions(history.named(set, current).orElse(update), update);
   }
 
-  /** Carries a plan out; gives the first refusal. */
+  /** Executes a plan and returns the first failure. */
   private Optional<ApiException> act(
       StatefulSet set, Versions versions, List<Pod> pods, StatefulSetPlan plan) {
-    // Before any pod goes: a claim that shall follow it must know it as its owner.
+    // Do this before deleting any pod: a PVC that is deleted with its pod must already be owned by
+    // it.
     for (Pod pod : pods) {
       keepIdentity(set, pod);
     }
@@ -196,7 +197,7 @@ public final class StatefulSetController implements Controller {
     claimControl.keepOwners(set, pod);
   }
 
-  /** Below the partition of an update a pod comes back as it was. */
+  /** A pod below the partition is recreated at the current revision. */
   private static Pod make(StatefulSet set, Versions versions, int ordinal) {
     if (StatefulPods.updatesByItself(set) && ordinal < StatefulPods.firstUpdated(set)) {
       PodTemplateSpec template = Revisions.template(versions.current());
@@ -209,7 +210,7 @@ public final class StatefulSetController implements Controller {
     Set<String> used = pods.stream().map(Revisions::hashOf).collect(Collectors.toSet());
     used.add(versions.currentName());
     used.add(versions.updateName());
-    // The label of a pod is the name of its revision, of which the hash is a part.
+    // A pod's label holds the revision's name, not just its hash.
     Set<String> hashes =
         history.of(set).stream()
             .filter(revision -> used.contains(revision.getMetadata().getName()))
@@ -219,7 +220,7 @@ public final class StatefulSetController implements Controller {
         set, set.getSpec().getTemplate(), hashes, set.getSpec().getRevisionHistoryLimit());
   }
 
-  /** A pod may wait for a claim to go before it can have a new one of the same name. */
+  /** Requeues a set when one of its PVCs is deleted, since a pod may be waiting to recreate it. */
   private final class ClaimHandler implements ResourceHandler<PersistentVolumeClaim> {
     @Override
     public void added(PersistentVolumeClaim claim) {}

@@ -14,13 +14,13 @@ import kontiki.orchestrator.controllers.history.Revisions;
 import kontiki.orchestrator.controllers.pod.CreationLimit;
 
 /**
- * What to do for one StatefulSet now. Pure. Lost pods come first, then scaling, then an update; a
- * set that is managed in order does one thing at a time, and nothing while a pod that it needs is
- * not available.
+ * The next actions for one StatefulSet. Pure. Missing pods come first, then scale-down, then
+ * updates. With OrderedReady, the set takes one action at a time and waits while a required pod is
+ * unavailable.
  *
- * @param create the ordinals that lack a pod
- * @param delete pods that ended, that are too many, or that are old and due for replacement
- * @param pending pods that have not started; a claim of theirs may be missing
+ * @param create the ordinals that need a pod
+ * @param delete pods that are finished, surplus, or outdated and due for replacement
+ * @param pending pods that have not started and may be missing a PVC
  */
 record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending) {
 
@@ -31,10 +31,10 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
   }
 
   /**
-   * Decides.
+   * Computes the plan.
    *
-   * @param pods the set's own
-   * @param update the name of the revision that pods shall be of in the end
+   * @param pods the pods that the set owns
+   * @param update the name of the update revision
    */
   static StatefulSetPlan decide(StatefulSet set, List<Pod> pods, String update, Instant now) {
     Planner planner = new Planner(set, pods, update, now);
@@ -66,7 +66,9 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
       }
     }
 
-    /** Sees to it that each ordinal has a pod; false where an ordered set must wait for one. */
+    /**
+     * Ensures that each ordinal has a pod. Returns false if an OrderedReady set must wait for one.
+     */
     boolean fill() {
       int start = StatefulPods.start(set);
       int allowed = CreationLimit.allowed(set.getSpec(), List.copyOf(wanted.values()));
@@ -89,7 +91,9 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
       return true;
     }
 
-    /** Takes surplus pods away, from the top; false while an ordered set has any. */
+    /**
+     * Deletes surplus pods, highest ordinal first. Returns false while an OrderedReady set has any.
+     */
     boolean shrink() {
       if (!ordered) {
         surplus.values().stream().filter(pod -> !Pods.isTerminating(pod)).forEach(delete::add);
@@ -107,7 +111,10 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
       return false;
     }
 
-    /** Replaces old pods from the top, never more that work than may be missing at once. */
+    /**
+     * Replaces outdated pods, highest ordinal first. Healthy pods are deleted only within {@code
+     * maxUnavailable}.
+     */
     void update() {
       if (!StatefulPods.updatesByItself(set)) {
         return;

@@ -12,15 +12,16 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.controllers.history.Revisions;
 import org.jspecify.annotations.Nullable;
 
-/** The status of a StatefulSet, computed from its pods. Pure. */
+/** Computes a StatefulSet's status from its pods. Pure. */
 final class StatefulSetStatuses {
   private StatefulSetStatuses() {}
 
   /**
-   * The status. The update revision becomes the current one when all pods are of it and ready.
+   * Computes the status. The update revision becomes the current revision once all pods are updated
+   * and ready.
    *
-   * @param current the name of the revision from which an update goes out
-   * @param update the name of the revision to which it leads
+   * @param current the name of the current revision
+   * @param update the name of the update revision
    */
   static StatefulSetStatus of(
       StatefulSet set, List<Pod> pods, String current, String update, Instant now) {
@@ -56,7 +57,7 @@ final class StatefulSetStatuses {
         .build();
   }
 
-  /** Whether a status says something else than the set has. */
+  /** Returns whether the desired status differs from the current one. */
   static boolean differs(@Nullable StatefulSetStatus now, StatefulSetStatus wanted) {
     return now == null
         || !Objects.equals(now.getObservedGeneration(), wanted.getObservedGeneration())

@@ -3,7 +3,7 @@ package kontiki.orchestrator.controllers.statefulset;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import kontiki.orchestrator.controllers.pod.PodWords;
 
-/** What the events of a StatefulSet say. */
+/** Formats the pod events of a StatefulSet. */
 final class StatefulWords implements PodWords {
   @Override
   public String done(Act act, HasMetadata owner, String pod) {

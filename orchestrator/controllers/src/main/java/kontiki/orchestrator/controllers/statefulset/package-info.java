@@ -1,3 +1,3 @@
-/** StatefulSets: pods with a name, an ordinal and storage of their own. */
+/** Manages StatefulSets, whose pods have stable names, ordinals and storage. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.statefulset;

@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Which classes of volume attributes are named by claims and volumes. */
+/** Finds the VolumeAttributesClasses that PVCs and PVs refer to. */
 final class AttributesClassUse {
   private AttributesClassUse() {}
 
-  /** The one that is wanted, the one that is there, and the one that is being changed to. */
+  /** Returns the PVC's desired, current and in-progress target class names. */
   static Set<String> names(PersistentVolumeClaim claim) {
     Set<String> names = new TreeSet<>();
     if (claim.getSpec() != null) {

@@ -7,14 +7,14 @@ import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.volume.Claims;
 
-/** Whether a pod uses a claim. */
+/** Checks whether a pod uses a PVC. */
 final class ClaimUse {
   private ClaimUse() {}
 
   /**
-   * Whether the claim must stay for this pod. A pod that no node has yet does not count: its node
-   * will not start it with a claim that is being deleted. Nor does an ephemeral volume of a pod
-   * that has been shut down, which may wait for this very claim to go.
+   * Returns whether this pod blocks deletion of the PVC. An unscheduled pod does not, because no
+   * kubelet starts a pod with a terminating PVC. Nor does the ephemeral volume of a pod that has
+   * been shut down, since that pod may itself be waiting for the PVC's deletion.
    */
   static boolean uses(Pod pod, PersistentVolumeClaim claim) {
     if (Pods.nodeName(pod).isEmpty()) {

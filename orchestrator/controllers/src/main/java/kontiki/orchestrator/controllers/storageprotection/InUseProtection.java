@@ -24,8 +24,8 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds objects of one kind that are being deleted by a finalizer as long as they are in use. The
- * API server gives each new one the finalizer; one that has none gets it here.
+ * Uses a finalizer to block the deletion of objects of one kind while they are in use. The API
+ * server adds the finalizer to new objects, and this controller adds it where it is missing.
  */
 public final class InUseProtection<T extends HasMetadata> implements Controller {
   private final String finalizer;
@@ -36,7 +36,8 @@ public final class InUseProtection<T extends HasMetadata> implements Controller 
   private final WorkLoop<String> loop;
 
   /**
-   * @param name of the loop, and with {@code kubernetes.io/} before it of the finalizer
+   * @param name the controller name; the finalizer is this name prefixed with {@code
+   *     kubernetes.io/}
    */
   private InUseProtection(
       String name,
@@ -53,7 +54,7 @@ public final class InUseProtection<T extends HasMetadata> implements Controller 
     informer.handler(ResourceHandler.each(object -> queue.add(Store.key(object))));
   }
 
-  /** Claims are in use by the pods that mount them. */
+  /** Creates the controller for PVCs, which are in use while a pod mounts them. */
   public static Controller ofClaims(ControllerContext context) {
     Resource<Pod> pods = context.client().resource(Pod.class);
     InUseProtection<PersistentVolumeClaim> protection =
@@ -62,7 +63,7 @@ public final class InUseProtection<T extends HasMetadata> implements Controller 
             context,
             context.client().resource(PersistentVolumeClaim.class),
             context.cluster().volumeClaims,
-            // The view of the cluster may lag behind: only the API server knows of every pod.
+            // The cache may be stale, so list the pods from the API server.
             claim ->
                 pods
                     .inNamespace(claim.getMetadata().getNamespace())
@@ -82,7 +83,7 @@ public final class InUseProtection<T extends HasMetadata> implements Controller 
     return protection;
   }
 
-  /** Volumes are in use while they are bound to a claim. */
+  /** Creates the controller for PVs, which are in use while they are bound. */
   public static Controller ofVolumes(ControllerContext context) {
     return new InUseProtection<>(
         "pv-protection",
@@ -92,7 +93,10 @@ public final class InUseProtection<T extends HasMetadata> implements Controller 
         volume -> volume.getStatus() != null && "Bound".equals(volume.getStatus().getPhase()));
   }
 
-  /** Classes of volume attributes are in use by the claims and volumes that name them. */
+  /**
+   * Creates the controller for VolumeAttributesClasses, which are in use while a PVC or PV refers
+   * to them.
+   */
   public static Controller ofAttributesClasses(ControllerContext context) {
     Cluster cluster = context.cluster();
     InUseProtection<VolumeAttributesClass> protection =
@@ -152,7 +156,7 @@ public final class InUseProtection<T extends HasMetadata> implements Controller 
     return null;
   }
 
-  /** Gives an object the finalizer or takes it away, unless it has changed meanwhile. */
+  /** Adds or removes the finalizer, unless the object has changed since it was cached. */
   private void toggle(T object) {
     String namespace = object.getMetadata().getNamespace();
     Resource<T> there = namespace == null ? resource : resource.inNamespace(namespace);
@@ -164,7 +168,7 @@ public final class InUseProtection<T extends HasMetadata> implements Controller 
                 .getResourceVersion()
                 .equals(object.getMetadata().getResourceVersion());
     if (!same) {
-      // The change is on its way to the store, and brings this object back here.
+      // The watch event for that change will requeue the object.
       return;
     }
     T changed = now.get();

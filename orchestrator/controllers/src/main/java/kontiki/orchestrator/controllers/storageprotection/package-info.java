@@ -1,3 +1,3 @@
-/** Claims, volumes and their classes are deleted only when nobody uses them any more. */
+/** Protects PVCs, PVs and VolumeAttributesClasses from deletion while they are in use. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers.storageprotection;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How fast a wish comes true, between 2 and 20 replicas. */
+/** Tests stabilization and rate limits for an HPA with 2 to 20 replicas. */
 class PaceTest {
   private static final Instant NOW = TestPods.NOW;
   private static final Duration STABILIZATION = Duration.ofMinutes(5);
@@ -27,7 +27,7 @@ class PaceTest {
     return Pace.of(new Pace.Wish(current, 2, 20, wanted), behavior, history, STABILIZATION, NOW);
   }
 
-  /** One earlier wish, or none where it is 0. */
+  /** Returns a history with one earlier recommendation, or none if it is 0. */
   private static History wished(int replicas, int secondsAgo) {
     return replicas == 0
         ? History.NONE
@@ -54,7 +54,7 @@ class PaceTest {
     assertThat(pace.isLimited()).isEqualTo(!limit.equals("DesiredWithinRange"));
   }
 
-  /** Two pods or half of all a minute, in both directions. */
+  /** Two pods or 50% per minute, in both directions. */
   private static HorizontalPodAutoscalerBehavior behavior(
       String select, int upSeconds, int downSeconds) {
     HPAScalingRulesBuilder rules =
@@ -75,7 +75,7 @@ class PaceTest {
     "Disabled, 10, 20, 0, 0, 10, ScaleUpLimit",
     "Max, 10, 13, 0, 0, 13, DesiredWithinRange",
     "Max, 15, 25, 0, 0, 20, TooManyReplicas",
-    // What was added in the period counts against the policies.
+    // Replicas added within the period count against the policies.
     "Max, 15, 20, 5, 30, 15, ScaleUpLimit",
     "Max, 15, 20, 5, 60, 20, DesiredWithinRange",
     "Max, 10, 3, 0, 0, 5, ScaleDownLimit",

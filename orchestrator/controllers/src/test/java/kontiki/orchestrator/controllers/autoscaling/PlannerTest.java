@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an autoscaler of 2 to 9 replicas does and says, in Kubernetes' words. */
+/**
+ * Tests the decisions, conditions and events of an HPA with 2 to 9 replicas against Kubernetes'
+ * messages.
+ */
 class PlannerTest {
   private static final MetricTarget EACH =
       new MetricTarget(null, new Quantity("50m"), "AverageValue", null);

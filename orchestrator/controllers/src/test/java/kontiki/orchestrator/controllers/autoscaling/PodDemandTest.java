@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How many replicas pods ask for, with and without all of their values; words as TestPods has. */
+/**
+ * Tests the replica count computed from complete and partial pod metrics. Pods use the notation of
+ * {@link TestPods}.
+ */
 class PodDemandTest {
   private static final Tolerance TENTH = new Tolerance(0.1, 0.1);
 
@@ -24,23 +27,23 @@ class PodDemandTest {
 
   @ParameterizedTest(name = "{0} at half of their requests: {1}")
   @CsvSource({
-    // All is known: the average decides, and a tenth off the target is nothing.
+    // All metrics present: the average decides, with a tolerance of 10%.
     "50 50 50, 3",
     "55 55 55, 3",
     "56 56 56, 4",
     "100 100 100, 6",
     "45 45 45, 3",
     "20 20 20, 2",
-    // Who has no value uses nothing when more are wanted, and all it may when fewer are.
+    // A pod without metrics counts as idle on scale-up and as fully used on scale-down.
     "100 100 - -, 4",
     "150 150 150 -, 9",
     "20 20 -, 3",
     "10 10 10 -, 3",
-    // Who starts counts as idle when more are wanted, and not at all when fewer are.
+    // A starting pod counts as idle on scale-up and is ignored on scale-down.
     "100 100 100!, 4",
     "150 150 p, 6",
     "20 20 90!, 1",
-    // Who ends does not count.
+    // Terminating pods are ignored.
     "100 100 90x, 4",
   })
   void wantsAsKubernetesDoes(String words, int wanted) throws Exception {

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Pods and their values from words: {@code 80} is a ready pod that uses 80m, {@code 80!} one that
- * has not been ready since it started just now, {@code 80x} one that is being deleted, {@code -} a
- * ready one without a value, {@code p} one that is pending. Each requests 100m in its container.
+ * Builds pods and their metrics from a short notation: {@code 80} is a ready pod that uses 80m,
+ * {@code 80!} a pod that just started and is not ready, {@code 80x} a terminating pod, {@code -} a
+ * ready pod without metrics, and {@code p} a pending pod. Each pod's container requests 100m.
  */
 record TestPods(List<Pod> pods, Map<String, Reading.OfPod> values) {
   static final Instant NOW = Instant.parse("2026-01-02T03:00:00Z");

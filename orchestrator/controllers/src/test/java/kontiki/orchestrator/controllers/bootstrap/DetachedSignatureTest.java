@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class DetachedSignatureTest {
   private static final String HEADER = "eyJhbGciOiJIUzI1NiIsImtpZCI6Impvc2h1YSJ9";
 
-  /** The values that Kubernetes' own tests have for them. */
+  /** The expected values come from Kubernetes' own tests. */
   @Test
   void signaturesAreThoseOfKubernetes() {
     String text = "Hello from the other side. I must have called a thousand times.";

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What may be approved without a person, by who asks for what. */
+/** Tests which CSRs are eligible for auto-approval, by requester and content. */
 class ApprovalRuleTest {
   private static final String NEWCOMER = "system:bootstrap:abcdef";
   private static final List<KnownNode> NODES =

@@ -13,7 +13,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Ports times pods do not decide how large a service's slices get. */
+/** Tests that a Service's slices do not grow with the product of ports and pods. */
 class FanOutTest {
   private static Service service(int ports) {
     return new ServiceBuilder()

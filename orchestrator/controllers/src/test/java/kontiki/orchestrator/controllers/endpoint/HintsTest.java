@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HintsTest {
-  /** Zones are letters, and - is none: one for each node, each endpoint and each hint. */
+  /** Each letter is the zone of one node, endpoint or hint; - means no zone. */
   @ParameterizedTest
   @CsvSource({
     "ab, aabb, aabb",

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 import kontiki.orchestrator.client.Timestamps;
 import org.junit.jupiter.api.Test;
 
-/** What is decided for one view of a job and its pods. */
+/** Tests the plan computed from one snapshot of a Job and its pods. */
 class JobPlanTest {
   private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 

@@ -35,7 +35,9 @@ class EvictionPaceTest {
     }
   }
 
-  /** How many nodes of a zone are emptied when each lost one asks every five seconds. */
+  /**
+   * Returns how many nodes of a zone are evicted if each unhealthy node retries every five seconds.
+   */
   private int emptied(String zone, Instant from, int seconds) {
     int count = 0;
     for (int second = 0; second < seconds; second += 5) {

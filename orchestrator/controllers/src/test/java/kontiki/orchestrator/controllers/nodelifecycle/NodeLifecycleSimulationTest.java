@@ -40,14 +40,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Nodes fall silent, each with one pod, while informers and loops act in a seeded order and writes
- * fail now and then. The first letter of a node's name is its zone.
+ * Tests nodes that become unreachable, each with one pod, while informers and loops run in a seeded
+ * order and some writes fail. The first letter of a node's name is its zone.
  */
 class NodeLifecycleSimulationTest {
   private static final int GRACE_SECONDS = 50;
   private static final long TOLERATED_SECONDS = 120;
 
-  /** Enough for the loops to have acted, however their writes failed. */
+  /** Enough time for the controllers to act despite failed writes. */
   private static final int SLACK_SECONDS = 30;
 
   private final SteppingClock clock = new SteppingClock();
@@ -132,7 +132,7 @@ class NodeLifecycleSimulationTest {
     nodes.mergePatchStatus(name, Map.of("status", Map.of("conditions", List.of(ready))));
   }
 
-  /** They are heard a last time, each a few seconds after the other. */
+  /** Sends a last heartbeat for each node, a few seconds apart. */
   private void silence(String... names) throws Exception {
     for (String name : names) {
       pass(random.nextInt(4));
@@ -148,7 +148,7 @@ class NodeLifecycleSimulationTest {
       if (time % 10 == 0) {
         alive.forEach(this::beat);
       }
-      // Never for long, so that there is a time by which all is done.
+      // Keep faults brief, so that the time to converge is bounded.
       boolean faulty = time % 7 == 0;
       api.faults((method, path) ->
           faulty && !method.equals("GET")

@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** Pods that tolerate for a while a taint that does not say when it was added. */
+/** Tests time-limited tolerations of taints without {@code timeAdded}. */
 class TaintTimesTest {
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 

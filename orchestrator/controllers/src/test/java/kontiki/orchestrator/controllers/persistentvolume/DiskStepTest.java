@@ -9,7 +9,7 @@ import java.util.Map;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import org.junit.jupiter.api.Test;
 
-/** Clones whose claims, or whose sources' claims, go in the middle of the copy. */
+/** Tests clones whose PVC, or whose source's PVC, is deleted during the copy. */
 class DiskStepTest {
   private final PersistentVolume source = released("pvc-00000001");
   private final PersistentVolume clone = released("pvc-00000002");

@@ -38,7 +38,7 @@ class PodControlTest {
         .build();
   }
 
-  /** A pod that was made without an answer is waited for; one that was not made is not. */
+  /** After a creation without a response, the controller waits for the pod only if it exists. */
   @ParameterizedTest
   @CsvSource({"LOST_ANSWER, false", "LOST_REQUEST, true", "SERVER_ERROR, true"})
   void asksWhetherACreationWithoutAnAnswerWasCarriedOut(MemoryApi.Fault fault, boolean met) {
@@ -56,7 +56,7 @@ class PodControlTest {
     assertThat(control.isSettled(owner)).isEqualTo(met);
   }
 
-  /** Each batch waits for its slowest pod, and not for the sum of all. */
+  /** Each batch takes as long as its slowest pod, not the sum of all. */
   @Test
   void batchesDoubleAndAreHandedOverWhole() {
     SteppingClock clock = new SteppingClock();

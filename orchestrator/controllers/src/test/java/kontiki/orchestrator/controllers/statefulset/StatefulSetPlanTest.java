@@ -45,7 +45,7 @@ class StatefulSetPlanTest {
         .build();
   }
 
-  /** A pod in words: its ordinal, its revision and what is the matter with it. */
+  /** Builds a pod from a short description: its ordinal, revision and state. */
   private static Pod pod(String words) {
     String[] word = words.split(" ");
     boolean ready = word.length == 2;
@@ -157,7 +157,7 @@ class StatefulSetPlanTest {
     StatefulSetStatus half = StatefulSetStatuses.of(set, pods("0 old", "1 new"), "old", "new", NOW);
     assertThat(half.getCurrentRevision()).isEqualTo("old");
     assertThat(half.getCurrentReplicas()).isEqualTo(1);
-    // A pod that is away for its update does not end it.
+    // The update is not complete while a pod is being replaced.
     assertThat(StatefulSetStatuses.of(set, pods("1 new"), "old", "new", NOW).getCurrentRevision())
         .isEqualTo("old");
     StatefulSetStatus done = StatefulSetStatuses.of(set, pods("0 new", "1 new"), "old", "new", NOW);
