@@ -7,11 +7,14 @@ import kontiki.chaos.history.Event;
 import kontiki.chaos.history.History;
 import kontiki.chaos.history.Outcome;
 
-/** How long the store did not answer after each fault: no property, a measurement. */
+/**
+ * Measures how long the store was unavailable after each fault. This is informational, not a
+ * checked property.
+ */
 final class Availability {
   private Availability() {}
 
-  /** For people: one line for each kind of fault that struck, with the longest silence. */
+  /** Returns one human-readable line per kind of injected fault, with its longest outage. */
   static List<String> lines(History history) {
     var lines = new ArrayList<String>();
     var silences = new TreeMap<String, List<Double>>();
@@ -33,7 +36,7 @@ final class Availability {
     }
     silences.forEach((kind, seconds) ->
         lines.add(
-            "after %-19s x%-3d longest time without an answer: worst %.2f s, mean %.2f s"
+            "after %-19s x%-3d longest time without a response: worst %.2f s, mean %.2f s"
                 .formatted(
                     kind,
                     seconds.size(),

@@ -16,10 +16,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki chaos}: break a cluster and check what it promised. */
+/** {@code kontiki chaos}: injects faults into a cluster and checks its guarantees. */
 @Command(
     name = "chaos",
-    description = "Break a cluster and check what it promised.",
+    description = "Inject faults into a cluster and check its guarantees.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       RunCommand.class,
@@ -51,7 +51,7 @@ public final class ChaosCommand implements Runnable {
       description = "Show this help.")
   boolean help;
 
-  /** Without a command: the help. */
+  /** Prints the help when no subcommand is given. */
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
@@ -72,13 +72,13 @@ public final class ChaosCommand implements Runnable {
       for (var kind : WorkloadKind.values()) {
         out.printf("  %-19s %s%n", kind.flag(), kind.description());
       }
-      out.println("Checkers of registers: linearizable, lost-writes, watches");
-      out.println("Checkers of append: transactions");
-      out.println("Checkers of bank: bank");
-      out.println("Checkers of locks: locks");
-      out.println("Checkers of kubernetes: objects, watches");
-      out.println("Checkers of every run: revisions, work");
-      out.println("Checkers of a whole cluster (--target cluster): objects, watches, leases,");
+      out.println("Checkers for registers: linearizable, lost-writes, watches");
+      out.println("Checkers for append: transactions");
+      out.println("Checkers for bank: bank");
+      out.println("Checkers for locks: locks");
+      out.println("Checkers for kubernetes: objects, watches");
+      out.println("Checkers for every run: revisions, work");
+      out.println("Checkers for a full cluster (--target cluster): objects, watches, leases,");
       out.println("  pod-names, convergence, service, names, work");
       out.flush();
     }
@@ -87,13 +87,13 @@ public final class ChaosCommand implements Runnable {
   @Command(
       name = "check",
       description = {
-        "Judge a recorded history again.",
-        "Exit code 0: every checker found it valid."
+        "Check a recorded history again.",
+        "Exits with 0 if every checker finds the history valid."
       })
   static final class Check implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "HISTORY", description = "A file of JSON lines, as a run writes it.")
+    @Parameters(paramLabel = "HISTORY", description = "The JSON Lines history file of a run.")
     private Path history = Path.of("history.jsonl");
 
     @Override
@@ -103,7 +103,7 @@ public final class ChaosCommand implements Runnable {
     }
   }
 
-  /** Prints the verdicts; gives the exit code. */
+  /** Prints the verdicts and returns the exit code. */
   static int judge(List<Verdict> verdicts, CommandLine command) {
     var out = command.getOut();
     for (var verdict : verdicts) {

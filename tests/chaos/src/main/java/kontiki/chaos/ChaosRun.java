@@ -18,16 +18,19 @@ import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.workload.Workload;
 
 /**
- * One run: clients work and faults strike for a time, everything is healed, the store is read, and
- * the history is judged. The caller's thread leads; faults have a thread of their own.
+ * One chaos run: injects faults while clients send requests, heals the cluster, reads the final
+ * state of the store and checks the history. Runs on the caller's thread; faults are injected from
+ * a separate thread.
  */
 public final class ChaosRun {
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(4);
 
   /**
-   * @param faults empty: none
-   * @param calm before each fault, so that the one before is over
-   * @param history a file that does not exist yet
+   * The parameters of a run.
+   *
+   * @param faults the faults to inject; may be empty
+   * @param calm the delay before each fault, so that the cluster can recover from the previous one
+   * @param history the history file to create; must not exist
    */
   public record Plan(
       long seed, Duration time, List<FaultKind> faults, Duration calm, Path history) {}
@@ -41,9 +44,9 @@ public final class ChaosRun {
   }
 
   /**
-   * Runs, and judges.
+   * Executes the run and returns the verdicts.
    *
-   * @throws IOException where the cluster does not come up, at first or after the faults, or the
+   * @throws IOException if the cluster does not become ready, initially or after the faults, or the
    *     history cannot be written
    */
   public List<Verdict> run(Cluster cluster, Workload workload)
@@ -95,7 +98,7 @@ public final class ChaosRun {
 
   private static String fares(Workload workload) {
     var progress = workload.progress();
-    return "%d acknowledged, %d refused, %d unknown"
+    return "%d acknowledged, %d failed, %d unknown"
         .formatted(progress.ok(), progress.failed(), progress.unknown());
   }
 

@@ -13,17 +13,20 @@ import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.kubernetes.KubernetesRun;
 import picocli.CommandLine.ParseResult;
 
-/** {@code --target cluster}: what a run does with a whole cluster instead of a store. */
+/**
+ * Implements {@code --target cluster}: runs against a full Kubernetes cluster instead of only a
+ * store.
+ */
 final class ClusterTarget {
   private static final List<String> OF_STORES = List.of("--workload", "--executable");
 
   private ClusterTarget() {}
 
   /**
-   * Empty where the target is a store.
+   * Parses {@code --target}; returns empty if the target is a store.
    *
-   * @param options as they were given
-   * @throws IllegalArgumentException naming the option that does not fit
+   * @param options the parsed command line
+   * @throws IllegalArgumentException if an option does not apply to the target
    */
   static Optional<ClusterTarget> of(String target, ParseResult options) {
     if (target.equals("store")) {
@@ -34,16 +37,16 @@ final class ClusterTarget {
     }
     for (String option : OF_STORES) {
       if (options.hasMatchedOption(option)) {
-        throw new IllegalArgumentException(option + " is for --target store");
+        throw new IllegalArgumentException(option + " requires --target store");
       }
     }
     return Optional.of(new ClusterTarget());
   }
 
   /**
-   * The faults that were chosen; of all, those that this machine can have.
+   * Returns the selected faults; {@code all} selects those that this host supports.
    *
-   * @throws IllegalArgumentException where such a cluster cannot be had, or cannot take a fault
+   * @throws IllegalArgumentException if the member count or a fault is not supported
    */
   List<FaultKind> faults(int members, List<String> flags) throws IOException {
     if (members > 3) {
@@ -55,7 +58,8 @@ final class ClusterTarget {
       return kinds;
     }
     if (!flags.equals(List.of("all"))) {
-      throw new IllegalArgumentException("full-disk is not possible here: " + refusal.get());
+      throw new IllegalArgumentException(
+          "full-disk is not supported on this host: " + refusal.get());
     }
     return kinds.stream().filter(kind -> kind != FaultKind.FULL_DISK).toList();
   }

@@ -21,7 +21,7 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.kubernetes.ClusterPromises;
 import kontiki.chaos.kubernetes.checker.ApiObjects;
 
-/** The verdicts on one history of every checker for what its clients did. */
+/** Runs every checker that applies to the operations in a history. */
 final class Judgement {
   private Judgement() {}
 
@@ -62,7 +62,10 @@ final class Judgement {
     return verdicts.stream().allMatch(Verdict.Valid.class::isInstance);
   }
 
-  /** On one line: who did not find the history valid, and why. */
+  /**
+   * Returns one line that lists the checkers that did not find the history valid, with their
+   * reasons.
+   */
   static String problems(List<Verdict> verdicts) {
     return verdicts.stream()
         .filter(verdict -> !(verdict instanceof Verdict.Valid))

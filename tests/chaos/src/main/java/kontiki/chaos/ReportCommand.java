@@ -10,24 +10,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki chaos report}: the page of a run, made again. */
+/** {@code kontiki chaos report}: regenerates the HTML report of a run. */
 @Command(
     name = "report",
     description = {
-      "Write the report of a run again, from the files in its folder.",
-      "One page of HTML: verdicts, rates and latencies with the faults, and the calls around"
-          + " each anomaly."
+      "Regenerate the report of a run from the files in its directory.",
+      "The report is one HTML page: verdicts, throughput and latency with the faults, and the calls"
+          + " around each anomaly."
     })
 final class ReportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "FOLDER", description = "The folder of a run, as it printed it.")
+  @Parameters(paramLabel = "FOLDER", description = "The directory that the run printed.")
   private Path folder = Path.of("");
 
   @Option(
       names = "--output",
       paramLabel = "FILE",
-      description = "Where the page goes; replaced if there (default: report.html in FOLDER).")
+      description =
+          "File to write the report to; overwritten if it exists (default: report.html in FOLDER).")
   private @Nullable Path output;
 
   @Override
@@ -35,7 +36,7 @@ final class ReportCommand implements Callable<Integer> {
     var run = new RunFolder(folder);
     Path page = output != null ? output : run.report();
     run.reportTo(page);
-    spec.commandLine().getOut().println("report in " + page);
+    spec.commandLine().getOut().println("report written to " + page);
     spec.commandLine().getOut().flush();
     return 0;
   }

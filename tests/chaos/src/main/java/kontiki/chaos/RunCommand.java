@@ -33,13 +33,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code kontiki chaos run}. */
+/** {@code kontiki chaos run}: executes one chaos run and writes its report. */
 @Command(
     name = "run",
     description = {
-      "Start a store of its own on loopback, let clients work while faults strike, heal it, and"
-          + " judge the history.",
-      "Exit code 0: every checker found the history valid, and the store answered enough."
+      "Start a store on loopback, inject faults while clients send requests, heal the store, and"
+          + " check the history.",
+      "Exits with 0 if every checker finds the history valid and enough requests succeeded."
     })
 final class RunCommand implements Callable<Integer> {
   private static final int MAX_SECONDS = 24 * 3600;
@@ -50,8 +50,8 @@ final class RunCommand implements Callable<Integer> {
       names = "--target",
       paramLabel = "WHAT",
       description =
-          "store, or cluster: a whole one as 'kontiki up' starts it, with two nodes, as root"
-              + " (default: store).")
+          "store, or cluster for a full two-node cluster as started by 'kontiki up'; cluster"
+              + " requires root (default: store).")
   private String target = "store";
 
   @Option(names = "--members", paramLabel = "N", description = "1, 3 or 5 (default: 3).")
@@ -60,54 +60,54 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--time",
       paramLabel = "SECONDS",
-      description = "How long the faults strike (default: 30).")
+      description = "How long to inject faults (default: 30).")
   private int seconds = 30;
 
   @Option(
       names = "--faults",
       split = ",",
       paramLabel = "FAULT",
-      description = "all, none, or some of 'kontiki chaos list' (default: all).")
+      description = "all, none, or faults from 'kontiki chaos list' (default: all).")
   private List<String> faults = List.of("all");
 
   @Option(
       names = "--calm",
       paramLabel = "SECONDS",
       description =
-          "At least so long before each fault; with 8 each meets a whole cluster (default: 0).")
+          "Minimum delay before each fault; 8 lets the cluster recover fully in between (default:"
+              + " 0).")
   private int calm;
 
   @Option(
       names = "--workload",
       split = ",",
       paramLabel = "NAME",
-      description =
-          "What the clients do: some of 'kontiki chaos list' (default: registers,append).")
+      description = "Workloads to run, from 'kontiki chaos list' (default: registers,append).")
   private List<String> workloads = List.of("registers", "append");
 
   @Option(
       names = "--clients",
       paramLabel = "N",
-      description = "Operations at once, for each workload (default: 9).")
+      description = "Concurrent clients per workload (default: 9).")
   private int clients = Load.DEFAULT.clients();
 
   @Option(
       names = "--seed",
       paramLabel = "NUMBER",
-      description = "Repeat the schedule of a run (default: random).")
+      description = "Seed of the fault schedule, to repeat a run (default: random).")
   private @Nullable Long seed;
 
   @Option(
       names = "--executable",
       paramLabel = "FILE",
-      description = "A store that takes etcd's flags (default: this Kontiki's own).")
+      description = "A store binary that accepts etcd's flags (default: Kontiki's store).")
   private @Nullable Path executable;
 
   @Option(
       names = "--containers",
       description =
-          "Run each member in a container, of a Docker engine that the run starts and ends: as"
-              + " root, with Debian's package docker.io.")
+          "Run each member in a container, on a Docker daemon that the run starts and stops."
+              + " Requires root and Debian's docker.io package.")
   private boolean containers;
 
   @ArgGroup(exclusive = false)
@@ -117,7 +117,7 @@ final class RunCommand implements Callable<Integer> {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Where data, logs and the history go; must not exist (default: kontiki-chaos-SEED in"
+          "Directory for data, logs and the history; must not exist (default: kontiki-chaos-SEED in"
               + " the temporary directory).")
   private @Nullable Path directory;
 
@@ -138,7 +138,8 @@ final class RunCommand implements Callable<Integer> {
             : Path.of(System.getProperty("java.io.tmpdir"))
                 .resolve("kontiki-chaos-" + Long.toHexString(chosen));
     if (Files.exists(dir)) {
-      throw new IllegalArgumentException(dir + " exists already: remove it, or give --dir");
+      throw new IllegalArgumentException(
+          dir + " already exists: remove it, or choose another with --dir");
     }
     Files.createDirectories(dir);
     var folder = new RunFolder(dir);
@@ -151,7 +152,7 @@ final class RunCommand implements Callable<Integer> {
     return ChaosCommand.judge(reported(plan, folder, whole), spec.commandLine());
   }
 
-  /** Runs, and leaves a report, also where the run does not come to its end. */
+  /** Executes the run and writes its report, even if the run is aborted. */
   private List<Verdict> reported(
       ChaosRun.Plan plan, RunFolder folder, Optional<ClusterTarget> whole)
       throws IOException, InterruptedException {
@@ -169,7 +170,7 @@ final class RunCommand implements Callable<Integer> {
     return verdicts;
   }
 
-  /** This command with the seed and the very faults that were chosen. */
+  /** Returns the command line that repeats this run, with the selected seed and faults. */
   private String repetition(long chosen, List<FaultKind> kinds) {
     var command = new StringBuilder("kontiki chaos run");
     for (var option : spec.commandLine().getParseResult().matchedOptions()) {
@@ -191,10 +192,12 @@ final class RunCommand implements Callable<Integer> {
       throw new IllegalArgumentException("--members must be 1, 3 or 5, not " + members);
     }
     if (seconds < 1 || seconds > MAX_SECONDS) {
-      throw new IllegalArgumentException("--time must be 1 to " + MAX_SECONDS + " seconds");
+      throw new IllegalArgumentException(
+          "--time must be between 1 and " + MAX_SECONDS + " seconds");
     }
     if (calm < 0 || calm > seconds) {
-      throw new IllegalArgumentException("--calm must be 0 to --time seconds, not " + calm);
+      throw new IllegalArgumentException(
+          "--calm must be between 0 and --time seconds, not " + calm);
     }
   }
 
@@ -205,7 +208,8 @@ final class RunCommand implements Callable<Integer> {
     }
     if (workloads.containsAll(List.of("registers", "kubernetes"))) {
       throw new IllegalArgumentException(
-          "registers and kubernetes are judged by all that the store did: run one at a time");
+          "the registers and kubernetes workloads are each checked against all changes in the"
+              + " store: run one at a time");
     }
     if (running != null || faults.equals(List.of("none"))) {
       return List.of();
@@ -221,23 +225,26 @@ final class RunCommand implements Callable<Integer> {
       for (var need : kind.needs()) {
         if (missing.containsKey(need)) {
           throw new IllegalArgumentException(
-              "%s needs %s: %s".formatted(kind.flag(), need, missing.get(need)));
+              "%s requires %s: %s".formatted(kind.flag(), need, missing.get(need)));
         }
       }
     }
     return chosen;
   }
 
-  /** What this cluster and machine lack, and why. */
+  /**
+   * Returns the fault requirements that this cluster and host do not meet, with the reason for
+   * each.
+   */
   private Map<Need, String> missing() {
     var missing = new EnumMap<Need, String>(Need.class);
     if (members == 1) {
-      missing.put(Need.PEERS, "give --members 3");
+      missing.put(Need.PEERS, "use --members 3");
     }
     if (executable != null) {
-      missing.put(Need.KONTIKI, "leave out --executable");
+      missing.put(Need.KONTIKI, "omit --executable");
     }
-    missing.put(Need.CLUSTER, "give --target cluster");
+    missing.put(Need.CLUSTER, "use --target cluster");
     PacketLoss.refusal().ifPresent(reason -> missing.put(Need.PACKETS, reason));
     try {
       ForgetfulDisk.refusal().ifPresent(reason -> missing.put(Need.DISKS, reason));
@@ -283,13 +290,15 @@ final class RunCommand implements Callable<Integer> {
   private static String launcher() {
     String launcher = System.getenv("KONTIKI_LAUNCHER");
     if (launcher == null) {
-      throw new IllegalArgumentException(
-          "this was not started by the launcher 'kontiki': give --executable");
+      throw new IllegalArgumentException("not started by the 'kontiki' launcher: set --executable");
     }
     return launcher;
   }
 
-  /** The launcher needs the role's name; a store of somebody else is the role itself. */
+  /**
+   * Returns the command that starts a member. Only the Kontiki launcher needs the {@code etcd}
+   * subcommand.
+   */
   private List<String> storeCommand() {
     var command = new ArrayList<String>();
     if (executable != null) {

@@ -11,7 +11,7 @@ import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.report.Report;
 import kontiki.chaos.report.VerdictFile;
 
-/** What a run leaves behind: its command, history and verdicts, the members' logs, its report. */
+/** The output directory of a run: its command, history, verdicts, member logs and report. */
 record RunFolder(Path path) {
 
   Path history() {
@@ -26,13 +26,16 @@ record RunFolder(Path path) {
     return path.resolve("verdicts.jsonl");
   }
 
-  /** Keeps the verdicts and writes the report. */
+  /** Saves the verdicts and writes the report. */
   void judged(List<Verdict> verdicts) throws IOException {
     VerdictFile.write(verdicts(), verdicts);
     Report.write(path, verdicts, report());
   }
 
-  /** The same for a run that did not come to its end; nothing where it never began. */
+  /**
+   * Saves the verdicts and writes the report of an aborted run. Does nothing if there is no
+   * history.
+   */
   void failed(IOException failure) throws IOException {
     if (Files.exists(history())) {
       var verdicts = new ArrayList<Verdict>();
@@ -44,14 +47,18 @@ record RunFolder(Path path) {
   }
 
   /**
-   * Writes the report again; judges again only where the verdicts were not kept.
+   * Regenerates the report. Checks the history again only if no verdicts were saved.
    *
-   * @throws IllegalArgumentException where the folder holds no run, or a file of it is damaged
+   * @throws IllegalArgumentException if the directory contains no run, or one of its files is
+   *     corrupt
    */
   void reportTo(Path output) throws IOException {
     if (!Files.exists(history())) {
       throw new IllegalArgumentException(
-          path + " holds no " + Report.HISTORY + ": give the folder of a run, as it printed it");
+          path
+              + " does not contain "
+              + Report.HISTORY
+              + ": pass the directory that the run printed");
     }
     var verdicts = Files.exists(verdicts()) ? VerdictFile.read(verdicts()) : judge();
     Report.write(path, verdicts, output);

@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
 /**
- * {@code --endpoints}: a store that runs already. Clients work on keys of the run's own, which are
- * deleted afterwards; nothing is done to its members.
+ * Implements {@code --endpoints}: runs against an existing store. Clients use keys under a per-run
+ * prefix, which are deleted afterwards. No faults are injected.
  */
 final class RunningStore {
   private static final List<String> OF_OWN_STORES =
@@ -28,47 +28,49 @@ final class RunningStore {
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "Check a store that runs already, a member each, without faults; strike it yourself"
-              + " meanwhile. The run's keys are deleted afterwards.")
+          "Check an existing store, one endpoint per member. No faults are injected; you can inject"
+              + " your own. The run's keys are deleted afterwards.")
   private List<String> endpoints = List.of();
 
   @Option(
       names = "--cacert",
       required = true,
       paramLabel = "FILE",
-      description = "Whom to trust as a member (PEM).")
+      description = "CA certificate used to verify the members (PEM).")
   private Path authority = Path.of("");
 
   @Option(
       names = "--cert",
       required = true,
       paramLabel = "FILE",
-      description = "The clients' certificate (PEM).")
+      description = "Client certificate (PEM).")
   private Path certificate = Path.of("");
 
   @Option(
       names = "--key",
       required = true,
       paramLabel = "FILE",
-      description = "Its private key (PEM).")
+      description = "Client private key (PEM).")
   private Path key = Path.of("");
 
   /**
-   * @param options as they were given
-   * @throws IllegalArgumentException naming the option that does not fit
+   * Validates the other options.
+   *
+   * @param options the parsed command line
+   * @throws IllegalArgumentException if an option cannot be used with {@code --endpoints}
    */
   void check(ParseResult options) {
     for (String option : OF_OWN_STORES) {
       if (options.hasMatchedOption(option)) {
         throw new IllegalArgumentException(
-            option + " is for a store that the run starts: leave it out with --endpoints");
+            option + " only applies to a store that the run starts: omit it with --endpoints");
       }
     }
     if (options
         .matchedOptionValue("--workload", List.of())
         .contains(WorkloadKind.KUBERNETES.flag())) {
       throw new IllegalArgumentException(
-          "the workload kubernetes compacts the store: it is not for one that others use");
+          "the kubernetes workload compacts the store, so it cannot be used with --endpoints");
     }
   }
 

@@ -1,3 +1,3 @@
-/** Breaks a cluster on purpose and checks what it promised. */
+/** Chaos testing: injects faults into a cluster and checks its guarantees. */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos;

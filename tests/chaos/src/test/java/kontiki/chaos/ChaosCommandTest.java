@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** What the command says of recorded runs, and how it exits. */
+/** Tests the output and exit code of the command for recorded runs. */
 class ChaosCommandTest {
   @TempDir Path directory;
 
@@ -39,7 +39,7 @@ class ChaosCommandTest {
         .contains("work: only 2 of 62 calls acknowledged");
   }
 
-  /** A run without a fault of the store, judged again. */
+  /** Records a history without violations and runs the check command on it. */
   private int check(int acknowledged, int unanswered) throws IOException {
     Path path = directory.resolve("history.jsonl");
     try (HistoryFile file = HistoryFile.create(path)) {

@@ -27,7 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
-/** The whole machinery on three members of the distribution's etcd, which keeps its promises. */
+/**
+ * End-to-end runs against three members of the distribution's etcd, which is assumed to be correct.
+ */
 @Tag("long")
 class ChaosRunTest {
   private static final Path ETCD = Path.of("/usr/bin/etcd");
@@ -41,7 +43,9 @@ class ChaosRunTest {
     isValidUnder(8, FaultKind.KILL_LEADER, FaultKind.PAUSE, FaultKind.PARTITION_LEADER);
   }
 
-  /** Each comes at least once: none waits longer before it than five seconds. */
+  /**
+   * Each fault is injected at least once, because the delay before a fault is at most five seconds.
+   */
   @ParameterizedTest
   @EnumSource(names = {"REPLACE", "ROTATE_CERTIFICATES", "TORN_LOG", "PARTITION_ONE_WAY"})
   void findsARealEtcdValidUnder(FaultKind fault) throws Exception {
@@ -88,7 +92,7 @@ class ChaosRunTest {
     return isValidUnder(seconds, List.of(WorkloadKind.REGISTERS, WorkloadKind.APPEND), 6, kinds);
   }
 
-  /** Returns what was done to the cluster, each step by its first word. */
+  /** Returns the first word of each recorded fault step. */
   private List<String> isValidUnder(
       int seconds, List<WorkloadKind> workloads, int checkers, FaultKind... kinds)
       throws Exception {

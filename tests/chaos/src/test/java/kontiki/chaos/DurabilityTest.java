@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kontiki's store on disks that forget what was not synced, and with damaged files. */
+/** Tests Kontiki's store with disks that lose unsynced data and with corrupt files. */
 @Tag("long")
 class DurabilityTest {
   private static final long SEED = Long.getLong("seed", 5);
@@ -82,7 +82,7 @@ class DurabilityTest {
     }
     System.out.println("seed " + SEED + "\n" + output);
     verdicts.forEach(System.out::println);
-    // How much of the time the store answered depends on how long members take to start.
+    // The share of acknowledged calls depends on how long members take to start.
     assertThat(verdicts)
         .as("%s", output)
         .filteredOn(verdict -> !verdict.checker().equals("work"))
@@ -95,7 +95,7 @@ class DurabilityTest {
         .hasSizeGreaterThan(1);
   }
 
-  /** What the members said last, which is gone with their directory. */
+  /** Returns the end of the member logs, which are deleted with the test directory. */
   private String lastWords() throws IOException {
     StringBuilder words = new StringBuilder();
     for (int member = 1; member <= MEMBERS; member++) {

@@ -25,7 +25,7 @@ import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 import picocli.CommandLine;
 
-/** The report of planted runs, read as the tree of elements that a browser sees. */
+/** Tests the reports of synthetic runs by parsing them into a DOM. */
 class RunFolderTest {
   private static final String EVIL =
       "</text></svg><script src='x'>alert(\"&\")</script>\u202e\u0007";
@@ -36,7 +36,7 @@ class RunFolderTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
-  /** Key by key: a write, then a read that still finds nothing. */
+  /** Records a write followed by a read that still finds nothing. */
   @BeforeEach
   void plantAStaleRead() throws IOException {
     try (var history = HistoryFile.create(folder.resolve("history.jsonl"))) {
@@ -117,7 +117,7 @@ class RunFolderTest {
             "transacted 1 @9");
   }
 
-  /** A workload that this report has never heard of. */
+  /** Uses a workload that the report does not know. */
   @Test
   void showsOperationsOfAnyWorkload() throws Exception {
     Files.writeString(

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import kontiki.kvstore.server.EtcdCommand;
 import picocli.CommandLine;
 
-/** A member of Kontiki's store, without the rest of the executable. */
+/** Runs a member of Kontiki's store without the rest of the executable. */
 public final class StoreMain {
   private StoreMain() {}
 
@@ -17,9 +17,9 @@ public final class StoreMain {
   }
 
   /**
-   * Starts one; etcd's flags are to be added.
+   * Returns the command that starts a member; append etcd's flags to it.
    *
-   * @param first folders whose classes take the place of the store's own
+   * @param first directories whose classes override the store's own
    */
   public static List<String> command(Path... first) {
     String own =

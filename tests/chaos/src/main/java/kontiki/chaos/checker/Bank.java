@@ -12,8 +12,8 @@ import kontiki.chaos.history.Outcome;
 import kontiki.chaos.history.Step;
 
 /**
- * Whoever reads all accounts at once finds the money that was paid in at first, however it was
- * moved since: transfers are whole, and none undoes another.
+ * Checks that every read of all accounts adds up to the initial deposit: transfers are atomic, and
+ * none overwrites another.
  */
 public final class Bank implements Checker {
 
@@ -57,7 +57,7 @@ public final class Bank implements Checker {
         : new Verdict.Valid(name(), "a total of " + total + " in " + reads + " reads");
   }
 
-  /** By how much a transaction changes the total: 0 for a transfer. */
+  /** Returns how much a transaction changes the total; 0 for a transfer. */
   private static long paidIn(Call call) {
     return Lists.steps(call).stream()
         .mapToLong(step -> step instanceof Step.Add add ? add.amount() : 0)

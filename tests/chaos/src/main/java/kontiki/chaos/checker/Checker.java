@@ -2,10 +2,16 @@ package kontiki.chaos.checker;
 
 import kontiki.chaos.history.History;
 
-/** Judges a history. Pure but for its time limit: the same history gets the same verdict. */
+/**
+ * Checks one property of a history. Apart from time limits it is a pure function: the same history
+ * gets the same verdict.
+ */
 public interface Checker {
 
-  /** A short name, as printed: {@code linearizable}, {@code lost-writes} ... */
+  /**
+   * Returns the short name shown in the output, such as {@code linearizable} or {@code
+   * lost-writes}.
+   */
   String name();
 
   Verdict check(History history);

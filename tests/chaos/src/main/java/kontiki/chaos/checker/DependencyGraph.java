@@ -14,44 +14,44 @@ import java.util.Set;
 import kontiki.chaos.history.Call;
 
 /**
- * Which transaction must come before which, and why. A cycle means that no order exists; its kind
- * is named after the weakest set of reasons that makes one (Adya's phenomena, as Elle names them).
- * For one thread.
+ * The ordering constraints between transactions. A cycle means that no serial order exists. It is
+ * named after the weakest set of dependencies that forms one (Adya's phenomena, with Elle's names).
+ * Not thread-safe.
  */
 final class DependencyGraph {
-  /** Tries after the first cycle of a kind was found, to find a shorter one. */
+  /** Limits the attempts to find a shorter cycle once one of that kind has been found. */
   private static final int MAX_TRIES = 1_000;
 
   /**
-   * Tries to find a first cycle with a single unseen write; past it the cycle is called G2, which
-   * holds those with one or more.
+   * Limits the attempts to find a first cycle with exactly one anti-dependency. Beyond it the cycle
+   * is reported as G2, which covers one or more.
    */
   private static final int MAX_TRIES_SINGLE = 5_000;
 
-  /** Why one comes before the other. */
+  /** Why one transaction must precede another. */
   enum Reason {
-    /** The other wrote after it. */
+    /** The second overwrote a write of the first. */
     WRITE_WRITE,
-    /** The other read what it wrote. */
+    /** The second read a write of the first. */
     WRITE_READ,
-    /** It did not see what the other wrote. */
+    /** The first did not see a write of the second (an anti-dependency). */
     READ_WRITE,
-    /** It had ended when the other began. */
+    /** The first returned before the second was invoked. */
     TIME
   }
 
-  /** {@code detail}: the key and the element in question. */
+  /** A dependency; {@code detail} names the key and the element involved. */
   record Edge(int from, int to, Reason reason, String detail) {}
 
-  /** {@code edges} lead from each transaction to the next, the last one to the first. */
+  /** A cycle; each edge points to the next transaction, and the last one back to the first. */
   record Cycle(String name, List<Edge> edges) {}
 
   private final int transactions;
   private final List<List<Edge>> after = new ArrayList<>();
 
   /**
-   * Knows of real time already. A moment lies after each return; they form a chain, so that few
-   * edges say which of all transactions ended before which began.
+   * Creates the graph with its real-time edges. Each return is followed by a time node, and these
+   * nodes form a chain, so a linear number of edges encodes the whole real-time order.
    */
   DependencyGraph(List<Call> calls) {
     this.transactions = calls.size();
@@ -84,7 +84,10 @@ final class DependencyGraph {
     }
   }
 
-  /** A smallest cycle of the first kind that there is; empty: the transactions have an order. */
+  /**
+   * Returns a smallest cycle of the first anomaly kind found, or empty if the transactions can be
+   * ordered.
+   */
   Optional<Cycle> cycle() {
     for (boolean time : new boolean[] {false, true}) {
       var reasons = EnumSet.of(Reason.WRITE_WRITE);
@@ -120,7 +123,7 @@ final class DependencyGraph {
     return best.isEmpty() ? Optional.empty() : Optional.of(best);
   }
 
-  /** A cycle with exactly one edge from a read to a write that it did not see. */
+  /** Finds a cycle with exactly one anti-dependency edge. */
   private Optional<List<Edge>> single(Set<Reason> others) {
     var all = EnumSet.copyOf(others);
     all.add(Reason.READ_WRITE);
@@ -147,7 +150,10 @@ final class DependencyGraph {
     return path.isEmpty() || !best.isEmpty() && best.size() <= path.size() ? best : path;
   }
 
-  /** Every node but those that lead to no cycle, or that no cycle leads to; empty: no cycle. */
+  /**
+   * Returns the nodes that both reach a cycle and are reachable from one; empty if there is no
+   * cycle.
+   */
   private BitSet core(Set<Reason> reasons) {
     var before = new ArrayList<List<Integer>>();
     after.forEach(_ -> before.add(new ArrayList<>()));
@@ -169,7 +175,7 @@ final class DependencyGraph {
     return core;
   }
 
-  /** Takes out, again and again, what nothing left leads to. */
+  /** Repeatedly removes the nodes that have no remaining incoming edge. */
   private static void peel(BitSet core, List<List<Integer>> before, List<List<Integer>> next) {
     int[] leading = new int[before.size()];
     var free = new ArrayDeque<Integer>();
@@ -191,8 +197,8 @@ final class DependencyGraph {
   }
 
   /**
-   * The way with the fewest transactions, or an empty list. Moments cost nothing, and are left out
-   * of the answer.
+   * Returns the path with the fewest transactions, or an empty list. Time nodes have zero cost and
+   * are omitted from the result.
    */
   private List<Edge> path(int from, int to, Set<Reason> reasons, BitSet core) {
     var reachedBy = new HashMap<Integer, Edge>();

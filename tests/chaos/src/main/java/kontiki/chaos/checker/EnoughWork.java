@@ -4,14 +4,17 @@ import kontiki.chaos.history.History;
 import kontiki.chaos.history.Outcome;
 
 /**
- * Enough was acknowledged for the other verdicts to mean something: a store that answers nobody
- * breaks no promise. Never invalid, because a store may be unavailable; undecided instead.
+ * Checks that enough calls were acknowledged for the other verdicts to be meaningful, since a store
+ * that never responds violates nothing. Returns undecided rather than invalid, because a store is
+ * allowed to be unavailable.
  */
 public final class EnoughWork implements Checker {
-  /** Calls of a run, however short: a healthy store takes that many in a second. */
+  /** Applies to a run of any length: a healthy store handles this many calls in a second. */
   static final int MIN_ACKNOWLEDGED = 50;
 
-  /** Of all calls: under all faults a healthy store acknowledges more than half of them. */
+  /**
+   * Share of all calls. Even with every fault enabled, a correct store acknowledges more than half.
+   */
   static final int MIN_PERCENT = 10;
 
   @Override

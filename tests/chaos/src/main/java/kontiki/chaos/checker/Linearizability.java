@@ -14,15 +14,15 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * Whether every key's calls have one order that explains all answers and respects real time. Keys
- * are searched one by one (linearizability is local: Herlihy and Wing). Past its time or memory
- * limit the verdict is undecided, never valid.
+ * Checks that the calls on each key have an order that explains all responses and respects real
+ * time. Keys are searched independently, since linearizability is local (Herlihy and Wing). If the
+ * time or memory limit is exceeded, the verdict is undecided, never valid.
  */
 public final class Linearizability<S> implements Checker {
 
   private static final int EVIDENCE_CALLS = 6;
 
-  /** When to give up. */
+  /** The limits at which the search gives up. */
   public record Limits(Duration time, int configurationsPerKey) {
     public static final Limits DEFAULT = new Limits(Duration.ofMinutes(2), 1_000_000);
   }
@@ -70,8 +70,8 @@ public final class Linearizability<S> implements Checker {
   }
 
   /**
-   * By key, without what is of no register, what certainly did not happen, and without reads that
-   * nobody answered.
+   * Groups the register calls by key, omitting calls that definitely failed and reads without a
+   * response.
    */
   private static Map<String, List<Call>> relevant(List<Call> calls) {
     var byKey = new TreeMap<String, List<Call>>();
@@ -87,9 +87,9 @@ public final class Linearizability<S> implements Checker {
   }
 
   /**
-   * Without unanswered writes whose value nobody saw or compared with. Every answer names the very
-   * value it found, so an order with such a write explains the answers exactly when the order
-   * without it does; each of them would double the search.
+   * Drops indeterminate writes whose value was never observed or compared against. Every response
+   * includes the exact value found, so an order with such a write is valid exactly when the order
+   * without it is. Each of them would double the search space.
    */
   static List<Call> withoutUnseenWrites(List<Call> calls) {
     var seen = new HashSet<String>();

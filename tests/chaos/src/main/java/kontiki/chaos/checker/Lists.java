@@ -15,24 +15,27 @@ import kontiki.chaos.history.Outcome;
 import kontiki.chaos.history.Step;
 
 /**
- * What transactions saw of the lists they append to. As elements are unique, a list tells who wrote
- * it and in which order: this says where the lists themselves are impossible, and gives the rest as
- * a {@link DependencyGraph}.
+ * Analyzes the lists that list-append transactions read. Elements are unique, so a list reveals its
+ * writers and their order. Reports anomalies in the lists themselves and builds a {@link
+ * DependencyGraph} for the rest.
  */
 final class Lists {
 
-  /** Something no order of transactions explains; {@code evidence}: one line each. */
+  /**
+   * An observation that no transaction order explains; {@code evidence} has one entry per output
+   * line.
+   */
   record Anomaly(String name, List<String> evidence) {}
 
   private record Element(String key, String element) {}
 
-  /** The {@code index}th step of that transaction appended the element. */
+  /** The transaction, and the index of its step, that appended an element. */
   private record Writer(int transaction, int index) {}
 
-  /** One read: the whole list. */
+  /** One read of a whole list. */
   private record Seen(int transaction, String key, List<String> list) {}
 
-  /** How many elements a key's list had before the transaction. */
+  /** The length of a key's list before the transaction. */
   private record Before(int transaction, String key, int size) {}
 
   private final List<Call> calls;
@@ -44,9 +47,11 @@ final class Lists {
   private final List<Anomaly> anomalies = new ArrayList<>();
 
   /**
-   * @param calls transactions of reads and appends
-   * @throws IllegalArgumentException where an element is appended twice, or an answer has not one
-   *     list for each read
+   * Analyzes the calls.
+   *
+   * @param calls transactions that consist of reads and appends
+   * @throws IllegalArgumentException if an element is appended twice, or a response lacks the list
+   *     for a read
    */
   Lists(List<Call> calls) {
     this.calls = calls;
@@ -82,12 +87,14 @@ final class Lists {
         : List.of();
   }
 
-  /** The first thing that is wrong with the lists themselves. */
+  /** Returns the first anomaly in the lists themselves. */
   Optional<Anomaly> anomaly() {
     return anomalies.stream().findFirst();
   }
 
-  /** Reads, and that each agrees with what its own transaction did before. */
+  /**
+   * Collects the reads of a transaction and checks that each is consistent with its earlier steps.
+   */
   private void read(int transaction, List<Observation> found) {
     var own = new HashMap<String, List<String>>();
     var before = new HashMap<String, List<String>>();
@@ -97,11 +104,12 @@ final class Lists {
       switch (step) {
         case Step.Append append -> mine.add(append.element());
         case Step.Balance _, Step.Add _ ->
-            throw new IllegalArgumentException("a transaction of lists and accounts: " + step);
+            throw new IllegalArgumentException(
+                "a transaction mixes list and account steps: " + step);
         case Step.Read read -> {
           if (next == found.size()) {
             throw new IllegalArgumentException(
-                "line " + (calls.get(transaction).returned() + 1) + ": a read has no answer");
+                "line " + (calls.get(transaction).returned() + 1) + ": a read has no result");
           }
           var list = list(found.get(next++));
           reads.add(new Seen(transaction, read.key(), list));
@@ -192,7 +200,10 @@ final class Lists {
     return read == null ? List.of() : read.list;
   }
 
-  /** Two that saw the same list and both appended to it: one did not see the other. */
+  /**
+   * Finds two transactions that read the same list and both appended to it, so one missed the
+   * other's write.
+   */
   private void lostUpdates() {
     record Version(String key, int size) {}
     var updates = new HashMap<Version, Before>();
@@ -211,9 +222,9 @@ final class Lists {
   }
 
   /**
-   * What must come before what, among the acknowledged transactions and those unanswered ones of
-   * which something was seen. The others need not have happened, and nothing would differ.
-   * Complete: if the lists have no anomaly and this no cycle, its order explains every answer.
+   * Builds the dependencies among acknowledged transactions and indeterminate ones whose effects
+   * were observed. The others can be assumed not to have happened. The check is complete: if the
+   * lists have no anomaly and the graph has no cycle, its order explains every response.
    */
   DependencyGraph graph() {
     var happened = new HashSet<Integer>();

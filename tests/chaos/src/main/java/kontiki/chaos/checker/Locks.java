@@ -16,20 +16,25 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * A lock has one owner after the other: once a later one is seen, no earlier one owns it or writes
- * what it guards. And no lease ends early: it lives at least its time to live, counted by the
- * client's clock from when the last acknowledged grant or keep-alive was sent, unless it is
- * revoked. Nor does it go on for ever: an owner that nobody keeps alive loses the lock.
+ * Checks locks and their leases. A lock has one owner at a time: once a later owner is observed, no
+ * earlier one holds the lock or writes the guarded key. Unless it is revoked, a lease lasts at
+ * least its TTL, measured on the client's clock from when the last acknowledged grant or keep-alive
+ * was sent. A lease that is not kept alive must eventually expire and release the lock.
  */
 public final class Locks implements Checker {
 
-  /** A lease of a few seconds that nobody keeps alive lasts no longer, on a busy machine either. */
+  /**
+   * The longest that a lease of a few seconds may last without keep-alives, even on a busy host.
+   */
   public static final Duration LONGEST_LEFT = Duration.ofSeconds(60);
 
-  /** At this revision the lock belonged to the owner with this fence. */
+  /** Records that the owner with this fencing token held the lock at this revision. */
   private record Owned(long revision, long fence, Call by) {}
 
-  /** Until when, in the run's nanoseconds, a lease must live, and the call that says so. */
+  /**
+   * The earliest time, in nanoseconds of the run, at which a lease may expire, and the call that
+   * established it.
+   */
   private record Promise(long nanos, Call by) {}
 
   @Override
@@ -79,7 +84,8 @@ public final class Locks implements Checker {
         ofLock.add(new Owned(done.revision(), write.fence(), call));
         for (var found : done.found()) {
           if (found instanceof Observation.Present before) {
-            // A value that nobody wrote has no fence, and cannot be ordered: 0 is always too low.
+            // A value that no client wrote has no fencing token and cannot be ordered: 0 is always
+            // too low.
             long fence = fences.getOrDefault(before.value(), 0L);
             ofLock.add(new Owned(before.modRevision(), fence, call));
           }
@@ -163,7 +169,7 @@ public final class Locks implements Checker {
     }
   }
 
-  /** The lease that had ended when this call was answered, or 0. */
+  /** Returns the lease that this call's response showed to be expired, or 0. */
   private static long gone(Call call) {
     return switch (step(call)) {
       case LockStep.KeepAlive keepAlive ->

@@ -12,9 +12,9 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * The store's own record of changes, read after the faults, holds every acknowledged write at the
- * revision that was acknowledged, holds nothing that nobody asked for or that certainly failed, and
- * its revisions rise.
+ * Checks the store's change log, read after the faults. It must contain every acknowledged write at
+ * the acknowledged revision, contain no write that was never requested or definitely failed, and
+ * have increasing revisions.
  */
 public final class LostWrites implements Checker {
 
@@ -95,7 +95,10 @@ public final class LostWrites implements Checker {
 
   private record Put(String key, String value) {}
 
-  /** Values are unique in a run: each may appear once, and only if its write may have happened. */
+  /**
+   * Values are unique within a run, so each may appear once, and only if its write may have
+   * succeeded.
+   */
   private static void phantoms(List<Call> calls, List<Change> changes, List<String> problems) {
     var possible = new HashSet<Put>();
     var deletedKeys = new HashSet<String>();

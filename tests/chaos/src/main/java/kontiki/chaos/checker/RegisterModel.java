@@ -5,10 +5,10 @@ import kontiki.chaos.history.Observation;
 import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
-/** A key as a register of values; revisions are not looked at. */
+/** Models a key as a register of values, ignoring revisions. */
 public final class RegisterModel implements Model<RegisterModel.State> {
 
-  /** What the key holds. */
+  /** The content of the key. */
   public sealed interface State {}
 
   record Empty() implements State {}

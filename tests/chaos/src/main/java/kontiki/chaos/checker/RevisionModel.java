@@ -6,18 +6,18 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * A key with the store's revisions: stricter than {@link RegisterModel}, and quicker to search. A
- * write has a revision above everything seen before it; a read at header revision R shows every
- * write up to R and none after, so a later write has a revision above R.
+ * Models a key together with the store's revisions, which is stricter than {@link RegisterModel}
+ * and faster to search. A write has a higher revision than everything observed before it. A read at
+ * header revision R shows every write up to R and none after, so a later write has a revision above
+ * R.
  */
 public final class RevisionModel implements Model<RevisionModel.State> {
 
   private static final long UNKNOWN = -1;
 
   /**
-   * The key's value ("" and {@code present} false where there is none), the revision that wrote it
-   * ({@link #UNKNOWN} after a write without an answer), and the revision that the store has
-   * reached.
+   * The key's value ("" and {@code present} false if absent), the revision that wrote it ({@link
+   * #UNKNOWN} after an indeterminate write), and the revision that the store has reached.
    */
   public record State(boolean present, String value, long modRevision, long reached) {}
 

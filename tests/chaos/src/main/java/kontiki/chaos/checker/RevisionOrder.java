@@ -11,9 +11,9 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * The store's revision never runs backwards: a call that began after another ended has no smaller
- * revision, and a greater one where it wrote; no two writes share a revision; nothing is seen from
- * a revision beyond the answer's own.
+ * Checks that the store's revision never decreases. A call invoked after another returned has at
+ * least the same revision, and a higher one if it wrote. No two writes share a revision, and no
+ * response contains data newer than its own revision.
  */
 public final class RevisionOrder implements Checker {
 

@@ -16,25 +16,31 @@ import kontiki.chaos.history.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One search for an order of one key's calls that the model allows and that keeps every call
- * between its invocation and its return: the algorithm of Wing and Gong with Lowe's cache of
- * configurations (a set of calls done, and the state it led to). Used once, by one thread.
+ * Searches for an order of one key's calls that the model allows and that places every call between
+ * its invocation and its return. Uses the algorithm of Wing and Gong with Lowe's cache of
+ * configurations (a set of linearized calls and the resulting state). Single-use and not
+ * thread-safe.
  */
 final class Search<S> {
 
-  /** What the search found. */
+  /** The result of the search. */
   sealed interface Result {}
 
   record Ordered(int configurations) implements Result {}
 
-  /** No order exists; {@code longest} is as far as one got, {@code stuck} what could not follow. */
+  /**
+   * No order exists. {@code longest} is the longest valid prefix, and {@code stuck} the calls that
+   * could not follow it.
+   */
   record Impossible(List<Call> longest, List<Call> stuck) implements Result {}
 
   record GaveUp(String why) implements Result {}
 
   private static final int STEPS_BETWEEN_CLOCK_READINGS = 1024;
 
-  /** An invocation or a return; entries form a list from which done calls are taken out. */
+  /**
+   * An invocation or a return. Entries form a linked list from which linearized calls are removed.
+   */
   private static final class Entry {
     final int call;
     final boolean isReturn;
@@ -80,7 +86,7 @@ final class Search<S> {
     link();
   }
 
-  /** Strings invocations and returns together in the order of time; open calls return last. */
+  /** Links invocations and returns in time order; calls without a response return last. */
   private void link() {
     record Point(long time, Entry entry) {}
     var points = new ArrayList<Point>();
@@ -183,7 +189,9 @@ final class Search<S> {
     return Objects.requireNonNull(entry.previous);
   }
 
-  /** Keeps the longest order found so far, and the calls of which one would have had to follow. */
+  /**
+   * Records the longest order found so far, and the calls of which one would have had to come next.
+   */
   private void remember() {
     if (path.size() < longestSize || longestSize > 0 && path.size() == longestSize) {
       return;

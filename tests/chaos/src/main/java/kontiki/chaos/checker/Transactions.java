@@ -10,10 +10,10 @@ import kontiki.chaos.history.Outcome;
 import kontiki.chaos.history.Step;
 
 /**
- * Whether the transactions that append to lists are strictly serializable: they have one order that
- * explains all answers and respects real time. Names the anomaly as Elle does (Kingsbury and
- * Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations"), and shows a
- * smallest cycle. Sound and complete, in about linear time where the history is valid.
+ * Checks that list-append transactions are strictly serializable: they have an order that explains
+ * all responses and respects real time. Names the anomaly as Elle does (Kingsbury and Alvaro,
+ * "Elle: Inferring Isolation Anomalies from Experimental Observations") and shows a smallest cycle.
+ * Sound and complete, and runs in about linear time on a valid history.
  */
 public final class Transactions implements Checker {
   private static final int LAST_ELEMENTS = 3;
@@ -65,7 +65,7 @@ public final class Transactions implements Checker {
     return new Verdict.Invalid(name(), summary, evidence);
   }
 
-  /** A call with its lines, and what its reads found. */
+  /** Describes a call with its line numbers and the results of its reads. */
   static String show(Call call) {
     var text = new ArrayList<String>();
     var found = call.outcome() instanceof Outcome.Transacted t ? t.found() : List.<Observation>of();

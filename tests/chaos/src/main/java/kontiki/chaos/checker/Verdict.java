@@ -2,19 +2,22 @@ package kontiki.chaos.checker;
 
 import java.util.List;
 
-/** What a checker says of a history. Only {@link Valid} is good news. */
+/** The result of checking a history. Only {@link Valid} counts as a pass. */
 public sealed interface Verdict {
 
   String checker();
 
   String summary();
 
-  /** The property holds; {@code summary} says over how much. */
+  /** The property holds; {@code summary} says how much was checked. */
   record Valid(String checker, String summary) implements Verdict {}
 
-  /** The property is broken; {@code evidence} shows where, one line each. */
+  /** The property is violated; {@code evidence} shows where, one entry per output line. */
   record Invalid(String checker, String summary, List<String> evidence) implements Verdict {}
 
-  /** Nothing can be said: out of time or memory, or the history lacks what it takes. */
+  /**
+   * No conclusion is possible: the checker ran out of time or memory, or the history has too little
+   * data.
+   */
   record Undecided(String checker, String summary) implements Verdict {}
 }

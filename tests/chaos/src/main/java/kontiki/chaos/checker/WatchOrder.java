@@ -9,12 +9,16 @@ import kontiki.chaos.history.Event;
 import kontiki.chaos.history.History;
 
 /**
- * Every watch saw, from the revision it asked for to the last it was told of, exactly the store's
- * changes: in order, each once, none missing, and none at or below a progress already promised.
+ * Checks that every watch received exactly the store's changes, from its start revision to the last
+ * revision it saw: in order, without duplicates or gaps, and none at or below an earlier progress
+ * notification.
  */
 public final class WatchOrder implements Checker {
 
-  /** What one watch has been told; {@code promised}: every change up to it must have come. */
+  /**
+   * The events that one watch received. All changes up to {@code progressRevision} must have
+   * arrived.
+   */
   private static final class Told {
     final int watch;
     final long from;

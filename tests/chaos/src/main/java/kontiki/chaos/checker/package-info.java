@@ -1,3 +1,6 @@
-/** Judges of histories: pure, and never kinder than the evidence. */
+/**
+ * Checkers for recorded histories. They are pure, and report a history as valid only if it contains
+ * enough evidence.
+ */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.checker;

@@ -16,9 +16,8 @@ import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Replaces the certificates of a store under its members, file by file, as an operator does: each
- * file appears whole. The sets are those between members, and between them and clients. Used by one
- * thread.
+ * Rotates the peer and client certificates of a running store as an operator would: file by file,
+ * each replaced atomically. Not thread-safe.
  */
 public final class CertificateRotation {
   private static final List<CertificateSet> SETS =
@@ -32,14 +31,14 @@ public final class CertificateRotation {
   private final Map<CertificateSet, String> newest = new EnumMap<>(CertificateSet.class);
 
   /**
-   * @param directory as {@link PkiDirectory} lays it out
+   * @param directory a directory with the layout of {@link PkiDirectory}
    */
   CertificateRotation(Path directory, ClusterPlan plan) {
     this.directory = directory;
     this.plan = plan;
   }
 
-  /** Gives everybody a new key, and a certificate for it from the newest authority. */
+  /** Replaces every leaf key and certificate with a new one signed by the newest CA. */
   public void renewLeaves() throws IOException {
     Path stage = Files.createTempDirectory(directory.getParent(), "pki-new");
     try {
@@ -63,7 +62,7 @@ public final class CertificateRotation {
     }
   }
 
-  /** Makes new authorities, which are trusted from now on beside the old ones. */
+  /** Generates new CAs and adds them to the trust bundles alongside the old ones. */
   public void addAuthorities() throws IOException {
     Path stage = Files.createTempDirectory(directory.getParent(), "pki-new");
     try {
@@ -81,12 +80,15 @@ public final class CertificateRotation {
     }
   }
 
-  /** Trusts the newest authorities alone; what older ones have signed is worth nothing. */
+  /**
+   * Removes all but the newest CAs from the trust bundles, which invalidates certificates signed by
+   * older ones.
+   */
   public void dropOldAuthorities() throws IOException {
     for (var set : SETS) {
       put(
           directory.resolve(set.directory()).resolve(AUTHORITY),
-          Objects.requireNonNull(newest.get(set), "no authority was added"));
+          Objects.requireNonNull(newest.get(set), "no CA was added"));
     }
   }
 
@@ -98,7 +100,7 @@ public final class CertificateRotation {
 
   private static List<Path> files(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
-      // Each certificate just before its key: for that moment they do not fit together.
+      // Sorting puts each certificate just before its key; the two briefly do not match.
       return files.sorted().toList();
     }
   }

@@ -8,106 +8,110 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A store of several members, and what can be done to them. Faults come from one thread; the rest
- * may be used by any.
+ * A multi-member store under test, and the faults that can be injected into it. Faults must come
+ * from one thread; the other methods are thread-safe.
  */
 public interface Cluster extends AutoCloseable {
 
-  /** The members' names, in a fixed order. */
+  /** Returns the member names in a fixed order. */
   List<String> members();
 
-  /** A new channel to one member, over mutual TLS; the caller closes it. */
+  /** Opens a mutual TLS channel to one member. The caller must close it. */
   ManagedChannel connect(String member);
 
-  /** The member that leads now, as the members say; empty where none does. */
+  /** Returns the current leader as reported by the members, or empty if there is none. */
   Optional<String> leader();
 
   /**
-   * Waits until every member answers a linearizable read.
+   * Waits until every member serves a linearizable read.
    *
-   * @throws IOException where that takes longer, naming the members that do not
+   * @throws IOException on timeout, naming the members that are not ready
    */
   void awaitReady(Duration timeout) throws IOException;
 
-  /** Starts a member that does not run; returns without waiting for it to serve. */
+  /** Starts a stopped member without waiting for it to become ready. */
   void start(String member) throws IOException;
 
   /**
-   * Ends a member if it runs, deletes all that it had stored, and starts it as one that was added
-   * to a running cluster.
+   * Kills a member if it is running, deletes its data, and starts it as a new member of an existing
+   * cluster.
    *
-   * @throws IOException among others where the cluster cannot do that
+   * @throws IOException if this fails or is not supported
    */
   default void startEmpty(String member) throws IOException {
-    throw new IOException("a member of this cluster cannot begin anew");
+    throw new IOException("this cluster does not support restarting a member without its data");
   }
 
-  /** SIGKILL: no goodbye, nothing flushed. Returns when the process is gone. */
+  /** Sends SIGKILL, so nothing is flushed, and waits for the process to exit. */
   void kill(String member) throws IOException;
 
-  /** SIGTERM. Returns when the process is gone, killed after a while if need be. */
+  /** Sends SIGTERM and waits for the process to exit, killing it after a timeout. */
   void terminate(String member) throws IOException;
 
-  /** Whether the member's process lives. */
+  /** Returns whether the member's process is alive. */
   boolean isRunning(String member);
 
   /**
-   * Cuts the power of all members at once: processes are gone, and what their disks were not told
-   * to keep. Power is back when this returns.
+   * Simulates a power failure on all members at once: processes are killed and unsynced data is
+   * lost. Power is restored when this returns.
    *
-   * @throws IOException where the cluster has no disks that can do that
+   * @throws IOException if the cluster's disks do not support this
    */
   void cutPower() throws IOException;
 
   /**
-   * Kontiki's store alone: makes a running member fail on purpose.
+   * Sets the failpoints of a running member. Supported only by Kontiki's store.
    *
-   * @param failpoints as for its flag {@code --failpoints}; empty: no more
+   * @param failpoints in the syntax of {@code --failpoints}; empty clears them
    */
   void failAt(String member, String failpoints) throws IOException;
 
   /**
-   * Kontiki's store alone: kills a member, changes a bit of its log, starts it, and changes the bit
-   * back once it has refused to start.
+   * Kills a member, flips a bit in its log, starts it, and restores the bit once the member has
+   * refused to start. Supported only by Kontiki's store.
    *
-   * @throws IOException it did not refuse
+   * @throws IOException if the member starts with the corrupt log
    */
   void refuseDamage(String member) throws IOException;
 
   /**
-   * Kontiki's store alone: index of the first entry that a member's log still holds.
+   * Returns the index of the first entry still in a member's log. Supported only by Kontiki's
+   * store.
    *
-   * @throws IOException among others where its files are out of reach
+   * @throws IOException if the member's files are not accessible
    */
   default long firstLogEntry(String member) throws IOException {
-    throw new IOException("the files of " + member + " are out of reach");
+    throw new IOException("the files of " + member + " are not accessible");
   }
 
-  /** SIGSTOP: the process stands still, its connections stay open. */
+  /** Sends SIGSTOP. The process is suspended and its connections stay open. */
   void pause(String member) throws IOException;
 
-  /** SIGCONT. */
+  /** Sends SIGCONT. */
   void resume(String member) throws IOException;
 
-  /** Nothing passes between these members and the others, in either direction, until healed. */
+  /** Blocks traffic in both directions between these members and the others until healed. */
   void partition(Set<String> side);
 
   /**
-   * What the members stand on.
+   * Returns the members' network, disks, clocks and certificates.
    *
-   * @throws IOException where the cluster cannot change that
+   * @throws IOException if the cluster does not control them
    */
   default Surroundings surroundings() throws IOException {
-    throw new IOException("nothing around these members can be changed");
+    throw new IOException(
+        "this cluster does not support network, disk, clock or certificate faults");
   }
 
-  /** Everything passes again; what was held back arrives late. */
+  /** Restores the network. Traffic that was held back is delivered late. */
   void heal();
 
-  /** Undoes every fault: heals network, disks and clocks, resumes and starts every member. */
+  /**
+   * Reverts every fault: heals the network, disks and clocks, and resumes and starts every member.
+   */
   void recover() throws IOException;
 
-  /** Ends every process of the cluster. */
+  /** Kills every process of the cluster. */
   @Override
   void close();
 }

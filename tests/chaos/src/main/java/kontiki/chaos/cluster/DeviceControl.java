@@ -8,13 +8,13 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 
-/** The system's {@code ioctl}, which Java does not have. */
+/** Calls {@code ioctl}, for which Java has no API. */
 final class DeviceControl {
   private DeviceControl() {}
 
   /**
-   * @param argument what the request reads or writes
-   * @throws IOException it is refused
+   * @param argument the memory that the request reads or writes
+   * @throws IOException if the call fails
    */
   static void call(Path file, long request, MemorySegment argument) throws IOException {
     Linker linker = Linker.nativeLinker();
@@ -41,10 +41,10 @@ final class DeviceControl {
       result = (int) ioctl.invokeExact(opened, request, argument);
       int unused = (int) close.invokeExact(opened);
     } catch (Throwable e) {
-      throw new IOException("cannot control " + file, e);
+      throw new IOException("cannot call ioctl on " + file, e);
     }
     if (result != 0) {
-      throw new IOException(file + " refuses the request " + Long.toHexString(request));
+      throw new IOException(file + " rejected ioctl request " + Long.toHexString(request));
     }
   }
 }

@@ -18,21 +18,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file system of its own (ext4 in a file, through a loop device) whose power can be cut: what was
- * not synced until then is gone, names of files too. Needs root. Used by one thread.
+ * A dedicated file system (ext4 in an image file, on a loop device) for injecting disk faults.
+ * Cutting its power loses everything that was not synced, including directory entries. Requires
+ * root. Not thread-safe.
  */
 public final class ForgetfulDisk implements AutoCloseable {
   private static final int MEBIBYTES = 1024;
 
-  /** {@code EXT4_IOC_SHUTDOWN} of linux/fs/ext4: from now on nothing reaches the device. */
+  /** {@code EXT4_IOC_SHUTDOWN} from linux/fs/ext4: stops all further I/O to the device. */
   private static final long SHUTDOWN = 0x8004587dL;
 
-  /** {@code FIFREEZE} and {@code FITHAW} of linux/fs.h: writes wait in between. */
+  /** {@code FIFREEZE} and {@code FITHAW} from linux/fs.h: writes block between the two. */
   private static final long FREEZE = 0xc0045877L;
 
   private static final long THAW = 0xc0045878L;
 
-  /** A slow disk does nothing for so long, and then works for a moment. */
+  /** A slow disk alternates between stalling this long and working briefly. */
   private static final int STALL_MILLIS = 150;
 
   private static final int WORK_MILLIS = 15;
@@ -40,13 +41,13 @@ public final class ForgetfulDisk implements AutoCloseable {
   private static final String FILLER = "filler";
   private static final int BLOCK_BYTES = 4096;
 
-  /** Not even the journal, which a flag of 1 would write. */
+  /** The shutdown flag that does not flush the journal, as a flag of 1 would. */
   private static final int WITHOUT_JOURNAL = 2;
 
-  /** Of e2fsck: it has mended something. */
+  /** The exit code of e2fsck after it has corrected errors. */
   private static final int MENDED = 1;
 
-  /** The process that made it is in its name. */
+  /** Matches an image file name, which includes the PID of the process that created it. */
   private static final Pattern IMAGE = Pattern.compile(".*\\.(\\d+)\\.forgetful-disk");
 
   private final Path mountPoint;
@@ -59,7 +60,7 @@ public final class ForgetfulDisk implements AutoCloseable {
     this.image = image;
   }
 
-  /** Why there can be none on this machine; empty where there can. */
+  /** Returns why this host cannot provide such a disk, or empty if it can. */
   public static Optional<String> refusal() throws IOException {
     Path trial = Files.createTempDirectory("forgetful-disk");
     try (ForgetfulDisk disk = mount(trial)) {
@@ -73,18 +74,18 @@ public final class ForgetfulDisk implements AutoCloseable {
   }
 
   /**
-   * Makes one and mounts it.
+   * Creates and mounts a disk.
    *
-   * @throws IOException where that cannot be done here, saying why
+   * @throws IOException if this host does not support it, with the reason
    */
   static ForgetfulDisk mount(Path mountPoint) throws IOException {
     return mount(mountPoint, mountPoint.resolveSibling(""), MEBIBYTES);
   }
 
   /**
-   * Makes one of another size, of which the machine's disk takes what is written.
+   * Creates and mounts a disk of the given size. Only written blocks use space on the host.
    *
-   * @param folder where its file lies
+   * @param folder the directory for the image file
    */
   public static ForgetfulDisk mount(Path mountPoint, Path folder, int mebibytes)
       throws IOException {
@@ -94,36 +95,36 @@ public final class ForgetfulDisk implements AutoCloseable {
             mountPoint.getFileName() + "." + ProcessHandle.current().pid() + ".forgetful-disk");
     ForgetfulDisk disk = new ForgetfulDisk(mountPoint, image);
     try {
-      // Sparse: it takes what is written.
+      // The image is sparse, so only written blocks use space.
       run("truncate", "--size=" + mebibytes + "M", image.toString());
       run("mkfs.ext4", "-q", "-F", "-E", "lazy_itable_init=1", image.toString());
       disk.mountAgain();
     } catch (IOException e) {
       Files.deleteIfExists(image);
-      throw new IOException("cannot make a disk that forgets: " + e.getMessage(), e);
+      throw new IOException("cannot create a fault-injection disk: " + e.getMessage(), e);
     }
     return disk;
   }
 
   /**
-   * On a device of its own each time: other members' containers may still hold the file system that
-   * was there before, and would share what has become of it.
+   * Mounts the image on a new loop device each time. Other members' containers may still hold the
+   * previous file system, and reusing its device would inherit its state.
    */
   private void mountAgain() throws IOException {
     String device = run("losetup", "--find", "--show", image.toString());
     try {
-      // As a machine does when it starts: errors that the file system knows of would spread.
+      // Run fsck as a booting host would; otherwise known file system errors would spread.
       run(MENDED, "e2fsck", "-p", device);
       run("mount", device, mountPoint.toString());
     } finally {
-      // It stays as long as it is mounted.
+      // The detach is deferred until the file system is unmounted.
       run("losetup", "--detach", device);
     }
   }
 
-  /** From now on every write fails, and none reaches the disk. */
+  /** Makes all further writes fail without reaching the disk. */
   void cutPower() throws IOException {
-    control(SHUTDOWN, "lose its power");
+    control(SHUTDOWN, "shut down");
   }
 
   private void control(long request, String what) throws IOException {
@@ -131,11 +132,13 @@ public final class ForgetfulDisk implements AutoCloseable {
       DeviceControl.call(
           mountPoint, request, arena.allocateFrom(ValueLayout.JAVA_INT, WITHOUT_JOURNAL));
     } catch (IOException e) {
-      throw new IOException("the file system at " + mountPoint + " refuses to " + what, e);
+      throw new IOException("the file system at " + mountPoint + " failed to " + what, e);
     }
   }
 
-  /** Takes all the room but so much, also what is kept for root. */
+  /**
+   * Fills the disk, including the blocks reserved for root, until only {@code freeBytes} remain.
+   */
   void fill(long freeBytes) throws IOException {
     Path filler = mountPoint.resolve(FILLER);
     Files.createFile(filler);
@@ -146,27 +149,28 @@ public final class ForgetfulDisk implements AutoCloseable {
         run("fallocate", "--offset=" + taken, "--length=" + size, filler.toString());
         taken += size;
       } catch (IOException full) {
-        // Less goes: the file system needs some of it to remember what is whose.
+        // Retry with less: the file system needs some of the space for metadata.
         size /= 2;
       }
       size = Math.min(size, disk.getUnallocatedSpace() - freeBytes);
     }
   }
 
-  /** Writes wait again and again, whoever makes them, until it is healed. */
+  /** Stalls all writes repeatedly until the disk is healed. */
   void slowDown() {
     slowness = new Slowness();
   }
 
-  /** Whoever reads or writes what lies behind so many bytes gets an error, until it is healed. */
+  /** Makes reads and writes beyond the given offset fail until the disk is healed. */
   void breakBehind(long bytes) throws IOException {
     broken = true;
     LoopDevice.under(mountPoint).limit(bytes);
   }
 
   /**
-   * Gives back what {@link #fill} has taken, and lets reads and writes pass. The file system may
-   * have given up by itself when its device failed: then it works after {@link #restorePower}.
+   * Frees the space taken by {@link #fill} and lets reads and writes succeed again. If the file
+   * system shut itself down when its device failed, it works again only after {@link
+   * #restorePower}.
    */
   void heal() throws IOException {
     if (broken) {
@@ -181,7 +185,7 @@ public final class ForgetfulDisk implements AutoCloseable {
     Files.deleteIfExists(mountPoint.resolve(FILLER));
   }
 
-  /** A thread that lets the file system stand still and go on. */
+  /** A thread that repeatedly freezes and thaws the file system. */
   private final class Slowness {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
@@ -190,11 +194,11 @@ public final class ForgetfulDisk implements AutoCloseable {
     private void run() {
       try {
         do {
-          control(FREEZE, "stand still");
+          control(FREEZE, "freeze");
           try {
             ended.await(STALL_MILLIS, TimeUnit.MILLISECONDS);
           } finally {
-            control(THAW, "go on");
+            control(THAW, "thaw");
           }
         } while (!ended.await(WORK_MILLIS, TimeUnit.MILLISECONDS));
       } catch (IOException e) {
@@ -218,7 +222,7 @@ public final class ForgetfulDisk implements AutoCloseable {
     }
   }
 
-  /** Power is back; nobody may use the disk meanwhile. What was not synced by then is gone. */
+  /** Remounts the disk, discarding unsynced data. The disk must not be in use. */
   void restorePower() throws IOException {
     cutPower();
     run("umount", mountPoint.toString());
@@ -232,7 +236,7 @@ public final class ForgetfulDisk implements AutoCloseable {
     Files.deleteIfExists(image);
   }
 
-  /** The end of a disk that somebody else may have unmounted. */
+  /** Releases a disk that another process may already have unmounted. */
   public void forget() throws IOException {
     if (Files.exists(mountPoint) && !device(mountPoint).equals(device(mountPoint.resolve("..")))) {
       run("umount", mountPoint.toString());
@@ -244,7 +248,7 @@ public final class ForgetfulDisk implements AutoCloseable {
     return Files.getAttribute(path, "unix:dev");
   }
 
-  /** Unmounts and deletes what was left behind by processes that are no more. */
+  /** Unmounts and deletes the disks left behind by processes that have exited. */
   static void removeLeftovers() throws IOException {
     try (DirectoryStream<Path> devices = Files.newDirectoryStream(Path.of("/sys/block"), "loop*")) {
       for (Path device : devices) {
@@ -263,7 +267,7 @@ public final class ForgetfulDisk implements AutoCloseable {
     }
   }
 
-  /** Ends a stall that its process did not live to end; a disk that works refuses. */
+  /** Thaws a file system whose owner died during a stall. Fails harmlessly if it is not frozen. */
   private static void thaw(String device) throws IOException {
     for (String mount : Files.readAllLines(Path.of("/proc/self/mounts"))) {
       String[] fields = mount.split(" ");
@@ -277,7 +281,7 @@ public final class ForgetfulDisk implements AutoCloseable {
     return run(0, command);
   }
 
-  /** Throws an IOException where the command ends with a greater code than the worst. */
+  /** Runs a command and throws an IOException if its exit code exceeds the maximum. */
   private static String run(int worst, String... command) throws IOException {
     Process process = new ProcessBuilder(List.of(command)).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

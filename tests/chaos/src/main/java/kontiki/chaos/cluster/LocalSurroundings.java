@@ -10,7 +10,7 @@ import kontiki.chaos.fault.Link;
 import kontiki.chaos.fault.PeerNetwork;
 import org.jspecify.annotations.Nullable;
 
-/** Those of members that are processes of this machine. */
+/** The environment of members that run on this host. */
 final class LocalSurroundings implements Surroundings {
   private final PeerNetwork network;
   private final PacketLoss packets;
@@ -19,7 +19,7 @@ final class LocalSurroundings implements Surroundings {
   private final @Nullable MemberClocks clocks;
 
   /**
-   * @param clocks null where members have the machine's
+   * @param clocks null if the members use the host's clock
    */
   LocalSurroundings(
       PeerNetwork network,
@@ -123,7 +123,7 @@ final class LocalSurroundings implements Surroundings {
   @Override
   public void setClock(String member, Duration ahead, double speed) throws IOException {
     if (clocks == null) {
-      throw new IOException(member + " has no clock of its own");
+      throw new IOException(member + " was not started with a fake clock");
     }
     clocks.set(member, ahead, speed);
   }

@@ -7,20 +7,20 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file that is a block device: linux/loop.h. */
+/** A loop device: a file exposed as a block device (linux/loop.h). */
 record LoopDevice(Path path) {
-  /** For {@link #limit}: as large as its file. */
+  /** For {@link #limit}: the device is as large as its backing file. */
   static final long WHOLE = 0;
 
   private static final long SET_STATUS = 0x4C04;
   private static final long GET_STATUS = 0x4C05;
 
-  /** Of {@code loop_info64}, and of {@code lo_sizelimit} in it. */
+  /** The size of {@code loop_info64}, and the offset of {@code lo_sizelimit} in it. */
   private static final int STATUS_BYTES = 232;
 
   private static final int SIZE_LIMIT = 32;
 
-  /** That of a file system. */
+  /** Returns the device that backs a mounted file system. */
   static LoopDevice under(Path mountPoint) throws IOException {
     String wanted = mountPoint.toRealPath().toString();
     for (String mount : Files.readAllLines(Path.of("/proc/self/mounts"))) {
@@ -32,9 +32,7 @@ record LoopDevice(Path path) {
     throw new IOException("nothing is mounted at " + mountPoint);
   }
 
-  /**
-   * Makes it larger or smaller under its user: what is behind the end cannot be read or written.
-   */
+  /** Resizes the device while it is in use. Reads and writes beyond the limit fail. */
   void limit(long bytes) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment status = arena.allocate(STATUS_BYTES, Long.BYTES);

@@ -4,26 +4,26 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * One member, however it runs: started again and again with one command line and its files. Used by
- * one thread at a time; whether it runs may be asked by any.
+ * One member, as a process or a container, that can be restarted with the same command line and
+ * files. Used by one thread at a time, except that any thread may check whether it is running.
  */
 public interface Member {
 
   boolean isRunning();
 
-  /** Starts a member that does not run; returns without waiting for it to serve. */
+  /** Starts a stopped member without waiting for it to become ready. */
   void start() throws IOException;
 
-  /** Waits until the member has ended by itself; false when it goes on. */
+  /** Waits for the member to exit on its own. Returns false if it is still running. */
   boolean awaitEnd(Duration timeout) throws IOException;
 
-  /** SIGKILL, if it runs. Returns when nothing of it runs any more. */
+  /** Sends SIGKILL if the member is running, and waits for all its processes to exit. */
   void kill() throws IOException;
 
-  /** SIGTERM, and SIGKILL after a while. Returns when nothing of it runs any more. */
+  /** Sends SIGTERM, then SIGKILL after a timeout, and waits for all its processes to exit. */
   void terminate() throws IOException;
 
-  /** It stands still, and its connections stay open. */
+  /** Suspends the member. Its connections stay open. */
   void pause() throws IOException;
 
   void resume() throws IOException;

@@ -11,9 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A clock of the wall for each member, by libfaketime (Debian's package {@code faketime}), which
- * follows a file. It works for programs that ask the C library for the time, as the JVM does; Go's
- * do not.
+ * Gives each member a fake wall clock through libfaketime (Debian's {@code faketime} package),
+ * controlled by a file. This works for programs that get the time from the C library, as the JVM
+ * does, but not for Go programs.
  */
 public final class MemberClocks {
   private static final String LIBRARY = "faketime/libfaketimeMT.so.1";
@@ -24,8 +24,8 @@ public final class MemberClocks {
   private final Path library;
 
   /**
-   * @param directory where the files go that members read
-   * @throws IOException where the library is not installed
+   * @param directory the directory for the clock files that members read
+   * @throws IOException if the library is not installed
    */
   MemberClocks(Path directory, List<String> members) throws IOException {
     this.directory = directory;
@@ -35,9 +35,9 @@ public final class MemberClocks {
   }
 
   /**
-   * Where the library is.
+   * Returns the path of the library.
    *
-   * @throws IOException it is not installed
+   * @throws IOException if it is not installed
    */
   public static Path library() throws IOException {
     try (DirectoryStream<Path> places = Files.newDirectoryStream(LIBRARIES, "*-linux-*")) {
@@ -47,25 +47,24 @@ public final class MemberClocks {
         }
       }
     }
-    throw new IOException(
-        "members have no clocks of their own without libfaketime: apt-get install faketime");
+    throw new IOException("clock faults require libfaketime: apt-get install faketime");
   }
 
-  /** Lets all of them tell the true time. */
+  /** Resets every clock to the real time. */
   void heal() throws IOException {
     for (String member : members) {
       set(member, Duration.ZERO, 1);
     }
   }
 
-  /** What a member's process needs in its environment. */
+  /** Returns the environment variables that a member's process needs. */
   Map<String, String> environment(String member) {
     return Map.of(
         "LD_PRELOAD", library.toString(),
         "FAKETIME_TIMESTAMP_FILE", file(member).toString(),
         "FAKETIME_CACHE_DURATION", "1",
         "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-        // Its way around old C libraries makes waits of new ones end at once.
+        // This workaround for old C libraries makes timed waits return immediately on new ones.
         "FAKETIME_FORCE_MONOTONIC_FIX", "0");
   }
 

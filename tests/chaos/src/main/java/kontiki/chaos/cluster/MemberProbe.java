@@ -15,16 +15,16 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.StatusRequest;
 
 /**
- * Asks members how they are. Safe for many threads.
+ * Queries members for leadership and readiness. Thread-safe.
  *
- * @param channel to a member
+ * @param channel returns the channel to a member
  */
 record MemberProbe(List<String> members, Function<String, ManagedChannel> channel) {
   private static final int STATUS_MILLIS = 500;
   private static final int READ_MILLIS = 2_000;
   private static final int POLL_MILLIS = 100;
 
-  /** The member that says that it leads; empty where none does. */
+  /** Returns the member that reports itself as leader, or empty if none does. */
   Optional<String> leader() {
     return members.stream().filter(this::leads).findFirst();
   }
@@ -42,10 +42,10 @@ record MemberProbe(List<String> members, Function<String, ManagedChannel> channe
   }
 
   /**
-   * Waits until every member answers a linearizable read.
+   * Waits until every member serves a linearizable read.
    *
-   * @param hint what may say more
-   * @throws IOException where that takes longer, naming the members that do not
+   * @param hint what to check after a timeout
+   * @throws IOException on timeout, naming the members that are not ready
    */
   void awaitReads(Duration timeout, String hint) throws IOException {
     long end = System.nanoTime() + timeout.toNanos();

@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member as a process of this machine. Signals go to the process and its children, and to nothing
- * else.
+ * A member that runs as a local process. Signals are sent only to the process and its descendants.
  */
 final class MemberProcess implements Member {
   private static final int TERMINATE_SECONDS = 20;
@@ -24,7 +23,7 @@ final class MemberProcess implements Member {
   private volatile @Nullable Process process;
 
   /**
-   * @param environment beside this process's own
+   * @param environment variables added to those of this process
    */
   MemberProcess(List<String> command, Map<String, String> environment, Path log) {
     this.command = command;
@@ -38,7 +37,7 @@ final class MemberProcess implements Member {
     return running != null && running.isAlive();
   }
 
-  /** This process and its children, while it lives. */
+  /** Returns the member's process and its descendants. */
   Stream<ProcessHandle> handles() {
     Process running = process;
     return running == null
@@ -49,7 +48,7 @@ final class MemberProcess implements Member {
   @Override
   public void start() throws IOException {
     if (isRunning()) {
-      throw new IllegalStateException("the member runs already");
+      throw new IllegalStateException("the member is already running");
     }
     var builder =
         new ProcessBuilder(command)

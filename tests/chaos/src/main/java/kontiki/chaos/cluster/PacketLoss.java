@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the kernel lose and double packets between members, as a bad cable or a full switch does:
- * TCP has to notice, and to send again. The rules are in a table that belongs to a process of this
- * one: it is gone when that ends, however it ends. Used by one thread.
+ * Makes the kernel drop and duplicate packets between members, like a bad cable or a congested
+ * switch, so that TCP has to retransmit. The nftables table is owned by a child process and
+ * disappears when that process exits for any reason. Not thread-safe.
  */
 public final class PacketLoss implements AutoCloseable {
   private static final List<Path> PROGRAMS =
       List.of(Path.of("/usr/sbin/nft"), Path.of("/sbin/nft"));
 
-  /** One line each: the program reads its input line by line. */
+  /** Each command must be on one line, because nft reads its input line by line. */
   private static final String TABLE =
       "table ip %1$s { flags owner; "
           + "chain struck { numgen random mod 100 < %2$d counter drop; "
@@ -35,7 +35,7 @@ public final class PacketLoss implements AutoCloseable {
 
   private static final Pattern COUNTER = Pattern.compile("counter packets ([0-9]+)");
 
-  /** What has become of packets since it began. */
+  /** The number of packets dropped and duplicated since injection started. */
   public record Counts(long lost, long doubled) {
     static final Counts NONE = new Counts(0, 0);
 
@@ -52,8 +52,8 @@ public final class PacketLoss implements AutoCloseable {
   private @Nullable Process filter;
 
   /**
-   * @param inNetwork before a command: runs it in the network of the members' proxies
-   * @param members whose peers talk to each other
+   * @param inNetwork a command prefix that enters the network namespace of the members' proxies
+   * @param members the members whose peer traffic is affected
    */
   PacketLoss(List<String> inNetwork, Collection<Site.Urls> members) {
     this.inNetwork = inNetwork;
@@ -68,10 +68,10 @@ public final class PacketLoss implements AutoCloseable {
         .collect(Collectors.joining(", "));
   }
 
-  /** Why it is not possible on this machine; empty where it is. */
+  /** Returns why this host cannot inject packet loss, or empty if it can. */
   public static Optional<String> refusal() {
     if (!"root".equals(System.getProperty("user.name"))) {
-      return Optional.of("the kernel takes rules for packets from root only");
+      return Optional.of("only root can add packet filter rules");
     }
     return program().isEmpty()
         ? Optional.of("nft is not installed: apt-get install nftables")
@@ -83,9 +83,11 @@ public final class PacketLoss implements AutoCloseable {
   }
 
   /**
-   * @param lostPercent of the packets
-   * @param doubledPercent of those that are not lost
-   * @throws IOException among others where the kernel refuses, saying why
+   * Starts dropping and duplicating packets.
+   *
+   * @param lostPercent the percentage of packets to drop
+   * @param doubledPercent the percentage of the remaining packets to duplicate
+   * @throws IOException if the kernel rejects the rules, with the reason
    */
   void begin(int lostPercent, int doubledPercent) throws IOException {
     var unused = end();
@@ -100,18 +102,18 @@ public final class PacketLoss implements AutoCloseable {
     if (!answer.startsWith("table")) {
       started.destroy();
       filter = null;
-      throw new IOException("the kernel loses no packets here: " + answer);
+      throw new IOException("cannot inject packet loss: " + answer);
     }
   }
 
-  /** Lets every packet pass again, and says what has become of those before. */
+  /** Stops the injection and returns the packet counts. */
   Counts end() throws IOException {
     Process running = filter;
     if (running == null) {
       return Counts.NONE;
     }
     filter = null;
-    // What the table said when it began comes first.
+    // The output begins with the listing that was requested at the start.
     say(running, "list table ip " + table + "\n");
     running.getOutputStream().close();
     var counts = new ArrayList<Long>();
@@ -124,7 +126,7 @@ public final class PacketLoss implements AutoCloseable {
       }
     }
     if (counts.size() < 2) {
-      throw new IOException("the rules for packets were gone before their end");
+      throw new IOException("the packet loss rules were removed prematurely");
     }
     return new Counts(counts.get(counts.size() - 2), counts.getLast());
   }
@@ -137,7 +139,7 @@ public final class PacketLoss implements AutoCloseable {
 
   private static String answer(Process process) throws IOException {
     String line = process.inputReader().readLine();
-    return line == null ? "nft has ended" : line;
+    return line == null ? "nft exited" : line;
   }
 
   @Override

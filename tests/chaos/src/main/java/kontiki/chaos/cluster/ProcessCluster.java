@@ -24,8 +24,9 @@ import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * Members as real processes of this machine with mutual TLS, of Kontiki's store or of any other
- * that takes etcd's flags, on loopback or at another {@link Site}. It ends only what it started.
+ * A cluster whose members are real processes on this host, with mutual TLS, on loopback or at
+ * another {@link Site}. Works with Kontiki's store or any binary that accepts etcd's flags. Kills
+ * only the processes that it started.
  */
 public final class ProcessCluster implements Cluster {
   private final Path directory;
@@ -76,9 +77,9 @@ public final class ProcessCluster implements Cluster {
   }
 
   /**
-   * Lays out a cluster in a directory, and starts every member, on loopback.
+   * Creates a cluster in a directory and starts every member on loopback.
    *
-   * @param executable the command to which etcd's flags are added
+   * @param executable the command to which etcd's flags are appended
    * @param members 1, 3 or 5
    */
   public static ProcessCluster start(Path directory, List<String> executable, int members)
@@ -87,10 +88,10 @@ public final class ProcessCluster implements Cluster {
   }
 
   /**
-   * Lays out a cluster in a directory, and starts every member, on loopback.
+   * Creates a cluster in a directory and starts every member on loopback.
    *
-   * @param prepared what needs disks or flags of its own
-   * @throws IOException among others where one of these faults is not possible here
+   * @param prepared the faults for which to prepare disks or flags
+   * @throws IOException if startup fails or this host does not support one of the faults
    */
   public static ProcessCluster start(
       Path directory, List<String> executable, int members, Set<FaultKind> prepared)
@@ -99,9 +100,9 @@ public final class ProcessCluster implements Cluster {
   }
 
   /**
-   * Lays out a cluster in a directory, and starts every member.
+   * Creates a cluster in a directory and starts every member.
    *
-   * @param site closed with the cluster
+   * @param site closed together with the cluster
    */
   public static ProcessCluster start(
       Path directory, List<String> executable, int members, Set<FaultKind> prepared, Site site)
@@ -126,7 +127,7 @@ public final class ProcessCluster implements Cluster {
   }
 
   /**
-   * @param clusterState as for etcd's flag: new or existing
+   * @param clusterState the value of {@code --initial-cluster-state}: new or existing
    */
   private Member member(String name, String clusterState) throws IOException {
     var command = new ArrayList<>(executable);
@@ -225,7 +226,7 @@ public final class ProcessCluster implements Cluster {
     return member(member).isRunning();
   }
 
-  /** Waits until a member has ended by itself; false when it goes on. */
+  /** Waits for a member to exit on its own. Returns false if it is still running. */
   boolean awaitEnd(String member, Duration timeout) throws IOException {
     return member(member).awaitEnd(timeout);
   }

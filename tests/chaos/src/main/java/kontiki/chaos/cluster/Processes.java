@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import kontiki.chaos.fault.PeerNetwork;
 
-/** Members as plain processes of this machine, all on its loopback. */
+/** Runs members as plain local processes on loopback. */
 final class Processes implements Site {
   private final Map<String, MemberProcess> processes = new ConcurrentHashMap<>();
   private final PeerNetwork network = new PeerNetwork(this::memberAt);

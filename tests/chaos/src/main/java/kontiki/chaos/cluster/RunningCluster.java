@@ -18,7 +18,7 @@ import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
-/** A store that somebody else runs: clients may speak to it, and nothing is done to its members. */
+/** An externally managed store. Clients can connect to it, but faults cannot be injected. */
 public final class RunningCluster implements Cluster {
   private final TlsIdentity identity;
   private final Map<String, URI> endpoints = new LinkedHashMap<>();
@@ -26,8 +26,8 @@ public final class RunningCluster implements Cluster {
   private final MemberProbe probe;
 
   /**
-   * @param members where each is found, {@code https://HOST:PORT}
-   * @throws IllegalArgumentException where one is not of that form
+   * @param members the URL of each member, as {@code https://HOST:PORT}
+   * @throws IllegalArgumentException if a URL is not in that form
    */
   public RunningCluster(List<URI> members, TlsIdentity identity) {
     this.identity = identity;
@@ -44,9 +44,9 @@ public final class RunningCluster implements Cluster {
   }
 
   /**
-   * Deletes all keys that begin so.
+   * Deletes all keys with the prefix.
    *
-   * @throws IOException where the store does not do it
+   * @throws IOException if the request fails
    */
   public void delete(ByteString prefix) throws IOException {
     String member = probe.members().getFirst();
@@ -57,7 +57,7 @@ public final class RunningCluster implements Cluster {
               DeleteRangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end()).build());
     } catch (StatusRuntimeException e) {
       throw new IOException(
-          "the keys under " + prefix.toStringUtf8() + " are left: " + e.getStatus(), e);
+          "cannot delete the keys under " + prefix.toStringUtf8() + ": " + e.getStatus(), e);
     }
   }
 
@@ -79,7 +79,7 @@ public final class RunningCluster implements Cluster {
 
   @Override
   public void awaitReady(Duration timeout) throws IOException {
-    probe.awaitReads(timeout, "whether they run, and whether --cert is one that they trust");
+    probe.awaitReads(timeout, "whether they are running and trust the certificate in --cert");
   }
 
   @Override
@@ -97,7 +97,7 @@ public final class RunningCluster implements Cluster {
     throw notOurs();
   }
 
-  /** As far as one can know. */
+  /** Always returns true, because the process cannot be observed. */
   @Override
   public boolean isRunning(String member) {
     return true;
@@ -130,18 +130,18 @@ public final class RunningCluster implements Cluster {
 
   @Override
   public void partition(Set<String> side) {
-    throw new UnsupportedOperationException("the members' network is not ours");
+    throw new UnsupportedOperationException("cannot partition the network of an external store");
   }
 
   private static IOException notOurs() {
-    return new IOException("the members of a store that runs already are left alone");
+    return new IOException("cannot inject faults into an external store");
   }
 
-  /** Nothing was done. */
+  /** Does nothing, because no faults are injected. */
   @Override
   public void heal() {}
 
-  /** Nothing was done. */
+  /** Does nothing, because no faults are injected. */
   @Override
   public void recover() {}
 

@@ -6,43 +6,48 @@ import java.util.List;
 import java.util.Map;
 import kontiki.chaos.fault.PeerNetwork;
 
-/** Where the members of one cluster run, and how they and their clients reach each other. */
+/**
+ * Runs the members of one cluster, as processes or containers, and connects them to each other and
+ * to clients.
+ */
 public interface Site extends AutoCloseable {
 
   /**
-   * The URLs of one member, as for etcd's flags.
+   * The URLs of one member, as passed to etcd's flags.
    *
-   * @param advertiseClient leads to it from this machine's loopback
-   * @param advertisePeer leads to it through {@link #network}
+   * @param advertiseClient reaches the member from this host's loopback
+   * @param advertisePeer reaches the member through {@link #network}
    */
   record Urls(
       String listenClient, String advertiseClient, String listenPeer, String advertisePeer) {}
 
   /**
-   * The addresses, beside loopback, that a member's certificates must name; asked for each member
-   * before all else.
+   * Returns the addresses, besides loopback, that a member's certificates need as SANs. Called for
+   * each member before any other method.
    */
   List<String> addresses(String member);
 
-  /** What all peers talk through. */
+  /** Returns the network that carries all peer traffic. */
   PeerNetwork network();
 
-  /** Before a command: runs it in the network in which {@link #network} listens. */
+  /**
+   * Returns a command prefix that enters the network namespace in which {@link #network} listens.
+   */
   List<String> inNetwork();
 
-  /** Makes the ways to a member's ports; once for each. */
+  /** Sets up the ports and proxies of a member. Called once per member. */
   Urls open(String member) throws IOException;
 
   /**
-   * A member that does not run yet.
+   * Creates a member without starting it.
    *
-   * @param environment beside what every member has
-   * @param log where its output is appended
+   * @param environment additional environment variables
+   * @param log the file to which its output is appended
    */
   Member member(String name, List<String> command, Map<String, String> environment, Path log)
       throws IOException;
 
-  /** Ends every member and the network. */
+  /** Kills every member and closes the network. */
   @Override
   void close();
 }

@@ -9,9 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Which process holds the local end of a loopback TCP connection, from Linux's {@code /proc}: the
- * socket's inode is found in {@code /proc/net/tcp} and {@code tcp6}, and again among the process's
- * open files.
+ * Finds the process that owns the local end of a loopback TCP connection. Looks up the socket's
+ * inode in {@code /proc/net/tcp} and {@code tcp6}, then searches each process's open files for it.
  */
 final class SocketOwners {
   private static final int LOCAL_ADDRESS = 1;
@@ -19,7 +18,7 @@ final class SocketOwners {
 
   private SocketOwners() {}
 
-  /** The first of the processes that has a socket bound to the local port. */
+  /** Returns the first candidate that has a socket bound to the local port. */
   static Optional<ProcessHandle> of(int port, Supplier<Stream<ProcessHandle>> candidates) {
     var inode = inode(port, "/proc/net/tcp").or(() -> inode(port, "/proc/net/tcp6"));
     return inode.flatMap(number ->

@@ -23,21 +23,21 @@ import kontiki.chaos.fault.MisconductException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What happens to the members' disks and files. */
+/** Injects faults into the members' disks and files. */
 final class StoreFaults implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreFaults.class);
 
-  /** Long, because a busy machine is slow. */
+  /** Generous, to allow for a busy host. */
   private static final Duration REFUSAL = Duration.ofMinutes(2);
 
-  /** The log is cut as often and as far as it can be. */
+  /** Makes members truncate their Raft log as often and as far as possible. */
   private static final List<String> SHORT_LOG =
       List.of("--snapshot-count=50", "--snapshot-catchup-entries=0");
 
-  /** Of a file of the log: {@code log_5-7}, or {@code log_inprogress_8}. */
+  /** Matches the name of a log segment: {@code log_5-7} or {@code log_inprogress_8}. */
   private static final Pattern FIRST_ENTRY = Pattern.compile("log_(?:inprogress_)?(\\d+)(-\\d+)?");
 
-  /** Behind the file's header and the length of its first entry. */
+  /** Just past the file header and the length of the first entry. */
   private static final int POSITION = 12;
 
   private final Path directory;
@@ -46,8 +46,8 @@ final class StoreFaults implements AutoCloseable {
   private final Map<String, ForgetfulDisk> disks = new LinkedHashMap<>();
 
   /**
-   * @param directory that of a member is below it, under its name
-   * @param prepared the faults that will strike
+   * @param directory contains one data directory per member, named after it
+   * @param prepared the faults that will be injected
    */
   StoreFaults(Path directory, List<String> members, Set<FaultKind> prepared) throws IOException {
     this.directory = directory;
@@ -91,17 +91,17 @@ final class StoreFaults implements AutoCloseable {
     Files.move(next, file(member), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Ends members. */
+  /** Kills members. */
   interface Killing {
     void run() throws IOException;
   }
 
   /**
-   * @param killAll ends every process that uses the disks
+   * @param killAll kills every process that uses the disks
    */
   void cutPower(Killing killAll) throws IOException {
     if (disks.isEmpty()) {
-      throw new IOException("the members' disks do not forget");
+      throw new IOException("the members have no fault-injection disks");
     }
     for (ForgetfulDisk disk : disks.values()) {
       disk.cutPower();
@@ -112,7 +112,7 @@ final class StoreFaults implements AutoCloseable {
     }
   }
 
-  /** Deletes what a member that does not run has stored; its disk stays. */
+  /** Deletes the data of a stopped member and keeps its disk mounted. */
   void wipe(String member) throws IOException {
     Path data = directory.resolve(member);
     try (Stream<Path> files = Files.walk(data)) {
@@ -125,24 +125,27 @@ final class StoreFaults implements AutoCloseable {
   }
 
   /**
-   * @throws IOException where members have no disks of their own
+   * @throws IOException if the members have no fault-injection disks
    */
   ForgetfulDisk disk(String member) throws IOException {
     ForgetfulDisk disk = disks.get(member);
     if (disk == null) {
-      throw new IOException(member + " has no disk of its own");
+      throw new IOException(member + " has no fault-injection disk");
     }
     return disk;
   }
 
-  /** Gives all disks their room and speed back. */
+  /** Restores the free space and speed of all disks. */
   void healDisks() throws IOException {
     for (ForgetfulDisk disk : disks.values()) {
       disk.heal();
     }
   }
 
-  /** Nothing where a file was just closed, and the next one not begun. */
+  /**
+   * Appends a torn entry to the log. Does nothing if a segment was just closed and the next one
+   * does not exist yet.
+   */
   void tearLog(String member, long seed) throws IOException {
     boolean etcd = Files.exists(directory.resolve(member).resolve("member/wal"));
     var log =
@@ -177,7 +180,7 @@ final class StoreFaults implements AutoCloseable {
     member.kill();
     flip(log);
     if (!refused) {
-      throw new MisconductException(name + " runs with a damaged log: " + log);
+      throw new MisconductException(name + " started with a corrupt log: " + log);
     }
   }
 
@@ -204,7 +207,7 @@ final class StoreFaults implements AutoCloseable {
       try {
         disk.close();
       } catch (IOException e) {
-        LOG.warn("left behind until the next run", e);
+        LOG.warn("cannot remove a disk; the next run will clean it up", e);
       }
     }
     disks.clear();

@@ -6,80 +6,80 @@ import java.util.Set;
 import kontiki.chaos.fault.Link;
 
 /**
- * What the members of a cluster stand on: links, disks, clocks, certificates. {@link
- * Cluster#recover} puts all of it in order again. Used by the thread that the faults come from.
+ * Injects faults into the members' network links, disks, clocks and certificates. {@link
+ * Cluster#recover} reverts them all. Used only by the fault thread.
  */
 public interface Surroundings {
 
-  /** Nothing passes on these links, and everything on the others, until the cluster is healed. */
+  /** Blocks these links, and unblocks all others, until the cluster is healed. */
   void hold(Set<Link> links);
 
   /**
-   * Everything on these links takes longer until the cluster is healed.
+   * Slows these links until the cluster is healed.
    *
-   * @param delay one way
+   * @param delay the one-way delay
    */
   void slow(Set<Link> links, Duration delay, int bytesPerSecond);
 
-  /** Nothing passes on some links, and everything takes longer on others. */
+  /** Blocks some links and slows others. */
   void holdAndSlow(Set<Link> held, Set<Link> late, Duration delay, int bytesPerSecond);
 
   /**
-   * Of all that members say to each other the kernel loses and doubles some packets, until {@link
-   * #passPackets}.
+   * Makes the kernel drop and duplicate some peer packets until {@link #passPackets} is called.
    *
-   * @param doubledPercent of those that are not lost
-   * @throws IOException where the kernel cannot do it, saying why
+   * @param doubledPercent the percentage of the packets not dropped to duplicate
+   * @throws IOException if the kernel does not support it, with the reason
    */
   void losePackets(int lostPercent, int doubledPercent) throws IOException;
 
-  /** Every packet arrives once; tells what became of those before. */
+  /** Stops dropping and duplicating packets and returns the counts. */
   PacketLoss.Counts passPackets() throws IOException;
 
-  /** Makes the certificates and authorities new, while members use them. */
+  /** Returns the rotator for the certificates and CAs that the members are using. */
   CertificateRotation certificates();
 
   /**
-   * Ends every connection between members; they connect again, with what they are and trust now.
+   * Closes every peer connection, so that members reconnect with their current certificates and
+   * CAs.
    */
   void resetConnections();
 
   /**
-   * Leaves only so many bytes free on a member's disk, until it is healed.
+   * Fills a member's disk, leaving only {@code freeBytes} free until it is healed.
    *
-   * @throws IOException among others where members have no disks of their own
+   * @throws IOException if this fails or the members have no fault-injection disks
    */
   void fillDisk(String member, long freeBytes) throws IOException;
 
-  /** A member's writes stand still again and again, until its disk is healed. */
+  /** Stalls a member's writes repeatedly until its disk is healed. */
   void slowDisk(String member) throws IOException;
 
   /**
-   * Whoever reads or writes what lies behind so many bytes of a member's disk gets an error, until
-   * it is healed. What is in memory can still be read.
+   * Makes reads and writes beyond the given offset of a member's disk fail until it is healed.
+   * Cached data can still be read.
    */
   void breakDisk(String member, long soundBytes) throws IOException;
 
-  /** Gives back the room and the speed of a member's disk, and lets it read and write. */
+  /** Restores the free space and speed of a member's disk and stops its I/O errors. */
   void healDisk(String member) throws IOException;
 
-  /** Reads the disk of a member that does not run anew: what was never written to it is gone. */
+  /** Remounts the disk of a stopped member, discarding data that never reached it. */
   void remountDisk(String member) throws IOException;
 
   /**
-   * Does to the log of a member that does not run what a power cut does while an entry is being
-   * written: a part of it is there. Nobody was ever told of that entry.
+   * Appends a partial entry to the log of a stopped member, as a power failure during a write
+   * would. That entry was never acknowledged.
    *
-   * @param seed which part
+   * @param seed selects which parts are written
    */
   void tearLog(String member, long seed) throws IOException;
 
   /**
-   * Changes the clock of the wall for one member; the one that measures durations goes on.
+   * Changes the wall clock of one member. Its monotonic clock is not affected.
    *
-   * @param ahead of the true time; negative: behind
-   * @param speed 1 is the true one
-   * @throws IOException where members were started without a clock of their own
+   * @param ahead the offset from the real time; negative sets the clock back
+   * @param speed the rate; 1 is real time
+   * @throws IOException if the members were started without fake clocks
    */
   void setClock(String member, Duration ahead, double speed) throws IOException;
 }

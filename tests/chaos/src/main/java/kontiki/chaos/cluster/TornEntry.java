@@ -10,12 +10,11 @@ import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 
 /**
- * What a power cut leaves of an entry that was being written behind the end of a log: some of its
- * sectors, and zeros where the others would be, or the end of the file. Knows the logs of Ratis and
- * of etcd.
+ * Appends a torn entry to a log, as a power failure during a write would: some sectors are present,
+ * and the others are zero or past the end of the file. Supports the log formats of Ratis and etcd.
  */
 enum TornEntry {
-  /** A header; the length as a varint, the entry, its checksum; zeros after the last. */
+  /** A file header, then each entry as varint length, data and checksum, then zeros. */
   RATIS("RaftLog1".length()) {
     @Override
     int next(ByteBuffer log, int position) {
@@ -41,7 +40,10 @@ enum TornEntry {
     }
   },
 
-  /** The length in eight bytes, of which the highest tells the padding; the record, padded. */
+  /**
+   * Each record is an eight-byte length, whose highest byte encodes the padding, followed by the
+   * padded data.
+   */
   ETCD(0) {
     @Override
     int next(ByteBuffer log, int position) {
@@ -62,7 +64,7 @@ enum TornEntry {
 
   private static final int SECTOR_BYTES = 512;
 
-  /** Over several sectors: one alone is written whole or not at all. */
+  /** The entry must span several sectors, because a single sector is written atomically. */
   private static final int MIN_SECTORS = 3;
 
   private static final int MAX_SECTORS = 24;
@@ -73,12 +75,15 @@ enum TornEntry {
     this.header = header;
   }
 
-  /** Returns the position behind the whole entry that begins here; the same where none does. */
+  /**
+   * Returns the position after the complete entry that starts here, or the same position if there
+   * is none.
+   */
   abstract int next(ByteBuffer log, int position);
 
   abstract void putLength(ByteBuffer entry, int length);
 
-  /** Leaves one behind the last entry. */
+  /** Writes a torn entry after the last complete one. */
   void leaveIn(Path file, RandomGenerator random) throws IOException {
     try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "rw")) {
       byte[] bytes = new byte[Math.toIntExact(log.length())];
@@ -93,7 +98,10 @@ enum TornEntry {
     }
   }
 
-  /** Where the next entry goes: also over one that was torn before, and not yet cut off. */
+  /**
+   * Returns the position of the next entry, overwriting any earlier torn entry that has not been
+   * truncated yet.
+   */
   private int end(ByteBuffer log) {
     int position = header;
     int next = next(log, position);
@@ -107,7 +115,7 @@ enum TornEntry {
   private byte[] torn(int position, RandomGenerator random) {
     byte[] entry = new byte[random.nextInt(MIN_SECTORS, MAX_SECTORS) * SECTOR_BYTES];
     random.nextBytes(entry);
-    // A multiple of eight, and within the entry.
+    // The length is a multiple of eight and fits within the entry.
     putLength(ByteBuffer.wrap(entry), entry.length - SECTOR_BYTES);
     int untilSector = SECTOR_BYTES - position % SECTOR_BYTES;
     int lost = 1 + random.nextInt(entry.length / SECTOR_BYTES - 2);

@@ -1,3 +1,3 @@
-/** A store of several members as real processes on this machine. */
+/** Runs a multi-member store as real processes on this host. */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.cluster;

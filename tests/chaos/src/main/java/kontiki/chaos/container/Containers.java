@@ -27,29 +27,32 @@ import org.testcontainers.containers.Network;
 import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
 
 /**
- * Members in containers of an engine that this process starts for them. Each has an address in a
- * network of the cluster's; peers talk through proxies at that network's gateway, and clients reach
- * them at ports of this machine's loopback. No packet of theirs can leave the machine.
+ * Runs members in containers on a Docker daemon that this process starts. Each member has an
+ * address in a per-cluster network. Peers connect through proxies on that network's gateway, and
+ * clients through ports on the host's loopback. No packet can leave the host.
  */
 public final class Containers implements Site {
   private static final int CLIENT_PORT = 2379;
   private static final int PEER_PORT = 2380;
 
-  /** The networks of this process's clusters; the engine's own network has no others. */
+  /**
+   * Counts the networks of this process's clusters. The daemon's network namespace contains no
+   * others.
+   */
   private static final AtomicInteger NETWORKS = new AtomicInteger();
 
   private static final int MAX_NETWORKS = 250;
 
-  /** The first is the gateway. */
+  /** The first address is the gateway. */
   private static final int FIRST_MEMBER = 2;
 
-  /** A container that has just ended does not refuse: it is silent. */
+  /** Connections to a container that has just exited hang instead of being refused. */
   private static final int DIAL_MILLIS = 1_000;
 
-  /** Settings of this process that are for the members too. */
+  /** Environment variables with this prefix are passed on to the members. */
   private static final String SETTINGS = "KONTIKI_";
 
-  /** The process's output is appended to a file. */
+  /** Appends the output of the process to a file. */
   private static final String START = "exec \"$@\" >>\"$0\" 2>&1";
 
   private final Path directory;
@@ -71,16 +74,16 @@ public final class Containers implements Site {
     this.bridge = bridge;
   }
 
-  /** Why members cannot run in containers here; empty where they can. */
+  /** Returns why members cannot run in containers on this host, or empty if they can. */
   public static Optional<String> refusal() {
     return Engine.refusal();
   }
 
   /**
-   * Starts an engine, if this process has none yet, and makes a network for one cluster.
+   * Starts the Docker daemon if necessary and creates a network for one cluster.
    *
-   * @param directory which the members see at its own place, with all that is in it
-   * @throws IOException among others where there can be no engine, saying why
+   * @param directory mounted into the members at the same path
+   * @throws IOException if the daemon cannot be started or used, with the reason
    */
   public static Containers open(Path directory) throws IOException {
     Engine engine = Engine.running();
@@ -88,16 +91,16 @@ public final class Containers implements Site {
       var host = DockerClientFactory.instance().getTransportConfig().getDockerHost();
       if (!Path.of(host.getPath()).equals(engine.socket())) {
         throw new IOException(
-            "members run in an engine of their own, and Testcontainers was told to use "
+            "members must run on a private Docker daemon, but Testcontainers is configured to use "
                 + host
-                + ": unset DOCKER_HOST, and look into ~/.testcontainers.properties");
+                + ": unset DOCKER_HOST and check ~/.testcontainers.properties");
       }
       String image = Image.make();
       String range = "10.0." + NETWORKS.getAndIncrement() % MAX_NETWORKS + ".";
       return new Containers(
           directory.toAbsolutePath(), image, range, engine.network(), bridge(range + "0/24"));
     } catch (IllegalStateException | DockerException e) {
-      throw new IOException("the container engine refuses: " + e.getMessage(), e);
+      throw new IOException("Docker request failed: " + e.getMessage(), e);
     }
   }
 
@@ -107,7 +110,7 @@ public final class Containers implements Site {
         Network.builder()
             .createNetworkCmdModifier(command -> command.withInternal(true).withIpam(range))
             .build();
-    // It is made when somebody asks for its name.
+    // The network is created lazily, when its ID is first requested.
     var unused = network.getId();
     return network;
   }
@@ -127,7 +130,7 @@ public final class Containers implements Site {
         .findFirst();
   }
 
-  /** Others know a member by the gateway's address, where its proxy is. */
+  /** Includes the gateway address, because peers reach a member through its proxy there. */
   @Override
   public List<String> addresses(String member) {
     addresses.putIfAbsent(member, range + (FIRST_MEMBER + addresses.size()));
@@ -170,7 +173,7 @@ public final class Containers implements Site {
   private SocketChannel dial(String member, int port) throws IOException {
     var container = containers.get(member);
     if (container == null || !container.isThere()) {
-      throw new ConnectException(member + " does not run");
+      throw new ConnectException(member + " is not running");
     }
     var socket = namespace.socket();
     try {
@@ -209,12 +212,12 @@ public final class Containers implements Site {
         .withCreateContainerCmdModifier(request -> {
           Objects.requireNonNull(request.getHostConfig())
               .withBinds(binds)
-              // Libraries inside of jars are unpacked there.
+              // Native libraries in jars are extracted to /tmp.
               .withTmpFs(Map.of("/tmp", "exec,mode=1777"));
           request
               .withHostName(name)
               .withIpv4Address(address(name))
-              // A container's first process is not like others: it cannot kill itself.
+              // Use an init process, because PID 1 of a container cannot kill itself.
               .withEntrypoint("docker-init", "--", "/bin/sh", "-c", START, log.toString());
         });
   }
@@ -225,7 +228,7 @@ public final class Containers implements Site {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  /** A member that ends at once has started too. */
+  /** Treats every container as started, even if the member exits immediately. */
   private static final class Started extends StartupCheckStrategy {
     @Override
     public StartupStatus checkStartupState(DockerClient engine, String id) {

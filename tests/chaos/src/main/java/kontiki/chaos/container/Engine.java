@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Docker engine for this process alone. Its files, its socket and its network are its own, and
- * that network has no way out: neither the engine nor a container can reach another machine, such
- * as a registry. It ends with this process, however that ends, and nothing of it remains.
+ * A Docker daemon private to this process, with its own files, socket and network namespace. The
+ * namespace has no external route, so neither the daemon nor a container can reach another host,
+ * such as a registry. The daemon stops and cleans up when this process exits for any reason.
  */
 final class Engine {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -24,10 +24,13 @@ final class Engine {
   private static final List<String> PROGRAMS =
       List.of("dockerd", "containerd", "runc", "docker-init", "unshare", "setsid", "ip", "tar");
 
-  /** Where administrators' programs are; a user's search path may lack them. */
+  /** The sbin directories, which may be missing from a user's PATH. */
   private static final String MORE_PROGRAMS = "/usr/local/sbin:/usr/sbin:/sbin";
 
-  /** Its input ends with this process; then it ends the engine, and cleans up. */
+  /**
+   * Runs the daemon until stdin closes, which happens when this process exits, then stops it and
+   * cleans up.
+   */
   private static final String GUARD =
       """
       folder=$1 name=$2
@@ -64,10 +67,10 @@ final class Engine {
     this.socket = socket;
   }
 
-  /** Why there can be none on this machine; empty where there can. */
+  /** Returns why the daemon cannot run on this host, or empty if it can. */
   static Optional<String> refusal() {
     if (!"root".equals(System.getProperty("user.name"))) {
-      return Optional.of("an engine for containers needs root");
+      return Optional.of("the Docker daemon requires root");
     }
     return PROGRAMS.stream()
         .filter(program ->
@@ -83,16 +86,16 @@ final class Engine {
   }
 
   /**
-   * The engine of this process, started at first use.
+   * Returns the daemon of this process, starting it on first use.
    *
-   * @throws IOException among others where there can be none, saying why
+   * @throws IOException if it cannot be started, with the reason
    */
   static synchronized Engine running() throws IOException {
     Engine engine = running;
     if (engine == null || !engine.guard.isAlive()) {
       var refusal = refusal();
       if (refusal.isPresent()) {
-        throw new IOException("no members in containers: " + refusal.get());
+        throw new IOException("cannot run members in containers: " + refusal.get());
       }
       engine = start();
       running = engine;
@@ -103,7 +106,7 @@ final class Engine {
   private static Engine start() throws IOException {
     Path folder = Files.createTempDirectory("kontiki-engine");
     String name = "kontiki-chaos-" + ProcessHandle.current().pid();
-    // A session of its own: a terminal's Ctrl-C is for this process, which ends the members first.
+    // Use a new session so that Ctrl-C reaches only this process, which stops the members first.
     var builder =
         new ProcessBuilder(
                 "setsid",
@@ -125,14 +128,14 @@ final class Engine {
       }
       if (engine.ended()) {
         throw new IOException(
-            "the container engine does not start: "
+            "the Docker daemon failed to start: "
                 + new String(engine.guard.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
       }
     }
     return engine;
   }
 
-  /** Waits a moment for that. */
+  /** Waits briefly and returns whether the daemon has exited. */
   private boolean ended() throws IOException {
     try {
       return guard.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -142,7 +145,7 @@ final class Engine {
     }
   }
 
-  /** Of a process in its network. */
+  /** Returns the PID of a process in the daemon's network namespace. */
   long pid() {
     return guard.pid();
   }
@@ -151,7 +154,7 @@ final class Engine {
     return socket;
   }
 
-  /** In which its containers' networks are. */
+  /** Returns the namespace that contains the containers' networks. */
   NetworkNamespace network() {
     return new NetworkNamespace(guard.pid());
   }

@@ -7,13 +7,14 @@ import org.testcontainers.dockerclient.DockerClientProviderStrategy;
 import org.testcontainers.dockerclient.TransportConfig;
 
 /**
- * Leads Testcontainers to this process's {@link Engine}; found by {@link java.util.ServiceLoader}.
+ * Points Testcontainers at this process's {@link Engine}. Loaded by {@link
+ * java.util.ServiceLoader}.
  */
 public final class EngineStrategy extends DockerClientProviderStrategy {
-  /** Before all that look elsewhere. */
+  /** Higher than every strategy that looks for another daemon. */
   private static final int FIRST = 1000;
 
-  /** Made by {@link java.util.ServiceLoader}. */
+  /** Called by {@link java.util.ServiceLoader}. */
   public EngineStrategy() {}
 
   @Override
@@ -21,7 +22,7 @@ public final class EngineStrategy extends DockerClientProviderStrategy {
     return FIRST;
   }
 
-  /** It would be written down for other programs of this user. */
+  /** Returns false, because a persisted strategy would affect the user's other programs. */
   @Override
   protected boolean isPersistable() {
     return false;
@@ -38,7 +39,10 @@ public final class EngineStrategy extends DockerClientProviderStrategy {
     }
   }
 
-  /** Testcontainers would ask for the engine's default network, and there is none. */
+  /**
+   * Overridden because Testcontainers would query the default network, which this daemon does not
+   * have.
+   */
   @Override
   public String getDockerHostIpAddress() {
     return "127.0.0.1";
@@ -46,6 +50,6 @@ public final class EngineStrategy extends DockerClientProviderStrategy {
 
   @Override
   public String getDescription() {
-    return "the engine of this process";
+    return "the private Docker daemon of this process";
   }
 }

@@ -12,12 +12,12 @@ import java.util.stream.Stream;
 import org.testcontainers.images.builder.ImageFromDockerfile;
 
 /**
- * What a member's container is made of: an image with nothing in it, and this machine's programs,
- * which the container can read and not change. So a member in a container is the very program that
- * would run without one, and nothing is copied.
+ * The image and mounts of a member's container: an empty image plus read-only bind mounts of the
+ * host's programs. A member therefore runs the same binary with or without a container, and nothing
+ * is copied.
  */
 final class Image {
-  /** Were it ever looked for elsewhere than in the engine, then on this machine. */
+  /** The localhost prefix keeps any attempted pull on this host. */
   private static final String NAME = "localhost/kontiki-chaos";
 
   private static final List<String> SYSTEM =
@@ -25,7 +25,7 @@ final class Image {
 
   private Image() {}
 
-  /** Makes the empty image in the engine, and returns its name. */
+  /** Builds the empty image and returns its name. */
   static String make() {
     return new ImageFromDockerfile(NAME, false)
         .withDockerfileFromBuilder(file -> file.from("scratch").label("kontiki", "chaos").build())
@@ -33,10 +33,10 @@ final class Image {
   }
 
   /**
-   * What a program needs to see.
+   * Returns the bind mounts that a program needs.
    *
-   * @param program an absolute path; all that is beside the file can be read
-   * @param data can be written
+   * @param program an absolute path; its directory is mounted read-only
+   * @param data mounted read-write
    */
   static List<Bind> binds(Path program, Path data) throws IOException {
     var folders = new ArrayList<Path>();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.GenericContainer;
 
-/** A member that gets a new container each time it starts. */
+/** A member that runs in a new container each time it starts. */
 final class MemberContainer implements Member {
   private static final int TERMINATE_SECONDS = 20;
 
@@ -22,14 +22,14 @@ final class MemberContainer implements Member {
   private volatile @Nullable GenericContainer<?> container;
 
   /**
-   * @param template makes containers that are not started yet
+   * @param template creates containers without starting them
    */
   MemberContainer(String name, Supplier<GenericContainer<?>> template) {
     this.name = name;
     this.template = template;
   }
 
-  /** What is asked of the engine about a container that is there. */
+  /** A Docker API call on an existing container. */
   private interface Call {
     void run(DockerClient engine, String id) throws InterruptedException;
   }
@@ -42,14 +42,14 @@ final class MemberContainer implements Member {
     try {
       call.run(current.getDockerClient(), current.getContainerId());
     } catch (DockerException e) {
-      throw new IOException("the engine cannot " + what + " " + name + ": " + e.getMessage(), e);
+      throw new IOException("Docker failed to " + what + " " + name + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
     }
   }
 
-  /** Whether there is one, though the member in it may have ended; asks nobody. */
+  /** Returns whether a container exists, even if the member has exited. Does not call Docker. */
   boolean isThere() {
     return container != null;
   }
@@ -63,7 +63,7 @@ final class MemberContainer implements Member {
   @Override
   public void start() throws IOException {
     if (isRunning()) {
-      throw new IllegalStateException("the member runs already");
+      throw new IllegalStateException("the member is already running");
     }
     kill();
     GenericContainer<?> next = template.get();
@@ -74,7 +74,7 @@ final class MemberContainer implements Member {
       while (reason.getCause() != null) {
         reason = reason.getCause();
       }
-      throw new IOException("no container for " + name + ": " + reason.getMessage(), e);
+      throw new IOException("cannot start a container for " + name + ": " + reason.getMessage(), e);
     }
     container = next;
   }

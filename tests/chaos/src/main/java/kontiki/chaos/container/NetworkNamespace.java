@@ -16,14 +16,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * The network of another process of this machine. A socket belongs for its life to the network in
- * which it was opened, whatever thread uses it later. Needs root. For any thread.
+ * The network namespace of another local process. A socket stays in the namespace in which it was
+ * opened, whichever thread uses it later. Requires root. Thread-safe.
  */
 final class NetworkNamespace {
-  /** {@code CLONE_NEWNET} of linux/sched.h. */
+  /** From linux/sched.h. */
   private static final int NETWORK = 0x40000000;
 
-  /** That of this process. */
+  /** The network namespace of this process. */
   private static final Path HOME = Path.of("/proc/self/ns/net");
 
   private final Path file;
@@ -32,24 +32,25 @@ final class NetworkNamespace {
     this.file = Path.of("/proc/" + pid + "/ns/net");
   }
 
-  /** Before a command: runs it in this network. */
+  /** Returns a command prefix that enters this namespace. */
   List<String> command() {
     return List.of("nsenter", "--net=" + file);
   }
 
-  /** A socket that is not connected yet. */
+  /** Opens an unconnected socket in this namespace. */
   SocketChannel socket() throws IOException {
     return inside(() -> SocketChannel.open(StandardProtocolFamily.INET));
   }
 
-  /** A socket that is not bound yet. */
+  /** Opens an unbound server socket in this namespace. */
   ServerSocketChannel listener() throws IOException {
     return inside(() -> ServerSocketChannel.open(StandardProtocolFamily.INET));
   }
 
   /**
-   * On a thread of its own, which is back before it wakes the caller: by that it may start one that
-   * carries virtual threads, and has its network for good.
+   * Runs on a dedicated thread, which leaves the namespace before waking the caller. Waking the
+   * caller may start a carrier thread for virtual threads, which would inherit the namespace
+   * permanently.
    */
   private <S> S inside(Callable<S> opening) throws IOException {
     var task =
@@ -65,7 +66,8 @@ final class NetworkNamespace {
     try {
       return task.get();
     } catch (ExecutionException e) {
-      throw new IOException("no socket in the members' network: " + e.getCause(), e);
+      throw new IOException(
+          "cannot open a socket in the members' network namespace: " + e.getCause(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
@@ -87,7 +89,7 @@ final class NetworkNamespace {
     }
     if (result != 0) {
       throw new IOException(
-          "cannot enter " + network + ": is the process gone, or this one not root?");
+          "cannot enter " + network + ": the process has exited, or this process is not root");
     }
   }
 

@@ -1,3 +1,3 @@
-/** Members of a chaos run in containers, through Testcontainers. */
+/** Runs the members of a chaos run in containers, using Testcontainers. */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.container;

@@ -13,7 +13,7 @@ import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.pb.AlarmMember;
 import kontiki.kvstore.api.pb.AlarmRequest;
 
-/** A cluster's alarms, and what an operator does about them once there is room again. */
+/** Lists a cluster's alarms and disarms them, as an operator would after freeing disk space. */
 final class Alarms {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration DISARM_TIMEOUT = Duration.ofMinutes(2);
@@ -25,7 +25,7 @@ final class Alarms {
     this.cluster = cluster;
   }
 
-  /** For people: those that are raised, as the first member that answers knows them. */
+  /** Describes the active alarms, as reported by the first member that responds. */
   String raised() {
     for (String member : cluster.members()) {
       try (var client = client(member)) {
@@ -44,10 +44,10 @@ final class Alarms {
   }
 
   /**
-   * Disarms every alarm until the store takes writes again through each member. One that has ended
-   * for want of room is started: it may do so after there is some again.
+   * Disarms all alarms until every member accepts writes again. Restarts any member that exited for
+   * lack of space, which can happen even after space was freed.
    *
-   * @throws IOException it does not, and why
+   * @throws IOException if a member still rejects writes, with the reason
    */
   void disarm() throws IOException, InterruptedException {
     long end = System.nanoTime() + DISARM_TIMEOUT.toNanos();
@@ -65,7 +65,8 @@ final class Alarms {
           } catch (StatusRuntimeException e) {
             if (System.nanoTime() > end) {
               throw new IOException(
-                  member + " takes no writes after the alarm: " + e.getMessage(), e);
+                  member + " still rejects writes after the alarm was disarmed: " + e.getMessage(),
+                  e);
             }
             if (!cluster.isRunning(member)) {
               cluster.start(member);

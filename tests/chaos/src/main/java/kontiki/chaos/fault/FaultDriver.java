@@ -15,11 +15,11 @@ import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.server.failpoint.Failpoint;
 
 /**
- * Does to a cluster what the schedule says, on one thread, one fault at a time; the last one is
- * undone before {@link #run} returns.
+ * Injects the scheduled faults into a store, one at a time on one thread. The last fault is
+ * reverted before {@link #run} returns.
  */
 public final class FaultDriver {
-  /** Writes alone bring a member past these. */
+  /** The failpoints that ordinary writes reach. */
   private static final List<Failpoint> DEADLY =
       List.of(
           Failpoint.RAFT_BEFORE_SAVE,
@@ -30,23 +30,26 @@ public final class FaultDriver {
 
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(4);
 
-  /** A clock that is further behind refuses certificates that were made just now. */
+  /** With a clock further behind, a member would reject newly issued certificates. */
   private static final Duration MAX_BEHIND = Duration.ofMinutes(4);
 
   private static final Duration MAX_AHEAD = Duration.ofHours(1);
   private static final int JUMPS = 1_000;
   private static final List<Double> DRIFTS = List.of(0.5, 0.9, 1.1, 2.0);
 
-  /** Less than a member leaves to its log. */
+  /** Less than the space that a member reserves for its log. */
   private static final long LITTLE_ROOM_BYTES = 16 << 20;
 
-  /** What a file system keeps together: often only a member's log, or only its data, fails. */
+  /**
+   * The size of a file system block group, so that often only a member's log, or only its data,
+   * fails.
+   */
   private static final long DISK_PIECE_BYTES = 128 << 20;
 
   private static final int DISK_PIECES = 8;
   private static final int DISK_BLOCK_BYTES = 4096;
 
-  /** Members look at their certificates once a second when somebody connects. */
+  /** Members reload their certificates on new connections, at most once a second. */
   private static final int NOTICED_MILLIS = 1_500;
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
@@ -61,8 +64,8 @@ public final class FaultDriver {
   private final Ordeals ordeals;
 
   /**
-   * @param note told before each fault, and before it is undone
-   * @param stopped no fault begins after it
+   * @param note called before each fault is injected and before it is reverted
+   * @param stopped no fault starts once this is counted down
    */
   public FaultDriver(
       Cluster cluster, FaultSchedule schedule, Consumer<String> note, CountDownLatch stopped) {
@@ -75,7 +78,7 @@ public final class FaultDriver {
   }
 
   /**
-   * @throws IOException where a member could not be started or signalled
+   * @throws IOException if a member could not be started or signalled
    */
   public void run() throws IOException, InterruptedException {
     while (true) {
@@ -137,7 +140,7 @@ public final class FaultDriver {
       case FLIPPED_BIT -> downed(any, step, cluster::refuseDamage);
       case DEFRAGMENT -> ordeals.defragmented(any, step);
       case API_AWAY, UPSTREAM_GONE, KILL_NODE ->
-          throw new IllegalArgumentException("no store can take " + step.kind());
+          throw new IllegalArgumentException("a store does not support the fault " + step.kind());
     }
   }
 
@@ -149,7 +152,7 @@ public final class FaultDriver {
     void strike(String member) throws IOException, InterruptedException;
   }
 
-  /** After the blow the member does not run. */
+  /** Runs an action that leaves the member stopped, waits, and restarts the member. */
   private void downed(String member, FaultSchedule.Step step, Blow blow)
       throws IOException, InterruptedException {
     note.accept(step.kind().flag() + " " + member);
@@ -164,7 +167,8 @@ public final class FaultDriver {
     cluster.cutPower();
     step.hold();
     restart(members);
-    // What is written between two cuts is what they are for.
+    // Wait for recovery, because the next power cut only tests something if there were writes in
+    // between.
     cluster.awaitReady(READY_TIMEOUT);
   }
 
@@ -200,7 +204,7 @@ public final class FaultDriver {
       String member = members.get((step.pick() % members.size() + i) % members.size());
       cluster.terminate(member);
       cluster.start(member);
-      // Whoever does not wait here takes the majority away.
+      // Stopping the next member without waiting would lose quorum.
       cluster.awaitReady(READY_TIMEOUT);
     }
     note.accept("restarted " + String.join(",", members));
@@ -240,7 +244,7 @@ public final class FaultDriver {
     }
   }
 
-  /** Whoever connects afterwards shows, and trusts, what is new. */
+  /** Rotates the certificates. New connections then present and trust the new ones. */
   private void rotated(FaultSchedule.Step step) throws IOException, InterruptedException {
     var surroundings = cluster.surroundings();
     var certificates = surroundings.certificates();
@@ -258,13 +262,13 @@ public final class FaultDriver {
     surroundings.resetConnections();
     step.hold();
     note.accept("rotated");
-    // Who has just started refuses everybody.
+    // A member that has just started refuses all connections.
     cluster.awaitReady(READY_TIMEOUT);
     for (String member : cluster.members()) {
       try (var client = new KvClient(cluster.connect(member), CALL_TIMEOUT, PATIENT)) {
         var unused = client.range(KeyRange.single("rotated"));
       } catch (StatusRuntimeException e) {
-        throw new IOException(member + " refuses who connects since " + step.kind().flag(), e);
+        throw new IOException(member + " refuses connections after " + step.kind().flag(), e);
       }
     }
   }
@@ -282,8 +286,8 @@ public final class FaultDriver {
   }
 
   /**
-   * Whoever goes on after an error does so for a while with a disk that works again; then it shows
-   * what it has written.
+   * Injects I/O errors. A member that survives them runs for a while on the healed disk, and is
+   * then restarted to verify what it wrote.
    */
   private void broken(String member, FaultSchedule.Step step)
       throws IOException, InterruptedException {

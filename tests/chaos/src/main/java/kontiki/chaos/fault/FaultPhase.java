@@ -12,24 +12,24 @@ import kontiki.chaos.history.Event;
 import kontiki.chaos.history.HistoryFile;
 
 /**
- * The time in which faults strike while clients work: each fault is recorded and told, and so is,
- * now and then, how the clients fare.
+ * The phase of a run in which faults are injected while clients send requests. Records and prints
+ * each fault, and periodically prints the clients' progress.
  */
 public final class FaultPhase {
   private static final Duration PROGRESS_EVERY = Duration.ofSeconds(5);
 
-  /** Lets faults strike until it is stopped. */
+  /** Injects faults until it is stopped. */
   @FunctionalInterface
   public interface Driver {
     void run() throws IOException, InterruptedException;
   }
 
-  /** Makes the driver. */
+  /** Creates the driver. */
   @FunctionalInterface
   public interface Faults {
     /**
-     * @param note takes each fault as it strikes, and its end
-     * @param stopped counted down when no more shall strike
+     * @param note called when a fault is injected and when it is reverted
+     * @param stopped counted down when no more faults should start
      */
     Driver driver(Consumer<String> note, CountDownLatch stopped);
   }
@@ -40,7 +40,7 @@ public final class FaultPhase {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final AtomicReference<Exception> failure = new AtomicReference<>();
 
-  /** Of one use. */
+  /** Creates a phase that can be run once. */
   public FaultPhase(HistoryFile history, Supplier<String> progress, PrintWriter out) {
     this.history = history;
     this.progress = progress;
@@ -48,10 +48,11 @@ public final class FaultPhase {
   }
 
   /**
-   * Returns when the time is over and the last fault has ended or will by the cluster's recovery.
+   * Injects faults for the given time. On return, the last fault has been reverted or will be by
+   * the cluster's recovery.
    *
-   * @throws MisconductException a member did not come through a fault as it must
-   * @throws IOException a fault could not be done
+   * @throws MisconductException if a member did not handle a fault correctly
+   * @throws IOException if a fault could not be injected
    */
   public void run(Duration time, Faults faults) throws IOException, InterruptedException {
     Driver driver = faults.driver(this::note, stopped);
@@ -69,7 +70,7 @@ public final class FaultPhase {
       throw misconduct;
     }
     if (why != null) {
-      throw new IOException("a fault could not be done: " + why.getMessage(), why);
+      throw new IOException("fault injection failed: " + why.getMessage(), why);
     }
   }
 

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * When what is done: a sequence without end that depends on the seed alone. Who leads at that time
- * is not in the seed's power. Used by one thread.
+ * An infinite sequence of faults and timings that depends only on the seed. The seed does not
+ * determine which member is leader at the time. Not thread-safe.
  */
 public final class FaultSchedule {
   private static final int MIN_QUIET_MILLIS = 500;
@@ -16,20 +16,21 @@ public final class FaultSchedule {
   private static final int MAX_HELD_MILLIS = 6_000;
 
   /**
-   * @param quietMillis nothing is done for so long, then
-   * @param kind is done
-   * @param pick to the member with this number, modulo the number of members, where the kind needs
-   *     one
-   * @param heldMillis and undone after so long
+   * One scheduled fault.
+   *
+   * @param quietMillis the delay before the fault
+   * @param kind the fault to inject
+   * @param pick selects the target member, modulo the number of members, if the fault needs one
+   * @param heldMillis how long the fault lasts
    */
   public record Step(int quietMillis, FaultKind kind, int pick, int heldMillis) {
 
-    /** What the number still says once it has chosen a member. */
+    /** Returns the randomness left in {@code pick} after a member has been selected. */
     int detail(List<String> members) {
       return pick / members.size();
     }
 
-    /** Waits until it is to be undone. */
+    /** Sleeps for the duration of the fault. */
     void hold() throws InterruptedException {
       TimeUnit.MILLISECONDS.sleep(heldMillis);
     }
@@ -40,8 +41,8 @@ public final class FaultSchedule {
   private final int calmMillis;
 
   /**
-   * @param kinds at least one; a kind that is listed twice comes twice as often
-   * @param calm nothing is done for at least so long before each step
+   * @param kinds at least one; a kind that is listed twice is selected twice as often
+   * @param calm the minimum delay before each step
    */
   public FaultSchedule(RandomGenerator random, List<FaultKind> kinds, Duration calm) {
     this.random = random;

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/** What one member says to another; what it answers goes the other way. */
+/** One direction of traffic between two members. Responses travel on the reverse link. */
 public record Link(String from, String to) {
 
-  /** Both directions between the members of one side and the rest. */
+  /** Returns the links in both directions between one side and the other members. */
   static Set<Link> across(Set<String> side, List<String> members) {
     return all(members, (a, b) -> side.contains(a) != side.contains(b));
   }
 
   /**
-   * Both directions between two halves, which one member still connects: each half takes it for the
-   * whole world.
+   * Returns the links in both directions between two halves. One bridge member stays connected to
+   * both, so each half still sees a majority.
    */
   static Set<Link> bridged(List<String> members, int pick) {
     var others = rotated(members, pick);
@@ -30,24 +30,24 @@ public record Link(String from, String to) {
             first.contains(a) && second.contains(b) || first.contains(b) && second.contains(a));
   }
 
-  /** One direction between a member and the rest: it is heard by nobody, or hears nobody. */
+  /** Returns either all links to, or all links from, one member. */
   static Set<Link> oneWay(List<String> members, int pick) {
     String member = members.get(pick % members.size());
     boolean deaf = pick / members.size() % 2 == 0;
     return all(members, (a, b) -> member.equals(deaf ? b : a));
   }
 
-  /** What a member hears. */
+  /** Returns the inbound links of a member. */
   static Set<Link> to(String member, List<String> members) {
     return all(members, (_, b) -> b.equals(member));
   }
 
-  /** What a member says. */
+  /** Returns the outbound links of a member. */
   static Set<Link> from(String member, List<String> members) {
     return all(members, (a, _) -> a.equals(member));
   }
 
-  /** Both directions between one member and the rest. */
+  /** Returns the links in both directions between one member and the others. */
   static Set<Link> of(String member, List<String> members) {
     return across(Set.of(member), members);
   }
@@ -56,7 +56,7 @@ public record Link(String from, String to) {
     return all(members, (_, _) -> true);
   }
 
-  /** Some members, fewer than the rest. */
+  /** Selects a minority of the members. */
   static Set<String> minority(List<String> members, int pick) {
     int most = Math.max(1, (members.size() - 1) / 2);
     int size = 1 + pick % most;

@@ -8,16 +8,19 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import kontiki.chaos.cluster.Cluster;
 
-/** What happens between members; each is undone before it returns. Used by one thread. */
+/**
+ * Injects network faults between members. Each method reverts its fault before returning. Not
+ * thread-safe.
+ */
 final class LinkFaults {
   private static final int MIN_DELAY_MILLIS = 5;
   private static final int MAX_DELAY_MILLIS = 200;
   private static final int SLOW_LINK_BYTES_PER_SECOND = 1 << 20;
 
-  /** Just short enough for a leader to go on. */
+  /** Just short enough for the leader to keep its leadership. */
   private static final Duration LATE = Duration.ofMillis(900);
 
-  /** By then the others have another leader, and it has written. */
+  /** Long enough for the others to elect a new leader and for it to commit a write. */
   private static final int REPLACED_MILLIS = 5_000;
 
   private static final int MAX_LOST_PERCENT = 30;
@@ -60,8 +63,8 @@ final class LinkFaults {
   }
 
   /**
-   * The others have another leader, and the answers that they gave before still come in: for a
-   * moment this one cannot know.
+   * Lets the others elect a new leader while their earlier responses are still reaching the old
+   * one, which briefly cannot know that it was replaced.
    */
   void outdated(String leader, FaultSchedule.Step step) throws IOException, InterruptedException {
     var surroundings = cluster.surroundings();
@@ -96,7 +99,7 @@ final class LinkFaults {
     }
   }
 
-  /** As many are doubled as are lost. */
+  /** Drops and duplicates packets at the same rate. */
   void lossy(FaultSchedule.Step step) throws IOException, InterruptedException {
     int percent = 1 + step.detail(cluster.members()) % MAX_LOST_PERCENT;
     note.accept("lossy-links " + percent + "%");

@@ -2,7 +2,9 @@ package kontiki.chaos.fault;
 
 import java.io.IOException;
 
-/** A member has not done what it must, as the run itself has seen: no history would show it. */
+/**
+ * Thrown when the run directly observes incorrect behaviour that would not appear in the history.
+ */
 public final class MisconductException extends IOException {
   private static final long serialVersionUID = 1;
 

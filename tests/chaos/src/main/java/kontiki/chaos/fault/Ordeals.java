@@ -22,29 +22,31 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.server.failpoint.Failpoint;
 
 /**
- * What a member must come through by itself: clients do not see whether it does while the others
- * serve them, so the run looks. Used by one thread.
+ * Injects faults that a member must handle on its own, and verifies the result directly, because
+ * clients would not notice a failure while the other members serve them. Not thread-safe.
  */
 final class Ordeals {
-  /** Long, because a busy machine is slow. */
+  /** Generous, to allow for a busy host. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
   private static final int RETRY_MILLIS = 200;
 
-  /** A file of the log is full after some twenty of them. */
+  /** About twenty of these values fill a log segment. */
   private static final ByteString LARGE = ByteString.copyFrom(new byte[900_000]);
 
   private static final int LOAD_MILLIS = 50;
   private static final int DEFRAGMENTATIONS = 10;
 
   /**
-   * A state takes longer than the others need to fill a file of their log. Only its first pieces
-   * wait: a large one has hundreds.
+   * Makes a snapshot transfer take longer than the others need to fill a log segment. Only the
+   * first chunks are delayed, because a large snapshot has hundreds.
    */
   private static final String SLOW_SENDING = Failpoint.SNAP_DURING_SEND.label() + "=40*sleep(500)";
 
-  /** Who fetches one state after the other is further behind than who follows the log. */
+  /**
+   * A member that fetches one snapshot after another lags further than one that follows the log.
+   */
   private static final long ON_THEIR_WAY = 10;
 
   private static final long LEADS_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -58,13 +60,12 @@ final class Ordeals {
     this.note = note;
   }
 
-  /** An entry cannot be applied: the member must end, for it would never apply another. */
+  /** Makes applying an entry fail. The member must exit, because it could never apply another. */
   void panicked(String member, FaultSchedule.Step step) throws IOException, InterruptedException {
     note.accept(step.kind().flag() + " " + member);
     cluster.failAt(member, Failpoint.BEFORE_COMMIT.label() + "=panic");
     until(
-        member + " goes on after it has failed to apply an entry",
-        () -> !cluster.isRunning(member));
+        member + " did not exit after failing to apply an entry", () -> !cluster.isRunning(member));
     cluster.failAt(member, "");
     step.hold();
     note.accept("start " + member);
@@ -72,9 +73,9 @@ final class Ordeals {
   }
 
   /**
-   * The member stands still until the others' logs begin behind its own end. Then it must fetch
-   * their state, which is sent slowly, and keep up with them, while they write more than a log
-   * holds, and take turns to lead.
+   * Pauses the member until the others have truncated their logs past its last entry. It must then
+   * fetch a snapshot, which is sent slowly, and catch up while the others write more than a log
+   * holds and keep transferring leadership.
    */
   void outrun(String member, FaultSchedule.Step step) throws IOException, InterruptedException {
     var others = cluster.members().stream().filter(each -> !each.equals(member)).toList();
@@ -84,7 +85,7 @@ final class Ordeals {
       write(others);
       long end = committed(others);
       until(
-          "the others do not cut their logs",
+          "the other members did not truncate their logs",
           () -> {
             write(others);
             return begin(others) > end;
@@ -96,7 +97,7 @@ final class Ordeals {
     movedNanos = System.nanoTime();
     try {
       until(
-          member + " does not catch up",
+          member + " did not catch up",
           () -> {
             write(others);
             moveLead(others);
@@ -108,7 +109,7 @@ final class Ordeals {
     note.accept("resume " + member);
   }
 
-  /** Writes go on meanwhile, and the member must come through all of it. */
+  /** Defragments a member repeatedly while writes continue. The member must survive. */
   void defragmented(String member, FaultSchedule.Step step)
       throws IOException, InterruptedException {
     note.accept(step.kind().flag() + " " + member);
@@ -154,7 +155,7 @@ final class Ordeals {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (!condition.holds()) {
       if (System.nanoTime() > end) {
-        throw new MisconductException(complaint + ", for " + PATIENCE.toSeconds() + " s");
+        throw new MisconductException(complaint + " (waited " + PATIENCE.toSeconds() + " s)");
       }
       TimeUnit.MILLISECONDS.sleep(LOAD_MILLIS);
     }
@@ -166,7 +167,7 @@ final class Ordeals {
     }
   }
 
-  /** The first entry that both still have. */
+  /** Returns the lowest index that is still in any of the members' logs. */
   private long begin(List<String> members) throws IOException {
     long begin = Long.MAX_VALUE;
     for (String member : members) {
@@ -193,7 +194,7 @@ final class Ordeals {
     return asked(member, KvClient::status);
   }
 
-  /** Fills the log, and leaves the data as it is: no key has such a version. */
+  /** Grows the log without changing the data: the comparison always fails. */
   private void write(List<String> members) throws IOException, InterruptedException {
     ByteString key = ByteString.copyFromUtf8("outrun");
     var request =
@@ -223,10 +224,10 @@ final class Ordeals {
           return question.ask(client);
         } catch (StatusRuntimeException e) {
           if (!cluster.isRunning(member)) {
-            throw new MisconductException(member + " has ended by itself");
+            throw new MisconductException(member + " exited unexpectedly");
           }
           if (System.nanoTime() > end) {
-            throw new MisconductException(member + " does not answer: " + e.getMessage());
+            throw new MisconductException(member + " is not responding: " + e.getMessage());
           }
           TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }

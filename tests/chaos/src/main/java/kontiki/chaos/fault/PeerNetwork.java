@@ -26,25 +26,28 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between members: one proxy in front of each member's peer port that forwards bytes
- * without looking at them (the members' TLS stays end to end), and can hold them back. A held
- * connection stays open and silent, as with lost packets; when the network heals, what was held
- * arrives late. Two virtual threads a connection.
+ * The network between members: a proxy in front of each peer port that forwards bytes opaquely (TLS
+ * stays end to end) and can hold them back. A held connection stays open but idle, as with packet
+ * loss, and its data is delivered late when the network heals. Uses two virtual threads per
+ * connection.
  */
 public final class PeerNetwork implements AutoCloseable {
   private static final int FIRST_PORT = 12_000;
   private static final int PORTS = 18_000;
 
-  /** Ports are given out by turns: one that a member has not taken yet still looks free. */
+  /**
+   * Ports are assigned round-robin, because a port that a member has not bound yet still looks
+   * free.
+   */
   private static final AtomicInteger TURN =
       new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
   private static final int CHUNK_BYTES = 32 << 10;
 
-  /** Everybody is fast. */
+  /** No link is throttled. */
   private static final Slowness NONE = new Slowness(Set.of(), Duration.ZERO, 1);
 
-  /** What each piece that is forwarded on these links has to wait for. */
+  /** The delay and bandwidth limit applied to each chunk forwarded on these links. */
   private record Slowness(Set<Link> links, Duration delay, int bytesPerSecond) {
     long nanos(Link link, int bytes) {
       return links.contains(link)
@@ -68,16 +71,16 @@ public final class PeerNetwork implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param memberAt the member who has connected from an address; empty for anybody else, whose
-   *     connections are never held
+   * @param memberAt returns the member that connected from an address, or empty for other clients,
+   *     whose connections are never held
    */
   public PeerNetwork(Function<InetSocketAddress, Optional<String>> memberAt) {
     this.memberAt = memberAt;
   }
 
   /**
-   * A loopback port that was free just now, below those that Linux gives to outgoing connections:
-   * nobody's connection takes it while its member is down.
+   * Returns a currently free loopback port below Linux's ephemeral range, so that no outgoing
+   * connection takes it while its member is down.
    */
   public static int freePort() throws IOException {
     while (true) {
@@ -91,7 +94,7 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Opens a proxy on loopback to a member's peer port there, and returns the port that the others
+   * Opens a loopback proxy to a member's peer port and returns the port that the other members
    * connect to.
    */
   public int add(String member, int peerPort) throws IOException {
@@ -103,36 +106,36 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Forwards what arrives at a listener to a member.
+   * Forwards the connections of a listener to a member.
    *
-   * @param listener bound already; closed with the network
+   * @param listener already bound; closed together with the network
    */
   public void add(String member, ServerSocketChannel listener, Dialer dialer) {
     listeners.put(member, listener);
     Thread.ofVirtual().name("peer-proxy-" + member).start(() -> accept(member, listener, dialer));
   }
 
-  /** Holds back everything between the members of one side and the rest. */
+  /** Holds back all traffic between one side and the other members. */
   public void partition(Set<String> side) {
     hold(Link.across(side, List.copyOf(listeners.keySet())));
   }
 
-  /** Holds back everything on these links, and nothing else. */
+  /** Holds back all traffic on these links and releases all others. */
   public void hold(Set<Link> links) {
     change(links, NONE);
   }
 
   /**
-   * Lets a link forward at most {@value #CHUNK_BYTES} bytes at once, each time after the delay and
-   * the time that the bandwidth gives them; nothing is held any more.
+   * Throttles these links and releases any held ones. Each chunk of at most {@value #CHUNK_BYTES}
+   * bytes waits for the delay plus its transmission time.
    *
-   * @param delay one way
+   * @param delay the one-way delay
    */
   public void slow(Set<Link> links, Duration delay, int bytesPerSecond) {
     change(Set.of(), new Slowness(Set.copyOf(links), delay, bytesPerSecond));
   }
 
-  /** Holds back everything on some links, and lets others be {@linkplain #slow slow}. */
+  /** Holds back all traffic on some links and {@linkplain #slow throttles} others. */
   public void holdAndSlow(Set<Link> nowHeld, Set<Link> late, Duration delay, int bytesPerSecond) {
     change(nowHeld, new Slowness(Set.copyOf(late), delay, bytesPerSecond));
   }
@@ -141,7 +144,7 @@ public final class PeerNetwork implements AutoCloseable {
     change(Set.of(), NONE);
   }
 
-  /** Ends every connection between members; they may connect again at once. */
+  /** Closes every connection between members. They can reconnect immediately. */
   public void reset() {
     Set.copyOf(open).forEach(this::close);
   }
@@ -165,7 +168,7 @@ public final class PeerNetwork implements AutoCloseable {
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException e) {
-        throw new UncheckedIOException("proxy of " + member, e);
+        throw new UncheckedIOException("proxy for " + member, e);
       }
     }
   }
@@ -185,7 +188,7 @@ public final class PeerNetwork implements AutoCloseable {
       pump(client, server, new Link(from, member));
       back.join();
     } catch (IOException | InterruptedException e) {
-      // The member is down: its peer sees the connection end, as it would without a proxy.
+      // The member is down: its peer sees the connection close, as it would without a proxy.
       return;
     } finally {
       close(client);
@@ -193,7 +196,7 @@ public final class PeerNetwork implements AutoCloseable {
     }
   }
 
-  /** Forwards until one side ends; a held link also holds back the end. */
+  /** Forwards until one side closes. A held link also delays the close. */
   private void pump(SocketChannel from, SocketChannel to, Link link) {
     var buffer = ByteBuffer.allocate(CHUNK_BYTES);
     try {

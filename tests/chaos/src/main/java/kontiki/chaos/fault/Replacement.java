@@ -17,9 +17,9 @@ import kontiki.kvstore.api.pb.MemberPromoteRequest;
 import kontiki.kvstore.api.pb.MemberRemoveRequest;
 
 /**
- * What an operator does about a member that is to be replaced, through the other members. Each step
- * is asked for until the list of members shows it, because an answer may get lost and because a
- * store refuses changes that come too soon. Used by one thread.
+ * Replaces a member through the other members, as an operator would. Each step is retried until the
+ * member list reflects it, because a response can be lost and the store rejects changes that come
+ * too soon. Not thread-safe.
  */
 final class Replacement implements AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
@@ -39,7 +39,7 @@ final class Replacement implements AutoCloseable {
   }
 
   /**
-   * @throws IOException where the cluster does not know the member
+   * @throws IOException if the member is not in the cluster
    */
   Replacement(Cluster cluster, String member) throws IOException, InterruptedException {
     this.member = member;
@@ -56,7 +56,7 @@ final class Replacement implements AutoCloseable {
     }
   }
 
-  /** The cluster counts the member no more. */
+  /** Removes the member from the cluster. */
   void remove() throws IOException, InterruptedException {
     var request = MemberRemoveRequest.newBuilder().setID(old.getID()).build();
     until(
@@ -65,7 +65,7 @@ final class Replacement implements AutoCloseable {
         client -> client.cluster().memberRemove(request));
   }
 
-  /** Another member without a vote, under another id, will be where the old one was. */
+  /** Adds a learner with a new ID and the old member's peer URLs. */
   void addLearner() throws IOException, InterruptedException {
     var request =
         MemberAddRequest.newBuilder()
@@ -78,7 +78,7 @@ final class Replacement implements AutoCloseable {
         client -> client.cluster().memberAdd(request));
   }
 
-  /** The new member has caught up, and votes. */
+  /** Promotes the learner to a voting member once it has caught up. */
   void promote() throws IOException, InterruptedException {
     long id = successor(members()).orElseThrow().getID();
     var request = MemberPromoteRequest.newBuilder().setID(id).build();
@@ -99,7 +99,7 @@ final class Replacement implements AutoCloseable {
     return members.stream()
         .filter(each -> each.getName().equals(member))
         .findFirst()
-        .orElseThrow(() -> new IOException("no member is called " + member + ": " + members));
+        .orElseThrow(() -> new IOException("member " + member + " not found in " + members));
   }
 
   private void until(String step, Condition done, Change change)
@@ -120,19 +120,20 @@ final class Replacement implements AutoCloseable {
     }
   }
 
-  /** With every change that was acknowledged before. */
+  /** Returns the member list, including every previously acknowledged change. */
   private List<Member> members() throws IOException, InterruptedException {
     long end = System.nanoTime() + STEP_TIMEOUT.toNanos();
     while (true) {
       for (var client : others) {
         try {
-          // A linearizable read first: the list is what the member has applied.
+          // Do a linearizable read first, because the list reflects only what the member has
+          // applied.
           var unused = client.range(KeyRange.single("members"));
           var request = MemberListRequest.getDefaultInstance();
           return client.cluster().memberList(request).getMembersList();
         } catch (StatusRuntimeException e) {
           if (System.nanoTime() > end) {
-            throw new IOException("nobody says who the members are: " + e.getMessage(), e);
+            throw new IOException("cannot list the members: " + e.getMessage(), e);
           }
           TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }

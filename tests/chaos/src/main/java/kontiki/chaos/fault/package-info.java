@@ -1,3 +1,3 @@
-/** What is done to a cluster, and when. */
+/** Schedules faults and injects them into a store. */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.fault;

@@ -1,8 +1,8 @@
 package kontiki.chaos.history;
 
-/** Steps of clients of an API server in a line. */
+/** Converts API server client steps to and from history lines. */
 final class ApiCodec {
-  /** Before the name of each step: other workloads get and delete too. */
+  /** Prefixes each step name, because other workloads also have get and delete operations. */
   static final String PREFIX = "api-";
 
   private ApiCodec() {}

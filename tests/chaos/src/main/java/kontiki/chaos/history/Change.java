@@ -1,9 +1,9 @@
 package kontiki.chaos.history;
 
-/** One event of a watch: a key was written ({@code value}) or deleted (an empty value). */
+/** One watch event: a key was put (with {@code value}) or deleted (with an empty value). */
 public record Change(long revision, Kind kind, String key, String value) {
 
-  /** What happened to the key. */
+  /** The type of the event. */
   public enum Kind {
     PUT,
     DELETE

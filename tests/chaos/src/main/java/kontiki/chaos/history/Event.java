@@ -1,48 +1,48 @@
 package kontiki.chaos.history;
 
 /**
- * One line of a history. The order of lines is the order of time: an invocation is recorded before
- * the request leaves, a return after the answer came. {@code nanos} counts from the run's start and
- * serves people only.
+ * One line of a history. Lines are in real-time order: an invocation is recorded before the request
+ * is sent, and a return after the response arrives. {@code nanos} is the time since the start of
+ * the run and does not define the order.
  */
 public sealed interface Event {
 
   long nanos();
 
   /**
-   * The first line: the seed of the schedule, and the clock of the wall at that moment, in
-   * milliseconds since 1970, by which the members' logs are found; 0 where it was not recorded.
+   * The first line: the seed of the schedule, and the wall-clock time in epoch milliseconds (0 if
+   * not recorded), which is used to correlate member logs.
    */
   record Started(long nanos, long seed, String description, long epochMillis) implements Event {}
 
-  /** A client ("process", one operation at a time) asks. */
+  /** A client (a "process", which runs one operation at a time) sent a request. */
   record Invoked(long nanos, int process, Operation operation) implements Event {}
 
-  /** The client's open operation ended. */
+  /** The client's pending operation completed. */
   record Returned(long nanos, int process, Outcome outcome) implements Event {}
 
-  /** Something was done to the cluster. */
+  /** A fault was injected or reverted. */
   record Faulted(long nanos, String fault) implements Event {}
 
-  /** A watch over all keys of the run asks for every change from a revision on. */
+  /** A watch on all keys of the run was opened at a start revision. */
   record WatchOpened(long nanos, int watch, long fromRevision, String endpoint) implements Event {}
 
   record WatchSaw(long nanos, int watch, Change change) implements Event {}
 
-  /** The store promised: every change up to this revision has been sent on this watch. */
+  /** A progress notification: every change up to this revision has been sent on this watch. */
   record WatchProgressed(long nanos, int watch, long revision) implements Event {}
 
   record WatchClosed(long nanos, int watch, String reason) implements Event {}
 
-  /** One entry of the store's own record of changes, read after all faults were healed. */
+  /** One entry of the store's change log, read after all faults were healed. */
   record Logged(long nanos, Change change) implements Event {}
 
-  /** The record of changes is complete from revision 2 up to this one. */
+  /** The change log is complete from revision 2 up to this revision. */
   record LogEnded(long nanos, long revision) implements Event {}
 
   /**
-   * A process of a pod's containers was seen on its node at {@code fromNanos} and still at {@code
-   * nanos}; {@code uid} tells the pod from others that had its name.
+   * A container process of a pod was observed on its node from {@code fromNanos} to {@code nanos}.
+   * {@code uid} distinguishes the pod from others with the same name.
    */
   record PodRan(long nanos, String pod, String uid, long fromNanos) implements Event {}
 }

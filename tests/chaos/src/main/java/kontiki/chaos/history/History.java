@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A recorded run: immutable, in the order of its lines. */
+/** The immutable events of a recorded run, in line order. */
 public record History(List<Event> events) {
 
   public History {
@@ -14,9 +14,10 @@ public record History(List<Event> events) {
   }
 
   /**
-   * The operations, in the order of their invocation.
+   * Returns the calls in invocation order.
    *
-   * @throws IllegalArgumentException where a process returns without having asked, or asks twice
+   * @throws IllegalArgumentException if a process returns without a pending call, or has two
+   *     pending calls
    */
   public List<Call> calls() {
     var calls = new ArrayList<Call>();
@@ -63,7 +64,7 @@ public record History(List<Event> events) {
     return new Call(call.process(), call.operation(), call.invoked(), returned, outcome);
   }
 
-  /** The store's own record of changes, as read at the end of the run, and how far it reaches. */
+  /** Returns the store's change log, as read at the end of the run. */
   public Log log() {
     var changes = new ArrayList<Change>();
     long end = 0;
@@ -77,7 +78,10 @@ public record History(List<Event> events) {
     return new Log(List.copyOf(changes), end);
   }
 
-  /** Changes from revision 2 to {@code end}; {@code end} 0 where it was never read. */
+  /**
+   * The changes from revision 2 to {@code end}; {@code end} is 0 if the log was never read
+   * completely.
+   */
   public record Log(List<Change> changes, long end) {
 
     public boolean isComplete() {

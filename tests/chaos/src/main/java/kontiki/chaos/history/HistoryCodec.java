@@ -1,11 +1,14 @@
 package kontiki.chaos.history;
 
-/** Events as lines of JSON, one object a line: {@code parse(print(event))} is the event. */
+/**
+ * Converts events to and from JSON Lines, one object per line. {@code parse(print(event))} equals
+ * the event.
+ */
 public final class HistoryCodec {
 
   private HistoryCodec() {}
 
-  /** One line, without its line end. */
+  /** Returns the event as one line, without a line terminator. */
   public static String print(Event event) {
     var line = HistoryLine.of(event.nanos(), type(event));
     switch (event) {
@@ -109,7 +112,7 @@ public final class HistoryCodec {
   }
 
   /**
-   * @throws IllegalArgumentException saying what is wrong with the line
+   * @throws IllegalArgumentException if the line is malformed, with the reason
    */
   public static Event parse(String text) {
     var line = HistoryLine.parse(text);
@@ -170,7 +173,7 @@ public final class HistoryCodec {
       case "deleted" -> new Outcome.Deleted(revision, observation(line));
       case "transacted" -> TransactionCodec.outcome(line);
       case "leased" -> new Outcome.Leased(revision, line.number("lease"), line.number("ttl"));
-      case String name -> throw new IllegalArgumentException("unknown answer \"" + name + "\"");
+      case String name -> throw new IllegalArgumentException("unknown result \"" + name + "\"");
     };
   }
 

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A history on disk, append-only, written while the run goes. Any thread may {@link #append}: the
- * order in which appends return is the order of the lines. One thread of its own writes; a full
- * queue makes the callers wait, never lose a line.
+ * An append-only history file, written during the run. Any thread may call {@link #append}; lines
+ * are written in the order in which those calls return. A dedicated thread does the writing, and a
+ * full queue blocks callers instead of dropping lines.
  */
 public final class HistoryFile implements AutoCloseable {
 
@@ -34,7 +34,7 @@ public final class HistoryFile implements AutoCloseable {
   }
 
   /**
-   * @throws java.nio.file.FileAlreadyExistsException where the file is there: a history is never
+   * @throws java.nio.file.FileAlreadyExistsException if the file exists; a history is never
    *     overwritten
    */
   public static HistoryFile create(Path path) throws IOException {
@@ -44,20 +44,20 @@ public final class HistoryFile implements AutoCloseable {
     return file;
   }
 
-  /** Nanoseconds since this history began. */
+  /** Returns the nanoseconds since this history was created. */
   public long nanos() {
     return System.nanoTime() - startNanos;
   }
 
-  /** A number for a process that no other one of this run has. */
+  /** Returns a process number that is unique within this run. */
   public int newProcess() {
     return processes.incrementAndGet();
   }
 
   /**
-   * Takes a place in the history.
+   * Appends an event.
    *
-   * @throws IllegalStateException where the file can no longer be written, or is closed
+   * @throws IllegalStateException if the file is closed or can no longer be written
    */
   public void append(Event event) {
     if (closing || broken) {
@@ -105,9 +105,9 @@ public final class HistoryFile implements AutoCloseable {
   }
 
   /**
-   * Reads a history back. A torn last line (the writer was killed) is left out.
+   * Reads a history. Ignores a truncated last line, which a killed writer can leave.
    *
-   * @throws IllegalArgumentException naming the line that is no event
+   * @throws IllegalArgumentException if a line is not a valid event, with its line number
    */
   public static History read(Path path) throws IOException {
     var events = new ArrayList<Event>();

@@ -8,7 +8,7 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** A flat JSON object of strings and whole numbers, in the order of its fields. */
+/** A flat JSON object of strings and integers that preserves field order. */
 final class HistoryLine {
 
   private static final JsonFactory JSON = new JsonFactory();
@@ -36,14 +36,14 @@ final class HistoryLine {
     if (fields.get(name) instanceof String text) {
       return text;
     }
-    throw new IllegalArgumentException("\"" + name + "\" is missing or is no string");
+    throw new IllegalArgumentException("\"" + name + "\" is missing or not a string");
   }
 
   long number(String name) {
     if (fields.get(name) instanceof Long number) {
       return number;
     }
-    throw new IllegalArgumentException("\"" + name + "\" is missing or is no whole number");
+    throw new IllegalArgumentException("\"" + name + "\" is missing or not an integer");
   }
 
   String print() {
@@ -77,7 +77,7 @@ final class HistoryLine {
         } else if (token == JsonToken.VALUE_NUMBER_INT) {
           fields.put(name, json.getLongValue());
         } else {
-          throw new IllegalArgumentException("\"" + name + "\" is neither string nor number");
+          throw new IllegalArgumentException("\"" + name + "\" is neither a string nor an integer");
         }
       }
     } catch (tools.jackson.core.JacksonException e) {

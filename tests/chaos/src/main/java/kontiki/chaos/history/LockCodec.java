@@ -1,6 +1,6 @@
 package kontiki.chaos.history;
 
-/** The steps of locks in a line. */
+/** Converts lock steps to and from history lines. */
 final class LockCodec {
 
   private LockCodec() {}

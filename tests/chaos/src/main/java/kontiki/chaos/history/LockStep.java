@@ -1,9 +1,10 @@
 package kontiki.chaos.history;
 
 /**
- * One call of a client that writes a guarded key only while it owns a lock, as etcd's mutex does
- * it: every client that wants the lock has a key under its name, on a lease of its own, and the one
- * with the lowest create revision is the owner. That revision is the fence of the owner's writes.
+ * One call by a client that writes a guarded key only while it holds a lock, following etcd's mutex
+ * protocol. Each contender creates a key under the lock's name with its own lease, and the key with
+ * the lowest create revision owns the lock. That revision is the fencing token for the owner's
+ * writes.
  */
 public sealed interface LockStep {
 
@@ -14,18 +15,21 @@ public sealed interface LockStep {
 
   record KeepAlive(String lock, long lease) implements LockStep {}
 
-  /** Asks for the lock, or asks again, and reads who the owner is: its lease, and its fence. */
+  /**
+   * Joins the queue for the lock if necessary, and reads the current owner's lease and fencing
+   * token.
+   */
   record Ask(String lock, long lease) implements LockStep {}
 
   /**
-   * Writes the guarded key, and reads what was there, if the client's own key still has the create
-   * revision {@code fence}; refused otherwise.
+   * Writes the guarded key and reads its previous value if the client's key still has the create
+   * revision {@code fence}; otherwise the write is rejected.
    */
   record Write(String lock, long lease, long fence, String value) implements LockStep {}
 
-  /** Ends the lease, and with it the ownership. */
+  /** Revokes the lease, which releases the lock. */
   record Revoke(String lock, long lease) implements LockStep {}
 
-  /** Reads who the owner is, after the last client has left. */
+  /** Reads the current owner after all clients have stopped. */
   record Look(String lock) implements LockStep {}
 }

@@ -1,12 +1,12 @@
 package kontiki.chaos.history;
 
-/** What a client saw under a key. */
+/** The state of a key as observed by a client. */
 public sealed interface Observation {
 
-  /** No such key. */
+  /** The key does not exist. */
   record Absent() implements Observation {}
 
-  /** A value, and the store's revision of the write that made it. */
+  /** A value and the revision at which it was written. */
   record Present(String value, long modRevision) implements Observation {}
 
   Observation ABSENT = new Absent();

@@ -3,13 +3,16 @@ package kontiki.chaos.history;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What one client asked. Values are unique in a run, so that a read names its write. */
+/**
+ * A request from one client. Values are unique within a run, so a read identifies the write that it
+ * saw.
+ */
 public sealed interface Operation {
 
-  /** The key; of a transaction its keys, with commas; of a lock its name. */
+  /** Returns the key, the comma-separated keys of a transaction, or the name of a lock. */
   String key();
 
-  /** Whether it treats one key as a register. */
+  /** Returns whether this operation treats a single key as a register. */
   default boolean isOfRegister() {
     return switch (this) {
       case Get _, Put _, CompareAndSet _, Delete _ -> true;
@@ -22,13 +25,13 @@ public sealed interface Operation {
 
   record Put(String key, String value) implements Operation {}
 
-  /** Writes {@code value} if the key holds {@code expected}, else reads what it holds. */
+  /** Writes {@code value} if the key holds {@code expected}; otherwise reads the current value. */
   record CompareAndSet(String key, String expected, String value) implements Operation {}
 
-  /** Deletes the key and returns what it held. */
+  /** Deletes the key and returns its previous value. */
   record Delete(String key) implements Operation {}
 
-  /** One call in the life of a lock. */
+  /** One step of the lock protocol. */
   record Lock(LockStep step) implements Operation {
 
     @Override
@@ -46,7 +49,7 @@ public sealed interface Operation {
     }
   }
 
-  /** Every step, in this order and at one revision, or none. */
+  /** Executes all steps atomically, in order and at one revision. */
   record Transaction(List<Step> steps) implements Operation {
 
     public Transaction {
@@ -58,12 +61,12 @@ public sealed interface Operation {
       return steps.stream().map(Step::key).distinct().collect(Collectors.joining(","));
     }
 
-    /** Whether it changes the store. */
+    /** Returns whether any step writes. */
     public boolean writes() {
       return steps.stream().anyMatch(Step::writes);
     }
 
-    /** Whether it concerns accounts, and no lists. */
+    /** Returns whether this transaction operates on accounts rather than lists. */
     public boolean isOfBank() {
       return steps.stream().anyMatch(s -> s instanceof Step.Balance || s instanceof Step.Add);
     }

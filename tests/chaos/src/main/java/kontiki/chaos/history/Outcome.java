@@ -2,27 +2,30 @@ package kontiki.chaos.history;
 
 import java.util.List;
 
-/** How an operation ended, as far as its client knows. {@code revision} is the answer's header. */
+/**
+ * The result of an operation as known to its client. {@code revision} comes from the response
+ * header.
+ */
 public sealed interface Outcome {
 
-  /** The store acknowledged; these carry the store's revision. */
+  /** An outcome that the store acknowledged, with the store's revision. */
   sealed interface Acknowledged extends Outcome {
     long revision();
   }
 
-  /** A get's answer. */
+  /** The result of a get. */
   record Read(long revision, Observation found) implements Acknowledged {}
 
-  /** A put, or a compare-and-set that matched, was written at this very revision. */
+  /** A put, or a successful compare-and-set, was committed at exactly this revision. */
   record Written(long revision) implements Acknowledged {}
 
-  /** A compare-and-set did not match: the key held something else. */
+  /** A compare-and-set failed because the key held another value. */
   record Refused(long revision, Observation found) implements Acknowledged {}
 
-  /** A delete; where {@code previous} is absent it changed nothing. */
+  /** The result of a delete. If {@code previous} is absent, nothing changed. */
   record Deleted(long revision, Observation previous) implements Acknowledged {}
 
-  /** A transaction's answer: what each of its reads found, in their order. */
+  /** The result of a transaction: the value found by each of its reads, in order. */
   record Transacted(long revision, List<Observation> found) implements Acknowledged {
 
     public Transacted {
@@ -31,14 +34,16 @@ public sealed interface Outcome {
   }
 
   /**
-   * A lease has so long to live from now on; 0: it has ended. A keep-alive's revision is that of
-   * the member that passed it on, which may lie behind.
+   * The remaining TTL of a lease; 0 if it has expired. The revision of a keep-alive comes from the
+   * member that forwarded it and may be stale.
    */
   record Leased(long revision, long lease, long ttlSeconds) implements Acknowledged {}
 
-  /** It certainly did not happen. */
+  /** The operation definitely did not take effect. */
   record Failed(String error) implements Outcome {}
 
-  /** Nobody knows: it may have happened, may happen later, or never. */
+  /**
+   * The outcome is indeterminate: the operation may have taken effect, may do so later, or never.
+   */
   record Unknown(String error) implements Outcome {}
 }

@@ -5,7 +5,7 @@ public sealed interface Step {
 
   String key();
 
-  /** Whether it changes the key. */
+  /** Returns whether this step writes the key. */
   default boolean writes() {
     return switch (this) {
       case Append _, Add _ -> true;
@@ -13,18 +13,18 @@ public sealed interface Step {
     };
   }
 
-  /** Reads the key's list, with what the transaction itself wrote before. */
+  /** Reads the key's list, including earlier writes of the same transaction. */
   record Read(String key) implements Step {}
 
   /**
-   * Adds an element at the end of the key's list. Elements are unique in a run and have no spaces:
-   * the store holds the list with one space between two elements.
+   * Appends an element to the key's list. Elements are unique within a run and contain no spaces,
+   * because the list is stored space-separated.
    */
   record Append(String key, String element) implements Step {}
 
-  /** Reads an account, which is a whole number; 0 where there is none. */
+  /** Reads the integer balance of an account; 0 if it does not exist. */
   record Balance(String key) implements Step {}
 
-  /** Adds to an account, or takes from it: less than nothing is allowed. */
+  /** Adds a positive or negative amount to an account. Negative balances are allowed. */
   record Add(String key, long amount) implements Step {}
 }

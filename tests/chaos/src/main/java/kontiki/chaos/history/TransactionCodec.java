@@ -3,11 +3,12 @@ package kontiki.chaos.history;
 import java.util.ArrayList;
 
 /**
- * Transactions in a flat line: the fields of a step, or of what a read found, end in its number.
+ * Converts transactions to and from flat history lines. The fields of each step and each read
+ * result are suffixed with its index.
  */
 final class TransactionCodec {
 
-  /** More are no transaction that this program wrote. */
+  /** No transaction written by this program has more steps. */
   private static final int MAX_STEPS = 128;
 
   private TransactionCodec() {}
@@ -79,7 +80,7 @@ final class TransactionCodec {
     long count = line.number(name);
     if (count < 0 || count > MAX_STEPS) {
       throw new IllegalArgumentException(
-          "\"" + name + "\" must be 0 to " + MAX_STEPS + ", not " + count);
+          "\"" + name + "\" must be between 0 and " + MAX_STEPS + ", not " + count);
     }
     return (int) count;
   }

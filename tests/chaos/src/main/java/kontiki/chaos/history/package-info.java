@@ -1,3 +1,3 @@
-/** What happened: events of clients, faults and watches, in order, on disk. */
+/** The history of a run: client, fault and watch events in order, and their file format. */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.history;

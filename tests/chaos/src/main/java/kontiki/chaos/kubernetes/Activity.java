@@ -8,15 +8,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Threads that do the same again and again until they are told to stop. What one of them throws
- * ends it, and is thrown again by {@link #stop}: a run whose clients broke says nothing.
+ * A group of threads that each repeat a task until stopped. An exception stops its thread and is
+ * rethrown by {@link #stop}, because a run with crashed clients proves nothing.
  */
 final class Activity {
   private static final int STOP_SECONDS = 30;
 
-  /** One turn. */
+  /** One iteration of a task. */
   interface Turn {
-    /** Returns for how many milliseconds to rest. */
+    /** Runs the task once and returns the delay in milliseconds before the next iteration. */
     int take() throws InterruptedException;
   }
 
@@ -42,9 +42,9 @@ final class Activity {
   }
 
   /**
-   * Returns when every turn has ended.
+   * Stops the threads and waits for them to exit.
    *
-   * @throws IllegalStateException where one failed
+   * @throws IllegalStateException if a task failed
    */
   void stop() throws InterruptedException {
     stopped.countDown();
@@ -57,7 +57,7 @@ final class Activity {
     }
     var broken = failure.get();
     if (broken != null) {
-      throw new IllegalStateException("a client of the run broke: " + broken, broken);
+      throw new IllegalStateException("a client of the run crashed: " + broken, broken);
     }
   }
 }

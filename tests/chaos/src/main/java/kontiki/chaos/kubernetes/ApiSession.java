@@ -21,8 +21,8 @@ import kontiki.orchestrator.client.ApiRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends steps to an API server, each once, records them, and says what is certain about their
- * result: a refusal did not happen, anything else without a good answer may have. For any thread.
+ * Sends steps to an API server without retries, records them, and classifies the outcome: a
+ * rejected request did not take effect, while any other unsuccessful request may have. Thread-safe.
  */
 final class ApiSession {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -38,7 +38,7 @@ final class ApiSession {
   private final HistoryFile history;
   private final Tally tally;
 
-  /** The caller closes the client. */
+  /** The caller must close the client. */
   ApiSession(ApiClient client, String namespace, HistoryFile history, Tally tally) {
     this.client = client;
     this.namespace = namespace;
@@ -58,7 +58,7 @@ final class ApiSession {
     return history;
   }
 
-  /** What a step came to; it throws nothing that a server or network says. */
+  /** Produces the outcome of a step. Server and network errors are returned, not thrown. */
   interface Work {
     Outcome result() throws InterruptedException;
   }
@@ -67,7 +67,10 @@ final class ApiSession {
     return record(step, () -> execute(step));
   }
 
-  /** Records the step around the work; each is a process of its own, as its end may be unknown. */
+  /**
+   * Records the step's invocation and return around the work. Each call gets its own process
+   * number, because its outcome may be unknown.
+   */
   Outcome record(ApiStep step, Work work) throws InterruptedException {
     int process = history.newProcess();
     history.append(new Event.Invoked(history.nanos(), process, new Operation.Api(step)));
@@ -103,14 +106,14 @@ final class ApiSession {
                       delete.version(), new Observation.Present("", delete.version())));
       case ApiStep.List _ -> send("GET", path, null, ApiSession::listed);
       case ApiStep.Settle _, ApiStep.Ask _ ->
-          throw new IllegalArgumentException("no request of its own: " + step);
+          throw new IllegalArgumentException("not a single API request: " + step);
     };
   }
 
   private static JsonObject object(Kind kind, String name, String value, long version) {
     var object = kind.object(name, value, version);
     if (kind == Kind.LEASE) {
-      // What client-go writes there, so that other clients understand it.
+      // Write the same fields as client-go, so that other clients can read the Lease.
       object.put(
           "spec",
           JsonObject.of(

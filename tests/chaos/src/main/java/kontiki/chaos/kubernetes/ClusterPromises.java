@@ -15,17 +15,19 @@ import kontiki.chaos.kubernetes.checker.Convergence;
 import kontiki.chaos.kubernetes.checker.LeaseHolders;
 import kontiki.chaos.kubernetes.checker.PodNames;
 
-/** What a run against a whole cluster checks. */
+/** Selects the checkers for a run against a full cluster. */
 public final class ClusterPromises {
   private ClusterPromises() {}
 
-  /** Whether a history is of a whole cluster, and not of its store alone. */
+  /** Returns whether a history was recorded against a full cluster rather than only a store. */
   public static boolean areOf(History history) {
     return history.events().stream()
         .anyMatch(event -> event instanceof Event.Invoked(_, _, Operation.Api(ApiStep.Settle _)));
   }
 
-  /** One checker a promise. No service promises to answer while nodes die. */
+  /**
+   * Returns one checker per guarantee. Service availability is not checked if nodes were killed.
+   */
   public static List<Checker> checkers(History history) {
     boolean nodesDied =
         history.events().stream()

@@ -15,12 +15,12 @@ import kontiki.chaos.fault.FaultSchedule;
 import kontiki.chaos.kubernetes.DevelopmentCluster.Component;
 
 /**
- * Carries out a schedule on the components of a cluster: every role is struck as often as another,
- * however many of it there are. What was killed is started again by the cluster's supervisor. One
- * thread.
+ * Injects the scheduled faults into the components of a cluster. Every component type is targeted
+ * equally often, regardless of its instance count. The cluster's supervisor restarts killed
+ * components. Not thread-safe.
  */
 final class ComponentFaults {
-  /** The faults that a cluster can take. */
+  /** The faults that {@code --faults all} selects for a cluster. */
   static final List<FaultKind> KINDS =
       List.of(
           FaultKind.KILL,
@@ -31,7 +31,10 @@ final class ComponentFaults {
           FaultKind.UPSTREAM_GONE,
           FaultKind.FULL_DISK);
 
-  /** The same, and one that ends pods which nobody else touches: it is only for who asks for it. */
+  /**
+   * The default faults plus one that kills otherwise undisturbed pods and must be requested
+   * explicitly.
+   */
   static final List<FaultKind> ALL =
       Stream.concat(KINDS.stream(), Stream.of(FaultKind.KILL_NODE)).toList();
 
@@ -42,8 +45,8 @@ final class ComponentFaults {
   private final CountDownLatch stopped;
 
   /**
-   * @param note told before each fault, and when it is over
-   * @param stopped no fault begins after it
+   * @param note called before each fault and when it is over
+   * @param stopped no fault starts once this is counted down
    */
   ComponentFaults(
       DevelopmentCluster cluster,
@@ -59,7 +62,7 @@ final class ComponentFaults {
   }
 
   /**
-   * @throws IOException where a component could not be signalled
+   * @throws IOException if a component could not be signalled
    */
   void run() throws IOException, InterruptedException {
     while (true) {
@@ -79,12 +82,14 @@ final class ComponentFaults {
         case API_AWAY -> whole(step.kind(), () -> machines.apiAway(stopped));
         case UPSTREAM_GONE -> whole(step.kind(), () -> machines.upstreamGone(held));
         case FULL_DISK -> whole(step.kind(), () -> machines.fullDisk(step.pick()));
-        default -> throw new IllegalArgumentException("no component can take " + step.kind());
+        default ->
+            throw new IllegalArgumentException(
+                "cluster components do not support the fault " + step.kind());
       }
     }
   }
 
-  /** By role first, then by member or node. */
+  /** Selects a component type first, then a member or node. */
   static Component choose(List<Component> components, int pick) {
     var roles =
         components.stream()
@@ -97,7 +102,7 @@ final class ComponentFaults {
     void strike() throws IOException, InterruptedException;
   }
 
-  /** One that has its own end. */
+  /** Records the start and end of a fault that reverts itself. */
   private void whole(FaultKind kind, Fault fault) throws IOException, InterruptedException {
     note.accept(kind.flag());
     fault.strike();
@@ -113,7 +118,10 @@ final class ComponentFaults {
     awaitSuccessors(victims, held);
   }
 
-  /** As where a machine loses its power; what was written is on its disk. It must run before. */
+  /**
+   * Kills a node as a power failure would, except that written data is kept. Waits for the cluster
+   * to be healthy first.
+   */
   private void nodeKilled(int pick, Duration held) throws IOException, InterruptedException {
     cluster.awaitHealthy(KubernetesRun.HEALTHY_WITHIN);
     var nodes = cluster.nodes();
@@ -155,7 +163,7 @@ final class ComponentFaults {
     return components.stream().map(Component::name).collect(Collectors.joining(","));
   }
 
-  /** A component that is just being started again has no process, and takes no signal. */
+  /** Sends a signal, unless the component is being restarted and has no process. */
   static void signal(String name, Component component) throws IOException, InterruptedException {
     if (component.pid() > 0 && ProcessHandle.of(component.pid()).isPresent()) {
       new ProcessBuilder("kill", "-" + name, Long.toString(component.pid())).start().waitFor();

@@ -20,27 +20,30 @@ import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of this run alone, as {@code kontiki up} starts it and {@code kontiki down} ends it,
- * with a data directory and a kubeconfig of its own. A machine has room for one: where another
- * runs, {@code up} refuses, and nothing is touched. Its supervisor starts again what dies.
+ * A cluster dedicated to one run, managed with {@code kontiki up} and {@code kontiki down}, with
+ * its own data directory and kubeconfig. A host can run only one cluster: if another is running,
+ * {@code up} fails and changes nothing. The supervisor restarts components that exit.
  */
 final class DevelopmentCluster implements AutoCloseable {
-  /** Of the nodes, for pods. */
+  /** The DNS address that the nodes provide to pods. */
   static final String NAME_SERVER = "10.96.0.10";
 
-  /** This machine's, on the network of the nodes. */
+  /** The address of this host on the node network. */
   private static final String MACHINE = "10.200.0.1";
 
-  /** Of a node's disk: several times what it must have left. */
+  /** The size of a node's disk: several times the free space that the node requires. */
   private static final int DISK_MEBIBYTES = 4096;
 
   private static final int FIRST_STORE_PORT = 2379;
   private static final int LOOK_MILLIS = 200;
   private static final String RUNNING = "running";
 
-  /** One process that the supervisor keeps running; pid 0 while it does not. */
+  /** A supervised process. The PID is 0 while it is not running. */
   record Component(String name, String phase, long pid) {
-    /** Without the member or node: {@code store}, {@code apiserver}, {@code kubelet} ... */
+    /**
+     * Returns the name without the member or node, such as {@code store}, {@code apiserver} or
+     * {@code kubelet}.
+     */
     String role() {
       return name.startsWith("store-") ? "store" : name.substring(name.indexOf('/') + 1);
     }
@@ -61,9 +64,10 @@ final class DevelopmentCluster implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param folder of the run; the cluster lives in a folder below it
-   * @param launcher the executable {@code kontiki}
-   * @param haveDisks each node has a file system of its own, in a file of the folder
+   * @param folder the run directory; the cluster's data goes in a subdirectory
+   * @param launcher the {@code kontiki} executable
+   * @param haveDisks whether each node gets its own file system, backed by a file in the run
+   *     directory
    */
   DevelopmentCluster(Path folder, String launcher, int members, int nodes, boolean haveDisks) {
     this.folder = folder.toAbsolutePath();
@@ -75,9 +79,9 @@ final class DevelopmentCluster implements AutoCloseable {
   }
 
   /**
-   * Returns when every node is ready.
+   * Starts the cluster and waits until every node is ready.
    *
-   * @throws IOException with what {@code up} said where it refuses or fails
+   * @throws IOException with the error from {@code up} if it fails
    */
   void start() throws IOException, InterruptedException {
     for (String node : haveDisks ? nodes() : List.<String>of()) {
@@ -90,7 +94,7 @@ final class DevelopmentCluster implements AutoCloseable {
         Integer.toString(members),
         "--nodes",
         Integer.toString(nodes),
-        // Each role must be able to die alone.
+        // Use separate processes so that each component can be killed independently.
         "--processes",
         "separate");
   }
@@ -104,7 +108,7 @@ final class DevelopmentCluster implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectOutput(log.toFile());
-    // The context of whoever runs this stays as it is.
+    // Leave the user's kubeconfig context unchanged.
     builder.environment().put("KUBECONFIG", folder.resolve("kubeconfig").toString());
     builder.environment().remove("KONTIKI_JVM_OPTIONS");
     var process = builder.start();
@@ -116,17 +120,17 @@ final class DevelopmentCluster implements AutoCloseable {
               .filter(line -> line.startsWith("error: "))
               .findFirst()
               .map(line -> line.substring("error: ".length()))
-              .orElse(lines.isEmpty() ? "it said nothing" : lines.getLast());
+              .orElse(lines.isEmpty() ? "no output" : lines.getLast());
       throw new IOException("kontiki " + command + ": " + error);
     }
   }
 
-  /** A client with an administrator's certificate; the caller closes it. */
+  /** Returns a client with the admin certificate. The caller must close it. */
   ApiClient connect() throws IOException {
     return ApiClient.connect(KubeConfig.load(data.resolve("admin.kubeconfig")));
   }
 
-  /** A name server on this machine that the nodes ask for outside names. */
+  /** Starts a DNS server on this host and makes it the nodes' upstream resolver. */
   OutsideNames serveNames() throws IOException {
     var server = OutsideNames.start(new InetSocketAddress(MACHINE, 53));
     Files.writeString(data.resolve("resolv.conf"), "nameserver " + MACHINE + "\n");
@@ -148,7 +152,7 @@ final class DevelopmentCluster implements AutoCloseable {
     return IntStream.rangeClosed(1, nodes).mapToObj(node -> "kn" + node).toList();
   }
 
-  /** What the supervisor last said of its components, in its order. */
+  /** Returns the components from the supervisor's latest state file, in its order. */
   List<Component> components() throws IOException {
     return Json.parseObject(Files.readAllBytes(data.resolve("run/state.json")))
         .objects("components")
@@ -159,7 +163,9 @@ final class DevelopmentCluster implements AutoCloseable {
         .toList();
   }
 
-  /** Ends at once what runs on a node: its components, their children, and its pods' containers. */
+  /**
+   * Kills everything on a node at once: its components, their children and its pods' containers.
+   */
   void killAllOn(String node) throws IOException, InterruptedException {
     var command = new ArrayList<>(List.of("kill", "-KILL"));
     for (var component : components()) {
@@ -167,7 +173,8 @@ final class DevelopmentCluster implements AutoCloseable {
         command.add(Long.toString(component.pid));
       }
     }
-    // Containers are in control groups of the node, and those who watch them name its folder.
+    // Containers are in the node's cgroups, and their monitor processes have the node's directory
+    // in their command line.
     String group = "/kontiki/" + node + "/";
     String place = data.resolve("nodes").resolve(node) + "/";
     try (var processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
@@ -177,7 +184,7 @@ final class DevelopmentCluster implements AutoCloseable {
         }
       }
     }
-    // Some may have ended meanwhile, which makes it fail.
+    // Ignore the exit code: kill fails if some of the processes have already exited.
     new ProcessBuilder(command).redirectErrorStream(true).start().waitFor();
   }
 
@@ -189,7 +196,7 @@ final class DevelopmentCluster implements AutoCloseable {
     }
   }
 
-  /** Whether the component runs in another process than this one, and is well, in time. */
+  /** Returns whether the component is healthy in a new process within the timeout. */
   boolean awaitSuccessor(Component old, Duration timeout) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
@@ -206,9 +213,9 @@ final class DevelopmentCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until every component runs and is well.
+   * Waits until every component is running and healthy.
    *
-   * @throws IOException naming those that are not
+   * @throws IOException on timeout, naming the unhealthy components
    */
   void awaitHealthy(Duration timeout) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -218,16 +225,17 @@ final class DevelopmentCluster implements AutoCloseable {
         return;
       }
       if (System.nanoTime() >= deadline) {
-        throw new IOException("not well " + timeout.toSeconds() + " s after the faults: " + unwell);
+        throw new IOException(
+            "components still unhealthy " + timeout.toSeconds() + " s after the faults: " + unwell);
       }
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }
   }
 
   /**
-   * Keeps the components' logs in the run's folder, and ends the cluster; nothing of it stays.
+   * Copies the component logs to the run directory, then stops and removes the cluster.
    *
-   * @throws IOException with what {@code down} said where it could not end everything
+   * @throws IOException with the error from {@code down} if it could not stop everything
    */
   @Override
   public synchronized void close() throws IOException {
@@ -236,7 +244,7 @@ final class DevelopmentCluster implements AutoCloseable {
     }
     closed = true;
     try {
-      // This may come while the cluster is still being started.
+      // The cluster may still be starting.
       var starting = under;
       if (starting != null) {
         starting.destroy();
@@ -256,7 +264,7 @@ final class DevelopmentCluster implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException(
-          "interrupted: end the cluster with 'kontiki down --data-dir " + data + "'", e);
+          "interrupted: stop the cluster with 'kontiki down --data-dir " + data + "'", e);
     }
   }
 

@@ -15,9 +15,9 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 
 /**
- * A StatefulSet whose pods keep a diary, each on a volume of its own: they write the next number
- * again and again, from where the last pod of that name has stopped. What somebody has read must
- * stay there, and no number may come twice, as it would where two pods write into one volume.
+ * A StatefulSet whose pods each append consecutive numbers to a log file on their own volume,
+ * continuing where the previous pod of that name stopped. Lines that have been read must never be
+ * lost, and no number may appear twice, as it would if two pods wrote to one volume.
  */
 final class Diaries {
   private static final String NAME = "diary";
@@ -27,8 +27,8 @@ final class Diaries {
   private static final int MAX_REST_MILLIS = 12_000;
 
   /**
-   * A full disk takes a line as a whole or not at all: sixteen bytes never lie in two blocks. What
-   * it does not take is written again.
+   * Lines are sixteen bytes and never span two blocks, so a full disk accepts a line entirely or
+   * not at all. Failed writes are retried.
    */
   private static final String WRITER =
       """
@@ -74,7 +74,7 @@ final class Diaries {
     this.workloads = workloads;
   }
 
-  /** Makes the set, and waits until its pods are ready. */
+  /** Creates the StatefulSet and waits until its pods are ready. */
   void start() throws IOException, InterruptedException {
     var set = Json.parseObject(SET.getBytes(StandardCharsets.UTF_8));
     set.ensureObject("spec")
@@ -87,19 +87,21 @@ final class Diaries {
     workloads.settle("statefulsets/" + NAME, PODS);
   }
 
-  /** Reads every diary; whoever cannot be reached is asked again. */
+  /**
+   * Reads and verifies the log of every pod. Unreachable pods are retried in the next iteration.
+   */
   int read() {
     for (int pod = 0; pod < PODS; pod++) {
       try {
         diaries.get(pod).compare(pages(pod));
       } catch (IOException struck) {
-        // Its pod, or somebody on the way to it, is struck just now.
+        // The pod, or a component on the path to it, is affected by a fault.
       }
     }
     return READ_MILLIS;
   }
 
-  /** Deletes a pod, at times by force: the next one of its name goes on. */
+  /** Deletes a pod, sometimes by force. Its replacement continues the log. */
   int disturb(RandomGenerator random) {
     String pod = "pods/" + NAME + "-" + random.nextInt(PODS);
     if (random.nextBoolean()) {
@@ -110,7 +112,7 @@ final class Diaries {
     return random.nextInt(MIN_REST_MILLIS, MAX_REST_MILLIS);
   }
 
-  /** Waits, recorded, until each diary is whole and goes on. */
+  /** Waits until each log is intact and growing, and records the result. */
   void settle() throws InterruptedException {
     workloads.settle("statefulsets/" + NAME, PODS);
     for (int pod = 0; pod < PODS; pod++) {

@@ -5,18 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What has been read of one pod's diary. A page is a line: its number, and the mark of the process
- * that wrote it. By the mark, pages that were lost and written again differ from the first ones.
- * Thread-safe.
+ * Verifies successive reads of one pod's log file. Each line has a sequence number and an ID of the
+ * writing process, so lines that were lost and rewritten differ from the originals. Thread-safe.
  */
 final class Diary {
-  /** Before the first page: with it all numbers are of one length. */
+  /** The number before the first line, chosen so that all numbers have the same length. */
   static final int COVER = 1_000_000;
 
   private final List<String> pages = new ArrayList<>();
   private Optional<String> fault = Optional.empty();
 
-  /** Compares a reading, which may have been cut short on its way, with all before it. */
+  /** Compares a read, which may have been truncated in transit, with all earlier reads. */
   synchronized void compare(String text) {
     List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
     for (int i = 0; i < lines.size() && fault.isEmpty(); i++) {
@@ -35,12 +34,12 @@ final class Diary {
     return "line " + (index + 1) + " of its diary says " + line;
   }
 
-  /** How many pages the longest reading had. */
+  /** Returns the number of lines in the longest read. */
   synchronized int length() {
     return pages.size();
   }
 
-  /** The first thing that was wrong, whatever later readings said. */
+  /** Returns the first violation found, regardless of later reads. */
   synchronized Optional<String> fault() {
     return fault;
   }

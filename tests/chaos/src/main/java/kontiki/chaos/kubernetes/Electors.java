@@ -9,15 +9,16 @@ import kontiki.chaos.history.Outcome;
 import kontiki.chaos.kubernetes.checker.LeaseHolders;
 
 /**
- * Clients that want to be the holder of a Lease, by client-go's rules: each write names the version
- * that it replaces, and a lease of somebody else is taken only when it has not changed for its
- * whole duration, by one's own clock. Holders leave from time to time, politely or not.
+ * Clients that compete for a Lease using client-go's leader election rules: each write specifies
+ * the version that it replaces, and another holder's Lease is taken only after it has been
+ * unchanged for its full duration on the local clock. Holders occasionally release the Lease or
+ * just stop renewing it.
  */
 final class Electors {
-  /** How long others leave a lease alone that is not renewed. */
+  /** How long other candidates wait before taking a Lease that is not renewed. */
   static final Duration LEASE_DURATION = Duration.ofSeconds(4);
 
-  /** How long a holder goes on after it sent the last renewal that was answered. */
+  /** How long a holder acts as leader after sending its last acknowledged renewal. */
   static final Duration RENEW_DEADLINE = Duration.ofMillis(2_500);
 
   private static final int RETRY_MILLIS = 500;
@@ -37,7 +38,7 @@ final class Electors {
     }
   }
 
-  /** One candidate, on its own thread. */
+  /** One candidate, running on its own thread. */
   private static final class Candidate {
     private final String name;
     private final String key;
@@ -92,7 +93,7 @@ final class Electors {
         return (int) LEASE_DURATION.toMillis();
       }
       session.call(new ApiStep.Update(key, observedVersion, newValue()));
-      // As one that died: the others must wait for the lease to run out.
+      // Occasionally simulate a crash, so that the others must wait for the Lease to expire.
       return dice == 1 ? 2 * (int) LEASE_DURATION.toMillis() : RETRY_MILLIS;
     }
 

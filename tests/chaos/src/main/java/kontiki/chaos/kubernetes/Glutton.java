@@ -10,9 +10,9 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 
 /**
- * A pod that takes all the room of its node's disk. Its node must end it and no other pod, and have
- * room again. It is no root, for whom the file system keeps its last twentieth: so the engine and
- * the kubelet can go on. Used by one thread.
+ * A pod that fills its node's disk. The kubelet must evict this pod and no other, and the disk
+ * pressure must clear. The pod does not run as root, so the 5% of the file system reserved for root
+ * keeps the container runtime and the kubelet working. Not thread-safe.
  */
 final class Glutton {
   private static final Duration ENDED_WITHIN = Duration.ofMinutes(3);
@@ -50,9 +50,9 @@ final class Glutton {
   }
 
   /**
-   * Fills the disk, and waits until there is room again.
+   * Fills the node's disk and waits for the eviction and for the disk pressure to clear.
    *
-   * @throws MisconductException where that does not come
+   * @throws MisconductException on timeout
    */
   void fill(String node) throws IOException, InterruptedException {
     String name = "glutton-" + ++made;
@@ -66,12 +66,12 @@ final class Glutton {
     await(
         pods + "/" + name,
         ENDED_WITHIN,
-        node + " lets a pod go on that fills its disk",
+        node + " did not evict the pod that filled its disk",
         one -> "Evicted".equals(one.stringAt("status", "reason")));
     await(
         "/api/v1/nodes/" + node,
         ROOM_WITHIN,
-        node + " has no room again after it has ended the pod that took it",
+        node + " still has disk pressure after evicting the pod that filled its disk",
         one ->
             one.ensureObject("status").objects("conditions").stream()
                 .anyMatch(each ->
@@ -100,6 +100,6 @@ final class Glutton {
       }
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }
-    throw new MisconductException(otherwise + ", after " + time.toSeconds() + " s: " + last);
+    throw new MisconductException(otherwise + " (waited " + time.toSeconds() + " s): " + last);
   }
 }

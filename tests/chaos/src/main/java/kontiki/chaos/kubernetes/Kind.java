@@ -4,13 +4,13 @@ import java.util.Arrays;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of objects that the clients of a run make or watch. */
+/** The kinds of objects that the clients of a run create or watch. */
 enum Kind {
   CONFIG_MAP("configmaps", "/api/v1", "ConfigMap"),
   LEASE("leases", "/apis/coordination.k8s.io/v1", "Lease"),
   POD("pods", "/api/v1", "Pod");
 
-  /** The annotation that bears what a client wrote into an object. */
+  /** The annotation that holds the value that a client wrote. */
   static final String VALUE = "value";
 
   private final String resource;
@@ -23,7 +23,7 @@ enum Kind {
     this.kind = kind;
   }
 
-  /** As in paths and in the keys of a history. */
+  /** Returns the resource name used in URL paths and history keys. */
   String resource() {
     return resource;
   }
@@ -33,14 +33,14 @@ enum Kind {
     return Arrays.stream(values())
         .filter(kind -> kind.resource.equals(resource))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no kind is called " + resource));
+        .orElseThrow(() -> new IllegalArgumentException("unknown resource " + resource));
   }
 
   String path(String namespace) {
     return root + "/namespaces/" + namespace + "/" + resource;
   }
 
-  /** A whole object; with a version, one to replace that very version. */
+  /** Builds a complete object. A non-zero version makes it an update of exactly that version. */
   JsonObject object(String name, String value, long version) {
     var metadata = JsonObject.of("name", name, "annotations", JsonObject.of(VALUE, value));
     if (version > 0) {
@@ -50,7 +50,10 @@ enum Kind {
         "apiVersion", root.substring(root.indexOf('/', 1) + 1), "kind", kind, "metadata", metadata);
   }
 
-  /** What a client wrote into an object; empty where it is nobody's of the run. */
+  /**
+   * Returns the value that a client wrote to an object, or an empty string if no client of the run
+   * wrote it.
+   */
   static String value(JsonObject object) {
     String value = object.stringAt("metadata", "annotations", VALUE);
     return value == null ? "" : value;
@@ -59,7 +62,7 @@ enum Kind {
   static long version(@Nullable JsonObject object) {
     String version = object == null ? null : object.stringAt("metadata", "resourceVersion");
     if (version == null || !version.matches("\\d{1,18}")) {
-      throw new IllegalArgumentException("the answer has no resource version");
+      throw new IllegalArgumentException("the response has no resource version");
     }
     return Long.parseLong(version);
   }

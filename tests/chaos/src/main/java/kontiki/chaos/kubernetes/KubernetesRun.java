@@ -20,9 +20,10 @@ import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.history.Outcome;
 
 /**
- * One run against a whole cluster: it is started, clients work while faults strike its components,
- * everything comes back, what the store holds is read, and the cluster is gone. The history is for
- * {@link ClusterPromises}. The caller's thread leads; faults have a thread of their own.
+ * One chaos run against a full cluster: starts it, injects component faults while clients send
+ * requests, waits for recovery, reads the store's changes and removes the cluster. The history is
+ * checked by {@link ClusterPromises}. Runs on the caller's thread; faults are injected from a
+ * separate thread.
  */
 public final class KubernetesRun {
   private static final int NODES = 2;
@@ -31,10 +32,12 @@ public final class KubernetesRun {
   private static final Duration TOLD_WITHIN = Duration.ofMinutes(1);
 
   /**
-   * @param faults empty: none
-   * @param calm before each fault
-   * @param clients that change objects
-   * @param history a file that does not exist yet, in the run's folder
+   * The parameters of a run.
+   *
+   * @param faults the faults to inject; may be empty
+   * @param calm the delay before each fault
+   * @param clients the number of clients that modify objects
+   * @param history the history file to create in the run directory; must not exist
    */
   public record Plan(
       long seed, Duration time, List<FaultKind> faults, Duration calm, int clients, Path history) {}
@@ -45,8 +48,8 @@ public final class KubernetesRun {
   private final Tally tally = new Tally();
 
   /**
-   * @param launcher the executable {@code kontiki}
-   * @param members of the store: 1 or 3
+   * @param launcher the {@code kontiki} executable
+   * @param members the number of etcd members: 1 or 3
    */
   public KubernetesRun(Plan plan, Path folder, String launcher, int members, PrintWriter out) {
     this.plan = plan;
@@ -57,9 +60,9 @@ public final class KubernetesRun {
   }
 
   /**
-   * The faults for a list from the command line.
+   * Parses the fault names from the command line.
    *
-   * @throws IllegalArgumentException naming a fault that components of a cluster cannot take
+   * @throws IllegalArgumentException if a fault does not apply to cluster components
    */
   public static List<FaultKind> faults(List<String> flags) {
     if (flags.equals(List.of("none"))) {
@@ -73,7 +76,7 @@ public final class KubernetesRun {
       if (!ComponentFaults.ALL.contains(kind)) {
         throw new IllegalArgumentException(
             kind.flag()
-                + " is for stores: the components of a cluster take "
+                + " requires --target store: a cluster supports only "
                 + ComponentFaults.ALL.stream()
                     .map(FaultKind::flag)
                     .collect(Collectors.joining(",")));
@@ -83,18 +86,20 @@ public final class KubernetesRun {
   }
 
   /**
-   * Runs, and leaves a history; the cluster is gone afterwards, also where this is interrupted or
-   * the process is told to end.
+   * Executes the run and writes its history. The cluster is removed afterwards, even if the thread
+   * is interrupted or the process is terminated.
    *
-   * @throws IOException where the cluster does not start, does not come back, or cannot be ended
+   * @throws IOException if the cluster does not start, does not recover, or cannot be stopped
    */
   public void run() throws IOException, InterruptedException {
-    // Does nothing where the cluster is gone already.
+    // The hook does nothing if the cluster has already been removed.
     Runtime.getRuntime().addShutdownHook(new Thread(this::end, "end-cluster"));
     try (cluster) {
       long start = System.nanoTime();
       cluster.start();
-      say("a cluster of %d components after %.1f s", cluster.components().size(), since(start));
+      say(
+          "cluster with %d components ready after %.1f s",
+          cluster.components().size(), since(start));
       try (var history = HistoryFile.create(plan.history())) {
         history.append(
             new Event.Started(
@@ -102,7 +107,7 @@ public final class KubernetesRun {
         record(history);
       }
     }
-    say("the cluster is gone");
+    say("cluster removed");
   }
 
   private void end() {
@@ -125,11 +130,11 @@ public final class KubernetesRun {
       String service = workloads.start(cluster.nodes());
       var diaries = new Diaries(session, workloads);
       diaries.start();
-      // Where nodes die, nobody is left alone.
+      // If nodes are killed, no pod stays undisturbed.
       boolean isCalm = !plan.faults().contains(FaultKind.KILL_NODE);
       Optional<Untouched> untouched =
           isCalm ? Optional.of(new Untouched(session)) : Optional.empty();
-      say("its workloads run after %.1f s", since(start));
+      say("workloads running after %.1f s", since(start));
       var watching = new Activity();
       var watches = watches(new ApiSession(streams, NAMESPACE, history, tally), watching);
       var processes = new PodProcesses(history);
@@ -153,14 +158,14 @@ public final class KubernetesRun {
       work.stop();
       long healed = System.nanoTime();
       cluster.awaitHealthy(HEALTHY_WITHIN);
-      say("every component is well after %.1f s", since(healed));
+      say("all components healthy after %.1f s", since(healed));
       workloads.settle();
       diaries.settle();
       if (untouched.isPresent()) {
         untouched.get().settle();
       }
       names.turn(false);
-      say("every workload has its pods after %.1f s", since(healed));
+      say("all workloads converged after %.1f s", since(healed));
       finish(session, record, watches, watching);
       processes.finish();
     }
@@ -190,7 +195,7 @@ public final class KubernetesRun {
     return RandomGeneratorFactory.of("L64X128MixRandom").create(plan.seed() * 31 + number);
   }
 
-  /** Every resource is listed once more; watches and the record come to their ends. */
+  /** Lists every resource once more and waits for the watches and the change log to catch up. */
   private void finish(
       ApiSession session, StoreRecord record, List<ObjectWatch> watches, Activity watching)
       throws IOException, InterruptedException {
@@ -207,7 +212,7 @@ public final class KubernetesRun {
     session.history().append(new Event.LogEnded(session.history().nanos(), end));
   }
 
-  /** A step that a whole cluster must answer. */
+  /** Sends a request that a healthy cluster must acknowledge, and returns its revision. */
   private static long last(ApiSession session, ApiStep step)
       throws IOException, InterruptedException {
     var outcome = session.call(step);
@@ -215,7 +220,7 @@ public final class KubernetesRun {
       return answer.revision();
     }
     throw new IOException(
-        "the cluster is whole again, and does not answer " + step + ": " + outcome);
+        "the cluster has recovered but did not acknowledge " + step + ": " + outcome);
   }
 
   private void struck(HistoryFile history, MachineFaults machines)

@@ -7,14 +7,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What happens to a cluster where a machine of it is gone for long, or full. None of it is a reason
- * to start a pod anew. Used by the thread of the faults.
+ * Injects long API server outages, upstream DNS outages and full node disks. None of these may
+ * cause a pod to restart. Used only by the fault thread.
  */
 final class MachineFaults {
   private static final Duration LONGEST_AWAY = Duration.ofMinutes(5);
   private static final int REST_MILLIS = 300;
 
-  /** Often enough that resolvers and the server have met the silence before. */
+  /**
+   * Enough queries that later ones are made after the resolvers and the DNS server have seen the
+   * outage.
+   */
   private static final int LEAST_QUESTIONS = 3;
 
   private final DevelopmentCluster cluster;
@@ -24,7 +27,7 @@ final class MachineFaults {
   private final Duration away;
 
   /**
-   * @param time of the run: the API server is away for half of it at most
+   * @param time the duration of the run; an API server outage lasts at most half of it
    */
   MachineFaults(
       DevelopmentCluster cluster,
@@ -41,8 +44,8 @@ final class MachineFaults {
   }
 
   /**
-   * No API server lives long enough to answer, until the time is over or the run wants its end.
-   * Pods ask for names all the while.
+   * Kills every API server before it can serve, until the outage is over or the run stops. Pods
+   * send DNS queries throughout.
    */
   void apiAway(CountDownLatch stopped) throws IOException, InterruptedException {
     cluster.awaitHealthy(KubernetesRun.HEALTHY_WITHIN);
@@ -57,7 +60,7 @@ final class MachineFaults {
     } while (!stopped.await(REST_MILLIS, TimeUnit.MILLISECONDS) && System.nanoTime() < deadline);
   }
 
-  /** Pods ask for names all the while. */
+  /** Makes the upstream DNS server stop responding. Pods send DNS queries throughout. */
   void upstreamGone(Duration held) throws IOException, InterruptedException {
     cluster.awaitHealthy(KubernetesRun.HEALTHY_WITHIN);
     outside.silence(true);

@@ -5,11 +5,11 @@ import kontiki.chaos.history.Observation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * Asks the cluster's name server from the networks of pods, for a service's name and for one that
- * only a server outside knows. Used by one thread at a time.
+ * Queries cluster DNS from pod network namespaces, for a Service name and for an external name.
+ * Used by one thread at a time.
  */
 final class NameCaller {
-  /** Before that no resolver gives up, and every program waits. */
+  /** Shorter than any resolver's timeout, so every program would still be waiting. */
   private static final int ANSWER_SECONDS = 4;
 
   private static final String OUTSIDE = "outside.example";
@@ -21,7 +21,7 @@ final class NameCaller {
   private final String service;
 
   /**
-   * @param service the address that the steady service has
+   * @param service the cluster IP of the steady Service
    */
   NameCaller(
       ApiSession session, PodProcesses processes, DevelopmentCluster cluster, String service) {
@@ -32,9 +32,10 @@ final class NameCaller {
   }
 
   /**
-   * Asks once from each node.
+   * Queries once from each node.
    *
-   * @param isAlone nobody outside answers: an error is as good as an address, if it comes in time
+   * @param isAlone whether upstream DNS is down, in which case a timely error is also accepted for
+   *     the external name
    */
   void turn(boolean isAlone) throws InterruptedException {
     for (String node : cluster.nodes()) {

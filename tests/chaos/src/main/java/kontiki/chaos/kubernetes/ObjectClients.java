@@ -4,7 +4,7 @@ import java.util.random.RandomGeneratorFactory;
 import kontiki.chaos.history.Outcome;
 import kontiki.chaos.workload.ObjectSteps;
 
-/** Clients that change objects through the API server. */
+/** Clients that modify ConfigMaps through the API server. */
 final class ObjectClients {
   private static final int REST_MILLIS = 20;
   private static final int REST_AFTER_ERROR_MILLIS = 200;

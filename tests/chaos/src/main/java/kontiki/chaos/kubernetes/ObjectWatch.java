@@ -18,9 +18,9 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 
 /**
- * Follows one resource as an informer does: it lists, watches from there, and after each end goes
- * on from the last version that it has seen; where the server no longer knows that one, it lists
- * anew. It asks for short watches, so that it goes on often.
+ * Lists and watches one resource as an informer does, and records the events. Resumes from the last
+ * seen resource version whenever a watch closes, and relists if that version has expired. Uses
+ * short watch timeouts so that it resumes often.
  */
 final class ObjectWatch {
   private static final int MIN_SECONDS = 2;
@@ -33,7 +33,7 @@ final class ObjectWatch {
   private final RandomGenerator random;
   private int number;
 
-  /** The last version seen; 0: it must list. */
+  /** The last resource version seen; 0 if a list is needed. */
   private long version;
 
   private volatile long reached;
@@ -46,7 +46,7 @@ final class ObjectWatch {
     this.random = random;
   }
 
-  /** One list, or one watch until its end. */
+  /** Lists if necessary, then watches until the watch closes. */
   int turn() throws InterruptedException {
     if (version == 0) {
       if (!(session.call(new ApiStep.List(kind.resource())) instanceof Outcome.Read list)) {
@@ -65,7 +65,7 @@ final class ObjectWatch {
     reached = to;
   }
 
-  /** Returns whether the watch came to the end that it was opened with. */
+  /** Returns whether the watch ran until its requested timeout. */
   private boolean follow() throws InterruptedException {
     int seconds = random.nextInt(MIN_SECONDS, MAX_SECONDS);
     String query =
@@ -93,7 +93,7 @@ final class ObjectWatch {
     }
   }
 
-  /** Returns false where the watch is over. */
+  /** Records an event. Returns false if the watch has failed. */
   private boolean accept(JsonObject event) {
     String type = event.string("type", "");
     var object = event.object("object");
@@ -126,8 +126,9 @@ final class ObjectWatch {
   }
 
   /**
-   * Waits until it has come to a revision. A whole cluster has told everything by then: what is
-   * missing after the time-out is recorded as promised, and so found lost.
+   * Waits until the watch reaches a revision. A healthy cluster delivers everything within the
+   * timeout, so otherwise a progress event is recorded, which makes the checker report the missing
+   * events as lost.
    */
   void owes(long revision, Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();

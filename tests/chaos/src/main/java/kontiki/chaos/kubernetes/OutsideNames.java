@@ -9,21 +9,21 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name server outside of the cluster: it knows {@link #ADDRESS} for every name, or says nothing.
- * One virtual thread answers; the rest is for any thread.
+ * A DNS server outside the cluster that resolves every name to {@link #ADDRESS}, or drops all
+ * queries. One virtual thread serves requests; the methods are thread-safe.
  */
 final class OutsideNames implements AutoCloseable {
-  /** Of the range for documents, which leads nowhere. */
+  /** An address from the documentation range, which is not routed. */
   static final String ADDRESS = "192.0.2.1";
 
   private static final int HEADER_OCTETS = 12;
   private static final int MOST_OCTETS = 4096;
   private static final int TYPE_ADDRESS = 1;
 
-  /** An answer to a question of its kind, without an error. */
+  /** The header flags of a successful response to a standard query. */
   private static final short ANSWER = (short) 0x8180;
 
-  /** The name of the question; type and class of an address; no time to keep it; four octets. */
+  /** A pointer to the question's name, type A, class IN, TTL 0, and four octets of data. */
   private static final byte[] RECORD = {
     (byte) 0xc0, HEADER_OCTETS, 0, 1, 0, 1, 0, 0, 0, 0, 0, 4, (byte) 192, 0, 2, 1
   };
@@ -63,13 +63,13 @@ final class OutsideNames implements AutoCloseable {
         }
       }
     } catch (ClosedChannelException closed) {
-      // It was told to end.
+      // The server was closed.
     } catch (IOException e) {
       failure.set(e);
     }
   }
 
-  /** Turns a question into its answer; false where it is none. */
+  /** Rewrites a query into its response in place. Returns false if the query is malformed. */
   private static boolean answer(ByteBuffer message) {
     int end = HEADER_OCTETS;
     while (end < message.limit() && message.get(end) != 0) {
@@ -89,7 +89,7 @@ final class OutsideNames implements AutoCloseable {
   }
 
   /**
-   * @throws IOException where it could not serve to the end
+   * @throws IOException if the server failed while it was running
    */
   @Override
   public void close() throws IOException {

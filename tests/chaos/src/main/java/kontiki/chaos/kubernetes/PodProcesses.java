@@ -13,9 +13,9 @@ import kontiki.chaos.history.Event;
 import kontiki.chaos.history.HistoryFile;
 
 /**
- * The processes of pods' containers on this machine, as the kernel has them, whatever the API says:
- * looked at several times a second, and recorded when they are gone. A process is a pod's by its
- * control group, and has the pod's name as its host name.
+ * Tracks the container processes of pods on this host through /proc, independently of the API.
+ * Polls several times a second and records each process when it exits. The cgroup identifies the
+ * pod's UID, and the hostname its name.
  */
 final class PodProcesses {
   private static final int REST_MILLIS = 100;
@@ -23,10 +23,10 @@ final class PodProcesses {
   private static final Pattern POD = Pattern.compile("/pod([0-9a-f-]{36})");
   private static final Pattern HOST_NAME = Pattern.compile("(?:^|\0)HOSTNAME=([^\0]+)");
 
-  /** Where a process's start time is in its stat, counted from behind its name. */
+  /** The index of the start time in /proc/PID/stat, counted from after the process name. */
   private static final int START_FIELD = 19;
 
-  /** A process, and no later one with its number. */
+  /** Identifies a process even if its PID is reused. */
   record Identity(long pid, String start) {
     boolean isAlive() {
       return started(pid).equals(Optional.of(start));
@@ -54,7 +54,7 @@ final class PodProcesses {
     this.history = history;
   }
 
-  /** Looks once at every process of the machine. */
+  /** Scans all processes on the host once. */
   synchronized int turn() {
     try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
       for (Path process : processes) {
@@ -93,7 +93,7 @@ final class PodProcesses {
     }
     var name = HOST_NAME.matcher(read(pid, "environ"));
     if (name.find() && identity.isAlive()) {
-      // Alive before this moment, so a span that begins here is not too long.
+      // The process was alive before now, so starting its lifetime here never overstates it.
       running.put(identity, new Seen(name.group(1), pod.group(1), history.nanos()));
     }
   }
@@ -104,7 +104,7 @@ final class PodProcesses {
     }
   }
 
-  /** Some process of a pod that runs now. */
+  /** Returns any running process of a pod. */
   synchronized Optional<Identity> of(String pod) {
     return running.entrySet().stream()
         .filter(entry -> entry.getValue().pod.equals(pod) && entry.getKey().isAlive())
@@ -112,13 +112,13 @@ final class PodProcesses {
         .findFirst();
   }
 
-  /** Records what still runs. */
+  /** Records the processes that are still running. */
   synchronized void finish() {
     running.values().forEach(this::record);
     running.clear();
   }
 
-  /** When a process was started, in the kernel's ticks; empty where it is none any more. */
+  /** Returns the start time of a process in kernel ticks, or empty if it has exited. */
   private static Optional<String> started(long pid) {
     String stat = read(pid, "stat");
     int name = stat.lastIndexOf(") ");
@@ -130,7 +130,7 @@ final class PodProcesses {
     return isDead ? Optional.empty() : Optional.of(fields[START_FIELD]);
   }
 
-  /** A file of a process; empty where the process is gone. */
+  /** Reads a /proc file of a process; returns an empty string if the process has exited. */
   private static String read(long pid, String file) {
     try {
       return Files.readString(

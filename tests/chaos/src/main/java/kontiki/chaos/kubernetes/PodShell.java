@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs programs of this machine's busybox in the network of a pod, and nothing else of it. */
+/** Runs the host's busybox in a pod's network namespace, without entering its other namespaces. */
 final class PodShell {
-  /** What {@code timeout} ends with where it had to end the program. */
+  /** The exit code of {@code timeout} when it had to kill the program. */
   private static final int TOO_LATE = 124;
 
   private PodShell() {}
 
-  /** What a program said before it ended. */
+  /** The exit code and output of a program. */
   record Said(int exitCode, String text) {
     boolean isTooLate() {
       return exitCode == TOO_LATE;
@@ -21,10 +21,10 @@ final class PodShell {
   }
 
   /**
-   * Runs one to its end.
+   * Runs a program and waits for it to exit.
    *
-   * @param inside some process of the pod
-   * @param seconds how long it may take
+   * @param inside any process of the pod
+   * @param seconds the timeout
    */
   static Said run(PodProcesses.Identity inside, int seconds, String... program)
       throws InterruptedException {

@@ -5,8 +5,8 @@ import kontiki.chaos.history.Observation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * Asks a service for its page, from the network namespace of a pod and never from the machine's
- * own. Each request is a process and a connection of its own.
+ * Sends HTTP requests to a Service from a pod's network namespace, never from the host's. Each
+ * request uses a new process and connection.
  */
 final class ServiceCaller {
   private static final int REST_MILLIS = 250;
@@ -20,8 +20,8 @@ final class ServiceCaller {
   private final String address;
 
   /**
-   * @param pod whose network is used
-   * @param key of the service in the history
+   * @param pod the pod whose network namespace is used
+   * @param key the Service's key in the history
    */
   ServiceCaller(
       ApiSession session, PodProcesses processes, String pod, String key, String address) {

@@ -22,9 +22,9 @@ import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
- * The store's own record of what happened to the objects of one namespace, past the API server:
- * what its clients were told is compared with it. Written into the history as it comes, because the
- * API server has the store forget what is older than some minutes.
+ * Records the changes to one namespace's objects directly from the datastore, bypassing the API
+ * server, as the reference for what API clients observed. Changes are written to the history as
+ * they arrive, because the API server compacts revisions older than a few minutes.
  */
 final class StoreRecord implements WatchListener, AutoCloseable {
   private static final String REGISTRY = "/registry/";
@@ -40,7 +40,7 @@ final class StoreRecord implements WatchListener, AutoCloseable {
   private long reached;
   private String end = "";
 
-  /** Begins with the next change of the store: the namespace must not exist yet. */
+  /** Starts recording at the next revision, so the namespace must not exist yet. */
   StoreRecord(List<URI> members, TlsIdentity identity, String namespace, HistoryFile history) {
     this.namespace = namespace;
     this.history = history;
@@ -97,7 +97,7 @@ final class StoreRecord implements WatchListener, AutoCloseable {
 
   @Override
   public void onProgress(long revision) {
-    // What was asked for is events; their revisions say enough.
+    // Only events are needed, and they carry their own revisions.
   }
 
   @Override
@@ -111,7 +111,7 @@ final class StoreRecord implements WatchListener, AutoCloseable {
     notifyAll();
   }
 
-  /** The revision of the last change of any object of this kind; 0 where there was none. */
+  /** Returns the revision of the last change to any object of this kind, or 0 if there was none. */
   synchronized long last(Kind kind) {
     return last.getOrDefault(kind, 0L);
   }
@@ -119,7 +119,7 @@ final class StoreRecord implements WatchListener, AutoCloseable {
   /**
    * Waits until every change up to a revision is recorded.
    *
-   * @throws IOException where the store does not tell it
+   * @throws IOException on timeout, or if the watch has closed
    */
   synchronized void comeTo(long revision, Duration timeout)
       throws IOException, InterruptedException {
@@ -128,7 +128,7 @@ final class StoreRecord implements WatchListener, AutoCloseable {
       long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
       if (left <= 0 || !end.isEmpty()) {
         throw new IOException(
-            "the store's changes came to revision %d of %d and no further %s"
+            "the datastore's change log stopped at revision %d of %d %s"
                 .formatted(reached, revision, end));
       }
       wait(left);

@@ -3,7 +3,7 @@ package kontiki.chaos.kubernetes;
 import java.util.concurrent.atomic.LongAdder;
 import kontiki.chaos.history.Outcome;
 
-/** How the requests of a run ended, for the progress line. For any thread. */
+/** Counts the outcomes of a run's requests for the progress line. Thread-safe. */
 final class Tally {
   private final LongAdder ok = new LongAdder();
   private final LongAdder failed = new LongAdder();
@@ -19,7 +19,7 @@ final class Tally {
 
   @Override
   public String toString() {
-    return "%d acknowledged, %d refused, %d unknown"
+    return "%d acknowledged, %d failed, %d unknown"
         .formatted(ok.sum(), failed.sum(), unknown.sum());
   }
 }

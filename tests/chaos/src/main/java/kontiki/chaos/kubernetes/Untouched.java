@@ -10,14 +10,14 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 
 /**
- * The pods that no client deletes or changes: whatever happens to components, machines and disks,
- * each must be there in the end, the same, with containers that never started anew.
+ * The pods that no client deletes or modifies. Whatever happens to components, hosts and disks,
+ * each must still exist at the end with the same UID and no container restarts.
  */
 final class Untouched {
   private final ApiSession session;
   private final Map<String, String> uids = new TreeMap<>();
 
-  /** Takes down who is there now. */
+  /** Records the pods that exist now. */
   Untouched(ApiSession session) {
     this.session = session;
     pods().forEach((name, pod) -> uids.put(name, uid(pod)));
@@ -39,7 +39,7 @@ final class Untouched {
     return String.valueOf(pod.stringAt("metadata", "uid"));
   }
 
-  /** Looks, recorded, what has become of them. */
+  /** Checks the final state of each pod and records the result. */
   void settle() throws InterruptedException {
     for (String name : uids.keySet()) {
       session.record(new ApiStep.Settle("untouched/" + name, 0), () -> fate(name));

@@ -17,9 +17,9 @@ import kontiki.orchestrator.client.ApiRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What runs in the cluster while faults strike: a Deployment behind a Service that nobody touches,
- * a Deployment whose size changes, pods with names of their own that are deleted and made again, as
- * a StatefulSet's controller does it, and on each node a pod that lends its network to clients.
+ * The pods that run in the cluster during the faults: an undisturbed Deployment behind a Service, a
+ * Deployment that is scaled up and down, pods with fixed names that are deleted and recreated as in
+ * a StatefulSet, and one pod per node whose network namespace the probers use.
  */
 final class Workloads {
   private static final String JSON = "application/json";
@@ -52,9 +52,9 @@ final class Workloads {
   }
 
   /**
-   * Makes everything, and waits until all pods are ready.
+   * Creates all objects and waits until every pod is ready.
    *
-   * @return the address of the service
+   * @return the cluster IP of the Service
    */
   String start(List<String> nodes) throws IOException, InterruptedException {
     send("POST", "/api/v1/namespaces", object("v1", "Namespace", namespace, new JsonObject()));
@@ -118,9 +118,7 @@ final class Workloads {
     return pod;
   }
 
-  /**
-   * Makes the pods with names of their own again, as soon as the API server lets their names go.
-   */
+  /** Recreates the fixed-name pods as soon as the API server has released their names. */
   int keep() {
     for (int i = 0; i < NAMED_PODS; i++) {
       attempt(ApiRequest.of("POST", core("pods"), JSON, Json.write(named(i))));
@@ -128,12 +126,15 @@ final class Workloads {
     return KEEP_MILLIS;
   }
 
-  /** Whether it succeeds does not matter. */
+  /** Deletes an object, ignoring failures. */
   void delete(String resource) {
     delete(resource, new JsonObject());
   }
 
-  /** The API server forgets the pod at once, while its node still ends it. */
+  /**
+   * Deletes a pod with no grace period: it leaves the API at once, while its node is still stopping
+   * it.
+   */
   void deleteByForce(String pod) {
     delete(pod, JsonObject.of("gracePeriodSeconds", 0));
   }
@@ -146,7 +147,7 @@ final class Workloads {
     send("POST", path, object);
   }
 
-  /** Deletes a pod, or changes how many there shall be; whether it succeeds does not matter. */
+  /** Deletes a pod or scales the Deployment, ignoring failures. */
   int disturb(RandomGenerator random) {
     int dice = random.nextInt(10);
     if (dice < 6) {
@@ -174,12 +175,12 @@ final class Workloads {
     }
   }
 
-  /** Waits, recorded, until every workload has the pods that it wants. */
+  /** Waits until every workload has its desired pods, and records the result. */
   void settle() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + SETTLED_WITHIN.toNanos();
     while (!attempt(scale(LAST_CHANGING_PODS))) {
       if (System.nanoTime() > deadline) {
-        throw new IOException("the API server takes no change since " + SETTLED_WITHIN);
+        throw new IOException("the API server has not accepted an update for " + SETTLED_WITHIN);
       }
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }
@@ -227,7 +228,10 @@ final class Workloads {
         .toString();
   }
 
-  /** It came to a node whose disk had just got full, and stays until somebody deletes it. */
+  /**
+   * Returns whether a node under disk pressure rejected the pod. Such a pod remains until it is
+   * deleted.
+   */
   private static boolean wasRefused(JsonObject pod) {
     return "Evicted".equals(pod.stringAt("status", "reason"))
         && pod.at("status", "containerStatuses") == null;
@@ -247,13 +251,16 @@ final class Workloads {
     long deadline = System.nanoTime() + SETTLED_WITHIN.toNanos();
     while (!isReady(send("GET", core("pods/" + pod), null))) {
       if (System.nanoTime() > deadline) {
-        throw new IOException("the pod " + pod + " is not ready after " + SETTLED_WITHIN);
+        throw new IOException("pod " + pod + " is not ready after " + SETTLED_WITHIN);
       }
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }
   }
 
-  /** Until it is done: a new namespace takes pods only when it has its service account. */
+  /**
+   * Retries until the request succeeds, because a new namespace accepts pods only once it has its
+   * service account.
+   */
   private JsonObject send(String method, String path, @Nullable JsonObject body)
       throws IOException, InterruptedException {
     var request =

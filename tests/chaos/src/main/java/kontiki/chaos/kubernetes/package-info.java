@@ -1,3 +1,6 @@
-/** Faults on a whole development cluster, and clients of its API server, pods and services. */
+/**
+ * Injects faults into a full development cluster while clients exercise its API server, pods and
+ * Services.
+ */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.kubernetes;

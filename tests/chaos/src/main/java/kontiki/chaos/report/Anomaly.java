@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 import kontiki.chaos.checker.Verdict;
 
 /**
- * A place in the history that a checker's evidence names, by lines or revisions, with the calls
- * around it on the same keys.
+ * A part of the history that a checker's evidence cites by line or revision, with the surrounding
+ * calls on the same keys.
  */
 final class Anomaly {
-  /** Places drawn for each checker; its evidence says how many there are. */
+  /** The number of anomalies drawn per checker. The checker's evidence gives the total. */
   static final int MAX_PLACES = 3;
 
-  /** Calls before, within and after a place. */
+  /** The number of calls shown before, within and after an anomaly. */
   static final int MAX_CALLS_AROUND = 8;
 
   static final int MAX_CALLS_WITHIN = 40;
@@ -33,7 +33,7 @@ final class Anomaly {
   private static final int MAX_NAMED = 12;
   private static final int MAX_EVIDENCE = 50;
 
-  /** Named calls that lie further apart are places of their own. */
+  /** Cited calls that are further apart than this belong to separate anomalies. */
   private static final long APART_NANOS = 1_000_000_000;
 
   private static final long AROUND_NANOS = 250_000_000;
@@ -50,7 +50,7 @@ final class Anomaly {
 
   private Anomaly() {}
 
-  /** The places of one verdict, in the order of time; none where its evidence names no call. */
+  /** Returns the anomalies of one verdict in time order; empty if its evidence cites no call. */
   static List<Anomaly> of(Path history, Verdict.Invalid verdict) throws IOException {
     var calls = named(history, verdict.evidence());
     calls.sort(Comparator.comparingLong(RecordedCall::beginNanos));
@@ -146,12 +146,12 @@ final class Anomaly {
     return named.contains(call);
   }
 
-  /** The keys of the named calls; empty where a workload's operations have none. */
+  /** Returns the keys of the cited calls; empty if the workload's operations have no keys. */
   List<String> keys() {
     return keys.stream().sorted().toList();
   }
 
-  /** The named calls and those around them, by their begin. */
+  /** Returns the cited and surrounding calls in invocation order. */
   List<RecordedCall> calls() {
     return Stream.of(before, named, within, after)
         .flatMap(Collection::stream)
@@ -159,12 +159,12 @@ final class Anomaly {
         .collect(Collectors.toList());
   }
 
-  /** Where the first named call began. */
+  /** Returns the time at which the first cited call was invoked. */
   long fromNanos() {
     return fromNanos;
   }
 
-  /** Where the last named call was answered. */
+  /** Returns the time at which the last cited call returned. */
   long toNanos() {
     return toNanos;
   }

@@ -12,11 +12,12 @@ import java.util.stream.Collectors;
 import kontiki.chaos.report.RecordedCall.Ending;
 
 /**
- * The calls around an anomaly as bars from invocation to end, each client on a row. What overlaps
- * did so in the run; lengths are stretched until the texts fit, so the times stand above.
+ * Draws the calls around an anomaly as bars from invocation to return, one row per client. Bars
+ * overlap exactly if the calls did. They are stretched to fit their labels, so the real times are
+ * shown above.
  */
 final class AnomalyChart {
-  /** How many steps a transaction has can be seen from the steps. */
+  /** Omitted from labels, because the counts are evident from the steps themselves. */
   private static final Set<String> COUNTS = Set.of("steps", "reads");
 
   private static final int TEXT = 34;
@@ -28,7 +29,7 @@ final class AnomalyChart {
   private static final int TOP = 22;
   private static final int TICK_WIDTH = 74;
 
-  /** A call's begin or end, in the order of the history's lines. */
+  /** The invocation or return of a call, ordered by history line. */
   private record Edge(RecordedCall call, boolean isEnd) {
     long line() {
       return isEnd ? call.answered().number() : call.asked().number();
@@ -80,7 +81,7 @@ final class AnomalyChart {
       edges.add(new Edge(call, false));
       edges.add(new Edge(call, true));
     }
-    // A call without an answer has no line of its end: it is open beyond all others.
+    // A call without a response has no return line, so it sorts after all others.
     edges.sort(
         Comparator.comparingLong((Edge edge) ->
                 edge.isEnd() && edge.call().answer().isEmpty() ? last + 1 : edge.line())
@@ -88,7 +89,7 @@ final class AnomalyChart {
     return edges;
   }
 
-  /** Places every edge after the one before it, and far enough from its begin for the text. */
+  /** Places each edge after the previous one, leaving each bar wide enough for its label. */
   private double layOut(List<Edge> edges) {
     double x = 0;
     for (var edge : edges) {
@@ -105,7 +106,10 @@ final class AnomalyChart {
     return x;
   }
 
-  /** A client that asked several times has its row alone; the others share where they may. */
+  /**
+   * Assigns rows. All calls of a client are on one row, which other clients share if they do not
+   * overlap.
+   */
   private Map<String, Integer> rows() {
     var spans = new LinkedHashMap<String, double[]>();
     for (var call : calls) {
@@ -168,7 +172,10 @@ final class AnomalyChart {
     html.close();
   }
 
-  /** The operation with its values; the ends of its keys too where there are several. */
+  /**
+   * Formats the operation and its values, plus the last segment of each key if there are several
+   * keys.
+   */
   private String question(RecordedCall call) {
     boolean hasKeys = place.keys().size() != 1;
     String values =
@@ -215,7 +222,7 @@ final class AnomalyChart {
         + fields(call.answer());
   }
 
-  /** With the history's own names: {@code key=a value=1}. */
+  /** Formats fields with their names in the history: {@code key=a value=1}. */
   static String fields(Map<String, String> fields) {
     return fields.entrySet().stream()
         .map(field -> field.getKey() + "=" + field.getValue())

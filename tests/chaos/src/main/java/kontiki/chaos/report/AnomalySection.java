@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 import kontiki.chaos.checker.Verdict;
 
-/** What a checker found: its evidence, the calls around each place, and what the members logged. */
+/**
+ * The report section for a failed checker: its evidence, the calls around each anomaly, and the
+ * member logs.
+ */
 final class AnomalySection {
   private static final int MAX_EVIDENCE = 20;
   private static final int MAX_EVIDENCE_LINE = 500;
 
-  /** A member often says a little later what happened to it. */
+  /** A member often logs an event shortly after it happened. */
   private static final long LOG_AFTER_MILLIS = 500;
 
   private final Html html;
@@ -45,9 +48,11 @@ final class AnomalySection {
     html.close();
   }
 
-  /** Where no checker found anything, but one could not say. */
+  /**
+   * Writes the end of the member logs, for runs in which no checker failed but one was undecided.
+   */
   void logsAtEnd() throws IOException {
-    html.open("section").element("h2", "The members' logs");
+    html.open("section").element("h2", "Member logs");
     logs(run.endNanos);
     html.close();
   }
@@ -67,8 +72,8 @@ final class AnomalySection {
     html.close();
     html.element(
         "p",
-        "Each bar is a call, from its invocation to its end; the outlined ones are the checker's"
-            + " evidence. Bars that overlap were open at once. @ is the store's revision.",
+        "Each bar is a call, from invocation to return; outlined bars are the checker's evidence."
+            + " Overlapping bars were concurrent. @ marks the store's revision.",
         "class",
         "note");
     table(place);
@@ -76,7 +81,7 @@ final class AnomalySection {
   }
 
   private void table(Anomaly place) throws IOException {
-    html.open("details").element("summary", "These calls in full");
+    html.open("details").element("summary", "Call details");
     html.open("div", "class", "wide").open("table");
     html.open("tr");
     for (String name : List.of("line", "begin", "took", "client", "asked", "answer")) {
@@ -96,11 +101,14 @@ final class AnomalySection {
     html.close().close().close();
   }
 
-  /** The last lines of each member's log at that moment; of all where the clock is not recorded. */
+  /**
+   * Writes the last lines of each member's log as of the given time, or of the whole log if the
+   * wall clock was not recorded.
+   */
   private void logs(long nanos) throws IOException {
     long untilMillis = nanos / 1_000_000 + LOG_AFTER_MILLIS;
     boolean hasClock = run.epochMillis > 0;
-    String when = hasClock ? Units.at(untilMillis * 1_000_000, 1) : "its end";
+    String when = hasClock ? Units.at(untilMillis * 1_000_000, 1) : "the end";
     for (Path log : MemberLog.in(folder)) {
       var lines = MemberLog.until(log, hasClock ? run.epochMillis + untilMillis : Long.MAX_VALUE);
       if (!lines.isEmpty()) {

@@ -8,20 +8,22 @@ import java.util.stream.Collectors;
 import kontiki.chaos.fault.FaultKind;
 
 /**
- * The faults of a run with their begin and end, and how long the store was silent. A silence is a
- * time without an acknowledged answer while clients ask.
+ * The faults of a run with their start and end times, and the store's outages. An outage is a
+ * period in which clients send requests and none is acknowledged.
  */
 final class Faults {
-  /** More than a whole day of faults. */
+  /** Enough for more than a full day of faults. */
   static final int MAX_WINDOWS = 20_000;
 
-  /** A pause of all clients that is longer is no silence of the store. */
+  /** If all clients are idle for longer than this, the gap does not count as an outage. */
   private static final long IDLE_NANOS = 1_000_000_000;
 
   private static final Set<String> KINDS =
       Arrays.stream(FaultKind.values()).map(FaultKind::flag).collect(Collectors.toSet());
 
-  /** One fault, until it was undone. The silence counts until the next fault. */
+  /**
+   * One fault, from injection until it was reverted. Its outage is measured until the next fault.
+   */
   static final class Window {
     final String name;
     final long beginNanos;
@@ -78,7 +80,10 @@ final class Faults {
     }
   }
 
-  /** What is no fault by its first word undoes the one before: start, resume, heal ... */
+  /**
+   * An entry whose first word is not a fault name (start, resume, heal and so on) reverts the
+   * previous fault.
+   */
   private void struck(RecordedLine line) {
     if (!windows.isEmpty() && windows.getLast().endNanos == Long.MAX_VALUE) {
       windows.getLast().endNanos = line.nanos();
@@ -102,7 +107,7 @@ final class Faults {
     return count;
   }
 
-  /** In their order; the first {@value #MAX_WINDOWS}. */
+  /** Returns the first {@value #MAX_WINDOWS} faults in order. */
   List<Window> windows() {
     return windows;
   }

@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Writes HTML and SVG. Texts and attributes are escaped always, and what would be invisible or turn
- * a text around is written as its code: keys and values are somebody else's data.
+ * Writes HTML and SVG. Keys and values are untrusted, so text and attributes are always escaped,
+ * and invisible or bidirectional control characters are written as their code points.
  */
 final class Html {
   private final Writer out;
@@ -18,9 +18,9 @@ final class Html {
   }
 
   /**
-   * Begins an element.
+   * Opens an element.
    *
-   * @param attributes names and values in turn
+   * @param attributes alternating names and values
    */
   Html open(String tag, Object... attributes) throws IOException {
     tag(tag, attributes);
@@ -29,7 +29,7 @@ final class Html {
     return this;
   }
 
-  /** An element without content, in SVG or one of HTML's void ones. */
+  /** Writes an empty SVG element or a void HTML element. */
   Html empty(String tag, Object... attributes) throws IOException {
     tag(tag, attributes);
     out.write("/>");
@@ -53,7 +53,7 @@ final class Html {
     return this;
   }
 
-  /** Ends the element that was begun last. */
+  /** Closes the most recently opened element. */
   Html close() throws IOException {
     String tag = open.pop();
     out.write("</" + tag + ">");
@@ -67,7 +67,7 @@ final class Html {
     return open(tag, attributes).text(text).close();
   }
 
-  /** Style or script of this program, never data. */
+  /** Writes this program's own style or script without escaping. Never use it for data. */
   Html own(String tag, String content) throws IOException {
     out.write("<" + tag + ">" + content + "</" + tag + ">\n");
     return this;
@@ -96,7 +96,9 @@ final class Html {
     return escaped.toString();
   }
 
-  /** At most {@code most} characters, the last of them an ellipsis where some were cut off. */
+  /**
+   * Truncates text to at most {@code maxLength} characters, ending in an ellipsis if it was cut.
+   */
   static String shorten(String text, int most) {
     return text.length() <= most ? text : text.substring(0, most - 1) + "…";
   }

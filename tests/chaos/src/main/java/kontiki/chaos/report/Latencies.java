@@ -1,11 +1,11 @@
 package kontiki.chaos.report;
 
 /**
- * How long calls took, counted in classes that grow with the time: 16 for each doubling, so that a
- * percentile is at most 7 in 100 too high. The maximum is exact.
+ * A logarithmic histogram of call latencies with 16 buckets per doubling, so a percentile is at
+ * most 7% too high. The maximum is exact.
  */
 final class Latencies {
-  /** About a microsecond: nothing shorter crosses a network. */
+  /** About a microsecond; no network call is faster. */
   private static final int LEAST_BITS = 10;
 
   /** About 18 minutes. */
@@ -40,7 +40,7 @@ final class Latencies {
     return maxNanos;
   }
 
-  /** The time within which {@code percent} of 100 calls ended; 0 where there was none. */
+  /** Returns the latency at the given percentile, or 0 if there were no calls. */
   long percentile(double percent) {
     long rank = Math.max(1, (long) Math.ceil(total * percent / 100));
     long seen = 0;

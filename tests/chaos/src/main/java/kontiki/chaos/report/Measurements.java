@@ -3,23 +3,23 @@ package kontiki.chaos.report;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** What a report says of a history as a whole, from one pass over its file. */
+/** The summary statistics of a history, computed in one pass over its file. */
 final class Measurements {
   final Timeline timeline = new Timeline();
   final Faults faults = new Faults();
 
-  /** Of the last call's end, or the last fault. */
+  /** The time of the last call or fault event. */
   long endNanos;
 
   String seed = "";
 
-  /** The clock of the wall where the history's nanoseconds begin; 0: not recorded. */
+  /** The wall-clock time at the start of the history; 0 if not recorded. */
   long epochMillis;
 
   private Measurements() {}
 
   /**
-   * @throws IllegalArgumentException naming the line that is no object of JSON
+   * @throws IllegalArgumentException if a line is not a JSON object, with its line number
    */
   static Measurements of(Path history) throws IOException {
     var all = new Measurements();

@@ -15,20 +15,20 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** The last lines that a member of the cluster wrote until some moment. */
+/** Reads the last lines that a member logged up to a given time. */
 final class MemberLog {
   static final int MAX_LINES = 12;
   static final int MAX_LINE = 400;
 
   private static final int TIME_WITHIN = 80;
 
-  /** Of Kontiki's store, and of etcd with either of its loggers. */
+  /** Matches the timestamps of Kontiki's store and of both etcd loggers. */
   private static final Pattern TIME =
       Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)[T ](\\d\\d:\\d\\d:\\d\\d)(\\.\\d{1,9})?(Z?)");
 
   private MemberLog() {}
 
-  /** The logs of the members in a run's folder, by name. */
+  /** Returns the member logs in a run directory, sorted by name. */
   static List<Path> in(Path folder) throws IOException {
     try (var files = Files.list(folder)) {
       return files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
@@ -36,8 +36,8 @@ final class MemberLog {
   }
 
   /**
-   * At most {@value #MAX_LINES} lines, the last of them written at {@code epochMillis} or before. A
-   * line without a time goes with the one before it. Bytes that are no text are replaced.
+   * Returns the last {@value #MAX_LINES} lines logged at or before {@code epochMillis}. A line
+   * without a timestamp belongs to the previous line. Invalid UTF-8 is replaced.
    */
   static List<String> until(Path log, long epochMillis) throws IOException {
     var last = new ArrayDeque<String>();

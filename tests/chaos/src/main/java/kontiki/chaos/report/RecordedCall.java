@@ -9,14 +9,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * One operation of any workload, from its invocation to its end.
+ * One operation of any workload, from invocation to return.
  *
- * @param asked without the answer
- * @param answered the line of the answer; the invocation where there is none
+ * @param asked the invocation line
+ * @param answered the return line, or the invocation line if there is none
  */
 record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, Ending ending) {
 
-  /** What the client knows of it. */
+  /** The outcome as known to the client. */
   enum Ending {
     ACKNOWLEDGED("acknowledged"),
     FAILED("failed"),
@@ -37,12 +37,12 @@ record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, En
     return asked.text("process");
   }
 
-  /** {@code get}, {@code put} ... */
+  /** Returns the operation name, such as {@code get} or {@code put}. */
   String kind() {
     return asked.text("do");
   }
 
-  /** Every key it names, or the lock; none for a workload without keys. */
+  /** Returns the keys or the lock name; empty for a workload without keys. */
   Set<String> keys() {
     return asked.fields().entrySet().stream()
         .filter(field -> isKey(field.getKey()))
@@ -62,12 +62,12 @@ record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, En
     return Math.max(0, endNanos - beginNanos());
   }
 
-  /** What was asked beyond its kind, in the history's own names. */
+  /** Returns the request fields other than the operation name, as named in the history. */
   Map<String, String> question() {
     return without(asked, "nanos", "type", "process", "do");
   }
 
-  /** What came back; empty where nothing did. */
+  /** Returns the response fields; empty if there was no response. */
   Map<String, String> answer() {
     return answered.equals(asked) ? Map.of() : without(answered, "nanos", "type", "process");
   }
@@ -80,7 +80,7 @@ record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, En
     return fields;
   }
 
-  /** Pairs invocations with their answers; holds the open ones only. */
+  /** Pairs invocations with their returns, keeping only pending calls in memory. */
   static final class Pairing {
     private final Map<String, RecordedLine> open = new HashMap<>();
     private final Consumer<RecordedCall> reader;
@@ -108,7 +108,10 @@ record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, En
       }
     }
 
-    /** Hands over the calls that nobody answered, as unknown until the last answer of the run. */
+    /**
+     * Emits the calls that never returned, with an unknown outcome and lasting until the run's last
+     * response.
+     */
     void finish() {
       open.values()
           .forEach(asked ->

@@ -15,12 +15,12 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * One line of a history as names and texts, so that a report shows every workload's operations,
- * whatever fields they have.
+ * One history line as generic string fields, so that a report can show the operations of any
+ * workload.
  *
- * @param number of the line, from 1
- * @param fields in their order, each cut after {@value #MAX_TEXT} characters; lists and objects as
- *     JSON
+ * @param number the line number, starting at 1
+ * @param fields in their original order, each truncated to {@value #MAX_TEXT} characters; lists and
+ *     objects are kept as JSON
  */
 record RecordedLine(long number, Map<String, String> fields) {
   static final int MAX_TEXT = 300;
@@ -28,10 +28,10 @@ record RecordedLine(long number, Map<String, String> fields) {
   private static final JsonFactory JSON = new JsonFactory();
 
   /**
-   * Hands over a file's lines one by one; memory holds one at a time. A torn last line (the writer
-   * was killed) is left out.
+   * Streams the lines of a file, holding one in memory at a time. Ignores a truncated last line,
+   * which a killed writer can leave.
    *
-   * @throws IllegalArgumentException naming the line that is no object of JSON
+   * @throws IllegalArgumentException if a line is not a JSON object, with its line number
    */
   static void forEach(Path file, Consumer<RecordedLine> reader) throws IOException {
     try (var lines = Files.newBufferedReader(file)) {
@@ -77,18 +77,18 @@ record RecordedLine(long number, Map<String, String> fields) {
     return text.toString();
   }
 
-  /** The field's text; empty where the line has no such field. */
+  /** Returns a field's text, or an empty string if the field is missing. */
   String text(String name) {
     return fields.getOrDefault(name, "");
   }
 
-  /** The field's whole number; 0 where the line has none. */
+  /** Returns a field's integer value, or 0 if it has none. */
   long number(String name) {
     String text = text(name);
     return text.matches("-?\\d{1,18}") ? Long.parseLong(text) : 0;
   }
 
-  /** Since the run's start. */
+  /** Returns the nanoseconds since the start of the run. */
   long nanos() {
     return number("nanos");
   }

@@ -15,20 +15,20 @@ import kontiki.chaos.checker.Verdict;
 import kontiki.chaos.report.RecordedCall.Ending;
 
 /**
- * One run as one page of HTML that loads nothing, for a screen, a telephone and paper. It is made
- * of the files in the run's folder alone. Memory does not grow with the history: it is read line by
- * line, several times.
+ * Renders a run as one self-contained HTML page for desktop, mobile and print, using only the files
+ * in the run directory. The history is streamed several times, so memory use does not grow with its
+ * size.
  */
 public final class Report {
-  /** The history in a run's folder. */
+  /** The name of the history file in a run directory. */
   public static final String HISTORY = "history.jsonl";
 
-  /** The command that repeats the run, in its folder. */
+  /** The name of the file that contains the command to repeat the run. */
   public static final String COMMAND = "command.txt";
 
   private static final int MAX_FAULT_ROWS = 200;
 
-  /** Paper shows what is folded on a screen; a screen shows the evidence of an anomaly first. */
+  /** Expands collapsed sections for printing, and scrolls each anomaly chart to its evidence. */
   private static final String SCRIPT =
       """
       addEventListener('beforeprint', () =>
@@ -48,9 +48,9 @@ public final class Report {
   }
 
   /**
-   * Writes the page; replaces the file.
+   * Writes the page, replacing any existing file.
    *
-   * @throws IllegalArgumentException naming the line of the history that is no object of JSON
+   * @throws IllegalArgumentException if a history line is not a JSON object, with its line number
    */
   public static void write(Path folder, List<Verdict> verdicts, Path output) throws IOException {
     Path history = folder.resolve(HISTORY);
@@ -82,7 +82,7 @@ public final class Report {
     html.open("html", "lang", "en").open("head");
     html.empty("meta", "charset", "utf-8");
     html.empty("meta", "name", "viewport", "content", "width=device-width,initial-scale=1");
-    // Nothing is loaded, and no script runs but this one, whatever a key holds.
+    // Block all external resources and all other scripts, whatever the keys contain.
     html.empty(
         "meta",
         "http-equiv",
@@ -94,7 +94,7 @@ public final class Report {
     html.open("body").open("main");
     html.element("h1", "Chaos run: " + result(verdicts), "class", result(verdicts));
     verdicts(verdicts);
-    html.open("p").text("Seed " + run.seed + ". The same schedule of faults again:").close();
+    html.open("p").text("Seed " + run.seed + ". To repeat this fault schedule:").close();
     html.element("pre", repeat);
     numbers();
     for (var anomaly : anomalies.entrySet()) {
@@ -136,7 +136,7 @@ public final class Report {
     }
     numbers.put("faults", Units.count(run.faults.count()));
     numbers.put(
-        "longest silence, from " + Units.at(run.faults.longestSilenceSince(), 1),
+        "longest outage, from " + Units.at(run.faults.longestSilenceSince(), 1),
         Units.took(run.faults.longestSilenceNanos()));
     html.open("dl");
     for (Map.Entry<String, String> number : numbers.entrySet()) {
@@ -164,10 +164,10 @@ public final class Report {
     long seconds = run.timeline.bucketSeconds();
     html.element(
         "p",
-        "Each point stands for "
-            + (seconds == 1 ? "a second" : seconds + " seconds")
-            + ". Latencies are those of acknowledged calls, on a logarithmic scale: thick the"
-            + " median, thin the 99th percentile, dotted the maximum.",
+        "Each point covers "
+            + (seconds == 1 ? "one second" : seconds + " seconds")
+            + ". Latencies are for acknowledged calls, on a logarithmic scale: the thick line is"
+            + " the median, the thin line the 99th percentile and the dotted line the maximum.",
         "class",
         "note");
     html.close();
@@ -198,7 +198,7 @@ public final class Report {
       return;
     }
     html.open("section").element("h2", "Faults").open("div", "class", "wide").open("table");
-    row("th", "fault", "begin", "undone after", "longest silence until the next");
+    row("th", "fault", "begin", "reverted after", "longest outage before the next fault");
     for (var fault : windows.subList(0, Math.min(windows.size(), MAX_FAULT_ROWS))) {
       row(
           "td",
@@ -225,7 +225,7 @@ public final class Report {
   private static String style() throws IOException {
     try (InputStream style = Report.class.getResourceAsStream("report.css")) {
       if (style == null) {
-        throw new IOException("report.css is missing in this build");
+        throw new IOException("report.css is missing from this build");
       }
       return new String(style.readAllBytes(), StandardCharsets.UTF_8);
     }
@@ -237,7 +237,7 @@ public final class Report {
       return Base64.getEncoder()
           .encodeToString(digest.digest(script.getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is required on every Java platform", e);
     }
   }
 }

@@ -7,15 +7,15 @@ import java.util.function.ToDoubleFunction;
 import kontiki.chaos.report.Timeline.Bucket;
 
 /**
- * The run over its time, in one picture: the faults by name, the rate of answers of each kind of
- * operation, and below it their latencies. The faults' shades go through all of it.
+ * Draws the timeline of a run: fault labels, the throughput of each operation kind, and below it
+ * their latencies. Faults are shaded across all panels.
  */
 final class RunChart {
   private static final int WIDTH = 960;
   private static final int LEFT = 58;
   private static final int RIGHT = WIDTH - 24;
 
-  /** Of more faults only a few would find room, and mislead. */
+  /** With more faults only a few labels would fit, which would be misleading. */
   private static final int MAX_NAMES = 40;
 
   private static final int NAME_ROWS = 4;
@@ -40,7 +40,7 @@ final class RunChart {
   private final int bottom;
 
   /**
-   * @param anomalies the moments at which checkers found one
+   * @param anomalies the times at which checkers found anomalies
    */
   RunChart(Html html, Measurements run, List<Long> anomalies) {
     this.html = html;
@@ -74,7 +74,7 @@ final class RunChart {
     var decades = new Decades(run.timeline);
     for (var entry : run.timeline.kinds().entrySet()) {
       top += TITLE;
-      title(entry.getKey() + ": time to an answer", top);
+      title(entry.getKey() + ": latency", top);
       latencies(entry.getValue(), kind++, top, decades);
       top += LATENCY_HEIGHT;
     }
@@ -89,7 +89,7 @@ final class RunChart {
     return Units.format("%.1f", value);
   }
 
-  /** Shades, each with its name as a tooltip. */
+  /** Draws a shaded band for each fault, with its name as a tooltip. */
   private void shades() throws IOException {
     for (var fault : run.faults.windows()) {
       double from = x(fault.beginNanos / 1e9);
@@ -104,10 +104,10 @@ final class RunChart {
     }
   }
 
-  /** Each fault's name at its begin, in the nearest row that has room for it. */
+  /** Draws each fault's name at its start, in the nearest row that has space. */
   private void names() throws IOException {
     if (run.faults.count() > MAX_NAMES) {
-      html.element("text", run.faults.count() + " faults, named below", "x", LEFT, "y", TOP - 8);
+      html.element("text", run.faults.count() + " faults, listed below", "x", LEFT, "y", TOP - 8);
       return;
     }
     double[] taken = new double[NAME_ROWS];
@@ -152,7 +152,7 @@ final class RunChart {
   }
 
   private void rates(int top) throws IOException {
-    title("calls a second", top);
+    title("calls per second", top);
     var refused = new ArrayList<Bucket>();
     double most = 1;
     for (var kind : run.timeline.kinds().values()) {
@@ -188,7 +188,9 @@ final class RunChart {
                 : end - RATE_HEIGHT * bucket.notAcknowledged / length(index) / scale);
   }
 
-  /** 1, 2 or 5 times a power of ten, or 4: what four parts divide well. */
+  /**
+   * Rounds up to 1, 2, 4, 6 or 8 times a power of ten, so that the axis divides well into quarters.
+   */
   private static double roundUp(double value) {
     double power = Math.pow(10, Math.floor(Math.log10(value)));
     for (double step : new double[] {1, 2, 4, 6, 8}) {
@@ -224,19 +226,22 @@ final class RunChart {
     }
   }
 
-  /** Seconds of the run in a bucket: the last one is seldom whole. */
+  /** Returns the seconds that a bucket covers. The last bucket is usually partial. */
   private double length(int bucket) {
     long whole = run.timeline.bucketSeconds();
     return Math.clamp(seconds - bucket * whole, LEAST_PART * whole, whole);
   }
 
-  /** Less than this part of a last bucket says nothing of a rate, and is not drawn. */
+  /**
+   * Returns whether the last bucket is too short to give a meaningful rate, in which case it is not
+   * drawn.
+   */
   private boolean isPiece(int bucket) {
     long whole = run.timeline.bucketSeconds();
     return bucket > 0 && seconds - bucket * whole < LEAST_PART * whole;
   }
 
-  /** The height of a bucket's point; not a number where it has none. */
+  /** Computes the y coordinate of a bucket's point, or NaN if it has none. */
   private interface Height {
     double of(Bucket bucket, int index);
   }
@@ -251,7 +256,7 @@ final class RunChart {
         continue;
       }
       double x = x(i * run.timeline.bucketSeconds() + length(i) / 2);
-      // A line begins with a dash, so that a point between two gaps can be seen.
+      // Start each line with a short dash, so that an isolated point is visible.
       path.append(isDrawing ? "L" : "M").append(number(isDrawing ? x : x - DASH));
       path.append(' ').append(number(y)).append(isDrawing ? "" : "h" + DASH);
       isDrawing = true;
@@ -261,7 +266,7 @@ final class RunChart {
     }
   }
 
-  /** The powers of ten, in nanoseconds, between which every latency of a run lies. */
+  /** The powers of ten, in nanoseconds, that bound all latencies of a run. */
   private static final class Decades {
     final int first;
     final int last;
@@ -281,7 +286,7 @@ final class RunChart {
       first = Math.clamp((int) Math.floor(Math.log10(Math.max(1, least))), 3, last - 1);
     }
 
-    /** How far up a latency lies, from 0 to 1. */
+    /** Returns the position of a latency on the scale, from 0 to 1. */
     double part(double nanos) {
       return Math.clamp((Math.log10(Math.max(1, nanos)) - first) / (last - first), 0, 1);
     }

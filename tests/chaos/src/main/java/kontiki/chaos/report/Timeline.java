@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Calls by kind and time, in buckets of a second at first. Past {@value #MAX_BUCKETS} buckets each
- * two become one, so that memory does not grow with the run.
+ * Counts calls by kind and time, initially in one-second buckets. Beyond {@value #MAX_BUCKETS}
+ * buckets, adjacent pairs are merged so that memory does not grow with the run.
  */
 final class Timeline {
   static final int MAX_BUCKETS = 600;
 
-  /** More kinds than colours are counted together, under {@link #OTHER}. */
+  /** The number of chart colours. Further kinds are grouped under {@link #OTHER}. */
   static final int MAX_KINDS = 8;
 
   static final String OTHER = "other";
 
-  /** The calls of one kind that ended within one bucket. */
+  /** The calls of one kind that returned within one interval. */
   static final class Bucket {
     final Latencies acknowledged = new Latencies();
     long notAcknowledged;
@@ -29,11 +29,11 @@ final class Timeline {
     }
   }
 
-  /** One kind of operation. */
+  /** The data for one kind of operation. */
   static final class Kind {
     final Map<RecordedCall.Ending, Long> calls = new EnumMap<>(RecordedCall.Ending.class);
 
-    /** By time, from the start of the run. */
+    /** In time order, from the start of the run. */
     final List<Bucket> buckets = new ArrayList<>();
 
     long calls(RecordedCall.Ending ending) {
@@ -90,7 +90,7 @@ final class Timeline {
     return Math.max(0, call.endNanos()) / 1_000_000_000 / bucketSeconds;
   }
 
-  /** By name. */
+  /** Returns the series, sorted by operation name. */
   Map<String, Kind> kinds() {
     return kinds;
   }

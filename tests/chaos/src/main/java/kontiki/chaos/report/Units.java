@@ -2,13 +2,13 @@ package kontiki.chaos.report;
 
 import java.util.Locale;
 
-/** Numbers as people read them; a number and its unit stay on one line. */
+/** Formats numbers for display, with a non-breaking space before the unit. */
 final class Units {
   private static final double NANOS_IN_SECOND = 1e9;
 
   private Units() {}
 
-  /** How long something took, in three digits or so: {@code 310 µs}, {@code 4.2 ms}. */
+  /** Formats a duration with about three digits: {@code 310 µs}, {@code 4.2 ms}. */
   static String took(long nanos) {
     if (nanos < 1_000_000) {
       return format("%.0f\u00a0µs", nanos / 1e3);
@@ -19,7 +19,7 @@ final class Units {
     return format(nanos < 10_000_000_000L ? "%.2f\u00a0s" : "%.0f\u00a0s", nanos / NANOS_IN_SECOND);
   }
 
-  /** A moment of the run, in seconds since its start. */
+  /** Formats a time as seconds since the start of the run. */
   static String at(long nanos, int digits) {
     return format("%." + digits + "f\u00a0s", nanos / NANOS_IN_SECOND);
   }

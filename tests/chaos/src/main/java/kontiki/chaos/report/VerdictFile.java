@@ -14,18 +14,18 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The verdicts of a run beside its history, one object of JSON a line, so that a report is made
- * again without judging again.
+ * Stores the verdicts of a run as JSON Lines next to its history, so that the report can be
+ * regenerated without checking again.
  */
 public final class VerdictFile {
-  /** Lines of evidence that are kept of each verdict. */
+  /** The number of evidence lines saved per verdict. */
   static final int MAX_EVIDENCE = 200;
 
   private static final JsonFactory JSON = new JsonFactory();
 
   private VerdictFile() {}
 
-  /** Replaces the file. */
+  /** Writes the verdicts, replacing any existing file. */
   public static void write(Path file, List<Verdict> verdicts) throws IOException {
     Files.write(file, verdicts.stream().map(VerdictFile::print).toList());
   }
@@ -54,7 +54,7 @@ public final class VerdictFile {
   }
 
   /**
-   * @throws IllegalArgumentException naming the line that is no verdict
+   * @throws IllegalArgumentException if a line is not a valid verdict, with its line number
    */
   public static List<Verdict> read(Path file) throws IOException {
     var verdicts = new ArrayList<Verdict>();
@@ -63,7 +63,7 @@ public final class VerdictFile {
         verdicts.add(parse(line));
       } catch (IllegalArgumentException | JacksonException e) {
         throw new IllegalArgumentException(
-            file + ":" + (verdicts.size() + 1) + ": no verdict: " + e.getMessage(), e);
+            file + ":" + (verdicts.size() + 1) + ": invalid verdict: " + e.getMessage(), e);
       }
     }
     return verdicts;

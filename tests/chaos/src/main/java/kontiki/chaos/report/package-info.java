@@ -1,3 +1,3 @@
-/** A run as one page of HTML, made from its recorded files. */
+/** Generates the HTML report of a run from its recorded files. */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.report;

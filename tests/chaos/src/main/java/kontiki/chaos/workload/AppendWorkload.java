@@ -11,13 +11,13 @@ import kontiki.chaos.history.Outcome;
 import kontiki.chaos.history.Step;
 
 /**
- * Transactions read lists and append to them, up to three keys in one. In the end the lists in use
- * are read at every member.
+ * Runs transactions that read and append to lists, on up to three keys each. At the end, the active
+ * lists are read from every member.
  */
 public final class AppendWorkload implements Workload {
   private static final int KEYS_AT_ONCE = 6;
 
-  /** A read holds the whole list, so this bounds the history too. */
+  /** A read returns the whole list, so this also bounds the size of the history. */
   private static final int USES_PER_KEY = 100;
 
   private static final int MAX_KEYS = 3;

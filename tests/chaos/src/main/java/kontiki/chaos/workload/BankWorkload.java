@@ -10,7 +10,7 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 import kontiki.chaos.history.Step;
 
-/** Clients move money between a few accounts, and read all of them at one revision. */
+/** Transfers money between a few accounts and reads all balances at one revision. */
 public final class BankWorkload implements Workload {
   private static final Duration DEPOSIT_TIMEOUT = Duration.ofMinutes(1);
   private static final int ACCOUNTS = 8;
@@ -29,9 +29,9 @@ public final class BankWorkload implements Workload {
   }
 
   /**
-   * Fills the accounts before the clients begin.
+   * Makes the initial deposit, then starts the clients.
    *
-   * @throws IllegalStateException where the store, which is ready, does not take that
+   * @throws IllegalStateException if the ready store does not acknowledge the deposit
    */
   @Override
   public void start(Cluster cluster, HistoryFile history) {
@@ -42,7 +42,7 @@ public final class BankWorkload implements Workload {
         new StoreClient(cluster.connect(cluster.members().getFirst()), DEPOSIT_TIMEOUT)) {
       var outcome = clients.call(store, deposit, history);
       if (!(outcome instanceof Outcome.Transacted)) {
-        throw new IllegalStateException("the store did not fill the accounts: " + outcome);
+        throw new IllegalStateException("the initial deposit failed: " + outcome);
       }
     }
     clients.start(cluster, history, seed, (_, random) -> new Teller(random));
@@ -86,7 +86,7 @@ public final class BankWorkload implements Workload {
     clients.stop();
   }
 
-  /** Reads the accounts at every member. */
+  /** Reads the accounts from every member. */
   @Override
   public void finish(Cluster cluster, HistoryFile history) {
     for (String member : cluster.members()) {

@@ -15,8 +15,8 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * The clients of one workload, each with one operation at a time at one member, recorded, until
- * they are stopped. One virtual thread a client.
+ * Runs the clients of one workload until they are stopped, each on its own virtual thread. A client
+ * sends one operation at a time to one member, and every operation is recorded.
  */
 final class Clients {
   static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
@@ -24,15 +24,15 @@ final class Clients {
   private static final int MILLIS_AFTER_ERROR = 50;
   private static final int STOP_SECONDS = 10;
 
-  /** What one client does; used by its own thread only. */
+  /** Generates the operations of one client. Used only by that client's thread. */
   interface Client {
     Operation next();
 
-    /** How the operation ended that {@link #next} gave last. */
+    /** Receives the outcome of the operation last returned by {@link #next}. */
     void ended(Operation operation, Outcome outcome);
   }
 
-  /** Makes the client with this number, from 0; {@code random} is its own. */
+  /** Creates the client with the given zero-based number and its own {@code random}. */
   interface Factory {
     Client client(int number, RandomGenerator random);
   }
@@ -48,7 +48,7 @@ final class Clients {
     this.load = load;
   }
 
-  /** Begins, with random numbers that follow from the seed; returns at once. */
+  /** Starts the clients, with random generators derived from the seed, and returns immediately. */
   void start(Cluster cluster, HistoryFile history, long seed, Factory factory) {
     var members = cluster.members();
     for (int i = 0; i < load.clients(); i++) {
@@ -75,7 +75,10 @@ final class Clients {
     }
   }
 
-  /** One operation, recorded; each call is a process of its own if its end is not known. */
+  /**
+   * Executes and records one operation. Each call gets its own process number, because its outcome
+   * may be unknown.
+   */
   Outcome call(StoreClient store, Operation operation, HistoryFile history) {
     int process = history.newProcess();
     history.append(new Event.Invoked(history.nanos(), process, operation));

@@ -5,8 +5,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Hands out a few keys at a time and retires each after a number of uses: a short life keeps a
- * key's history quick to judge. Safe for use by many threads.
+ * Provides a few keys at a time and retires each after a fixed number of uses, which keeps the
+ * history of each key fast to check. Thread-safe.
  */
 final class KeyRing {
   private final String prefix;
@@ -34,7 +34,7 @@ final class KeyRing {
     return prefix + slot + "-" + generation[slot];
   }
 
-  /** The keys in use now. */
+  /** Returns the keys currently in use. */
   synchronized List<String> current() {
     return IntStream.range(0, uses.length).mapToObj(this::name).toList();
   }

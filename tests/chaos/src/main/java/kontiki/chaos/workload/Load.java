@@ -1,11 +1,11 @@
 package kontiki.chaos.workload;
 
 /**
- * How much the clients of one workload do.
+ * The load that one workload generates.
  *
- * @param clients operations at once
- * @param pauseMillis between two operations of one client
- * @param maxCalls of the whole run: a bound on the size of its history
+ * @param clients the number of concurrent clients
+ * @param pauseMillis the delay between two operations of one client
+ * @param maxCalls the limit for the whole run, which bounds the size of the history
  */
 public record Load(int clients, int pauseMillis, long maxCalls) {
   public static final Load DEFAULT = new Load(9, 5, 2_000_000);

@@ -21,7 +21,7 @@ import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.TxnRequest;
 
-/** The steps of locks on one member. Throws what the store says, as {@link KvClient} does. */
+/** Executes lock steps against one member. Throws the store's errors, as {@link KvClient} does. */
 final class LockClient {
   private final KvClient client;
 
@@ -50,7 +50,7 @@ final class LockClient {
     };
   }
 
-  /** One request on a stream of its own; its first answer counts. */
+  /** Sends one keep-alive on a new stream and uses the first response. */
   private Outcome keepAlive(long lease) {
     BlockingQueue<Object> answers = new ArrayBlockingQueue<>(1);
     var requests =

@@ -11,20 +11,20 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * Clients take locks in turn and write what the lock guards. Some give the lock back; others stop
- * keeping their lease alive and write on until they are refused, as a client does that hangs.
+ * Clients acquire locks and write the guarded keys. Some release the lock; others simulate a hung
+ * client by no longer renewing their lease and writing until they are rejected.
  */
 public final class LockWorkload implements Workload {
   private static final int LOCKS = 3;
   private static final long TTL_SECONDS = 2;
 
-  /** Waiting clients ask again and again. */
+  /** Lengthens the pause, because waiting clients poll. */
   private static final int PAUSE_FACTOR = 4;
 
   private static final int CALLS_PER_KEEP_ALIVE = 10;
   private static final int MAX_WRITES = 30;
 
-  /** Somewhat longer than any lease may last by then. */
+  /** Slightly longer than an abandoned lease may last. */
   private static final Duration LAST_LOOK = Locks.LONGEST_LEFT.plusSeconds(10);
 
   private static final int MILLIS_BETWEEN_LOOKS = 200;
@@ -45,7 +45,10 @@ public final class LockWorkload implements Workload {
     clients.start(cluster, history, seed, Locking::new);
   }
 
-  /** A lease 0 is none; a fence 0: the lock is not owned. */
+  /**
+   * One client. A lease of 0 means that it has none; a fence of 0 means that it does not hold the
+   * lock.
+   */
   private final class Locking implements Clients.Client {
     private final int number;
     private final RandomGenerator random;
@@ -117,7 +120,7 @@ public final class LockWorkload implements Workload {
     clients.stop();
   }
 
-  /** Looks at each lock until it has no owner: nobody keeps a lease alive any more. */
+  /** Polls each lock until it has no owner, now that no client renews its lease. */
   @Override
   public void finish(Cluster cluster, HistoryFile history) throws InterruptedException {
     try (var store =

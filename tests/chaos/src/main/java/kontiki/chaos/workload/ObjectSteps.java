@@ -9,8 +9,9 @@ import kontiki.chaos.history.Observation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * What one client of an API server asks: it makes, changes, reads, lists and deletes objects, most
- * of them its own, some that all clients want to change at once. Used by one thread.
+ * Generates the requests of one API server client: create, update, get, list and delete. Most
+ * target the client's own objects, and some target shared objects that all clients contend for. Not
+ * thread-safe.
  */
 public final class ObjectSteps {
   private static final int MAX_OWN = 15;
@@ -20,18 +21,18 @@ public final class ObjectSteps {
   private final String name;
   private final RandomGenerator random;
 
-  /** Own objects whose version is known. */
+  /** The client's own objects whose version is known. */
   private final TreeMap<String, Long> own = new TreeMap<>();
 
-  /** What this client has just read of an object that is not its own; empty: nothing. */
+  /** The key of the shared object that was just read; empty if there is none. */
   private String read = "";
 
   private long readVersion;
   private int count;
 
   /**
-   * @param resource the keys of its objects begin with it and a slash
-   * @param name that no other client has
+   * @param resource the key prefix of the objects, without the trailing slash
+   * @param name a unique client name
    */
   public ObjectSteps(String resource, String name, RandomGenerator random) {
     this.resource = resource;
@@ -39,7 +40,7 @@ public final class ObjectSteps {
     this.random = random;
   }
 
-  /** The next step; how it ended must be told before the one after it. */
+  /** Returns the next step. Its outcome must be reported before this is called again. */
   public ApiStep next() {
     if (!read.isEmpty()) {
       return replaced();
@@ -63,7 +64,7 @@ public final class ObjectSteps {
         : new ApiStep.Update(chosen.getKey(), chosen.getValue(), newValue());
   }
 
-  /** Writes what was read, if nobody was faster. */
+  /** Writes the object that was just read, conditional on its version. */
   private ApiStep replaced() {
     String key = read;
     read = "";
@@ -79,7 +80,10 @@ public final class ObjectSteps {
     return name + "." + count++;
   }
 
-  /** An object whose state is not certain after an error is left alone from then on. */
+  /**
+   * Records the outcome of a step. An object whose state is unknown after an error is not used
+   * again.
+   */
   public void ended(ApiStep step, Outcome outcome) {
     String key = step.key();
     boolean isOwn = key.startsWith(resource + "/" + name + "-");

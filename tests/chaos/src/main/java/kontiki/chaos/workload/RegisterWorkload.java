@@ -10,20 +10,19 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * Clients read, write, compare-and-set and delete a few keys at a time, each client at one member,
- * while one watch at each member follows all keys. In the end every member's record of changes is
- * read.
+ * Clients get, put, compare-and-set and delete a few keys at a time, each through one member, while
+ * one watch per member follows all keys. At the end, every member's change log is read.
  */
 public final class RegisterWorkload implements Workload {
-  /** Nothing can be judged without it: it may take long on a busy machine. */
+  /** Generous, because the history cannot be checked without this call and the host may be busy. */
   private static final Duration LAST_CALL_TIMEOUT = Duration.ofMinutes(1);
 
   private static final int KEYS_AT_ONCE = 3;
   private static final int CALLS_PER_KEY = 200;
 
   /**
-   * One in so many at each member only reads. The others soon wait for a write where the member is
-   * cut off, and could not see that it answers reads by what was true before.
+   * One in this many clients per member only reads. When a member is partitioned, the others soon
+   * block on a write and would not notice stale reads.
    */
   private static final int CLIENTS_PER_READER = 3;
 
@@ -52,12 +51,15 @@ public final class RegisterWorkload implements Workload {
         (number, random) -> new Register(number, random, onlyReads(number, members)));
   }
 
-  /** One in three at each member, and one in three of a few. */
+  /**
+   * Selects one in three clients at each member, and also one in three overall when there are few
+   * clients.
+   */
   private static boolean onlyReads(int number, int members) {
     return (number % members + number / members) % CLIENTS_PER_READER == CLIENTS_PER_READER - 1;
   }
 
-  /** Compares with what it saw last. */
+  /** One client. Its compare-and-set operations expect the last value that it saw. */
   private final class Register implements Clients.Client {
     private final int number;
     private final RandomGenerator random;
@@ -111,7 +113,7 @@ public final class RegisterWorkload implements Workload {
     clients.stop();
   }
 
-  /** Reads the keys at every member, writes one last key, and reads every member's changes. */
+  /** Reads the keys from every member, writes a final key, and reads every member's changes. */
   @Override
   public void finish(Cluster cluster, HistoryFile history)
       throws IOException, InterruptedException {
@@ -125,7 +127,7 @@ public final class RegisterWorkload implements Workload {
     watches.finish(cluster, history, () -> last(cluster, history));
   }
 
-  /** Writes the key after which nothing more comes, and returns its revision. */
+  /** Writes the final key of the run and returns its revision. */
   private long last(Cluster cluster, HistoryFile history) throws IOException {
     var operation = new Operation.Put(prefix + "last", "last");
     try (var store =
@@ -134,7 +136,7 @@ public final class RegisterWorkload implements Workload {
       if (outcome instanceof Outcome.Written written) {
         return written.revision();
       }
-      throw new IOException("the healed store does not take a write: " + outcome);
+      throw new IOException("the store rejected a write after it was healed: " + outcome);
     }
   }
 }

@@ -17,13 +17,12 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 
 /**
- * Steps on objects as an API server carries them out on its store: each change is one transaction
- * that compares the mod revision and reads the object where that is another; lists are read in
- * pages at one revision; what is an event has a lease that several share. Throws what the store
- * says, as {@link KvClient} does.
+ * Executes object operations on the store as an API server does. Each change is one transaction
+ * that compares the mod revision and reads the object on a mismatch. Lists are paginated at one
+ * revision, and Events share leases. Throws the store's errors, as {@link KvClient} does.
  */
 final class RegistryClient {
-  /** In the keys of objects that run out. */
+  /** Appears in the keys of Events, which expire. */
   static final String EVENTS = "/events/";
 
   private static final int PAGE = 10;
@@ -66,7 +65,7 @@ final class RegistryClient {
             : written(response);
       }
       case ApiStep.Settle _, ApiStep.Ask _ ->
-          throw new IllegalArgumentException("a store has no " + step.key());
+          throw new IllegalArgumentException("not supported by a store: " + step.key());
     };
   }
 

@@ -17,9 +17,9 @@ import kontiki.kvstore.api.WatchListener;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 
 /**
- * One watch at each member over all objects, as API servers have one each, of a store that forgets
- * its past meanwhile. Whichever watch is told first of a revision writes it into the run's log: all
- * that came before is in it then. A watch that fell behind what the store still knows begins anew.
+ * Runs one watch per member on all objects, as API servers do, while the store is being compacted.
+ * The first watch to receive a revision writes it to the run's change log, which by then contains
+ * all earlier revisions. A watch that falls behind a compaction is restarted.
  */
 final class RegistryWatches {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
@@ -35,7 +35,7 @@ final class RegistryWatches {
   private long told;
   private boolean stopped;
 
-  /** The store has forgotten what no watch had been told yet. */
+  /** Whether the store compacted changes that no watch had received yet. */
   private boolean isTorn;
 
   RegistryWatches(String prefix) {
@@ -52,7 +52,10 @@ final class RegistryWatches {
     }
   }
 
-  /** The run's last change is at this revision: whoever does not tell it in time has lost it. */
+  /**
+   * Waits for every watch to reach the run's last revision. Changes not delivered in time count as
+   * lost.
+   */
   void finish(HistoryFile history, long last) throws InterruptedException {
     long deadline = System.nanoTime() + TOLD_WITHIN.toNanos();
     synchronized (this) {
@@ -72,7 +75,9 @@ final class RegistryWatches {
     following.forEach(Following::close);
   }
 
-  /** Everything it does with the history is done under the lock of all watches. */
+  /**
+   * The watch on one member. It writes to the history only under the lock shared by all watches.
+   */
   private final class Following implements WatchListener, AutoCloseable {
     private final HistoryFile history;
     private final String member;
@@ -170,7 +175,10 @@ final class RegistryWatches {
       }
     }
 
-    /** The member was replaced, and its successor is a learner yet, which serves no watches. */
+    /**
+     * Retries the watch. The member was replaced, and its replacement is still a learner, which
+     * does not serve watches.
+     */
     private void askAgain() {
       try {
         Thread.sleep(LEARNER_MILLIS);

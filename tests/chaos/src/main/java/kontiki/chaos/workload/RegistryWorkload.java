@@ -20,18 +20,21 @@ import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.pb.CompactionRequest;
 
 /**
- * What API servers ask of their store: see {@link RegistryClient} for the requests. Events run out,
- * and the past is compacted again and again.
+ * Sends the requests that API servers send to their datastore; see {@link RegistryClient}. Events
+ * expire, and the store is compacted periodically.
  */
 public final class RegistryWorkload implements Workload {
   private static final Duration LAST_CALL_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration FREED = Duration.ofMinutes(2);
   private static final int COMPACT_EVERY_SECONDS = 3;
 
-  /** So many compactions later a revision is compacted: members that are away know it that long. */
+  /**
+   * A revision is compacted this many intervals later, so that members that are briefly down still
+   * have it.
+   */
   private static final int KEPT = 6;
 
-  /** One in so many clients writes events. */
+  /** One in this many clients writes Events. */
   private static final int CLIENTS_PER_RECORDER = 4;
 
   private final long seed;
@@ -62,7 +65,7 @@ public final class RegistryWorkload implements Workload {
     compactor = Thread.ofVirtual().name("compactor").start(() -> compact(cluster));
   }
 
-  /** Changes objects. */
+  /** A client that modifies objects. */
   private final class Objects implements Clients.Client {
     private final ObjectSteps steps;
 
@@ -83,7 +86,7 @@ public final class RegistryWorkload implements Workload {
     }
   }
 
-  /** Writes events, which nobody changes. */
+  /** A client that creates Events, which are never updated. */
   private final class Recorder implements Clients.Client {
     private final int number;
     private int count;
@@ -101,11 +104,11 @@ public final class RegistryWorkload implements Workload {
 
     @Override
     public void ended(Operation operation, Outcome outcome) {
-      // Whatever came of it, the next one is another.
+      // The next Event has a new name, whatever the outcome.
     }
   }
 
-  /** Asks the members in turn; one that is struck does not compact, and the next one does. */
+  /** Compacts through each member in turn. If one is unavailable, the next one compacts instead. */
   private void compact(Cluster cluster) {
     Deque<Long> revisions = new ArrayDeque<>();
     int turn = 0;
@@ -120,7 +123,7 @@ public final class RegistryWorkload implements Workload {
             client.compact(CompactionRequest.newBuilder().setRevision(revisions.remove()).build());
           }
         } catch (StatusRuntimeException struck) {
-          // Its turn is over; the next member has one.
+          // Skip this round; the next one uses another member.
         }
       }
     } catch (InterruptedException e) {
@@ -140,7 +143,7 @@ public final class RegistryWorkload implements Workload {
     compactor.join();
   }
 
-  /** Lists all objects at every member, and makes one last. */
+  /** Lists all objects and creates a final one through every member. */
   @Override
   public void finish(Cluster cluster, HistoryFile history)
       throws IOException, InterruptedException {
@@ -154,13 +157,16 @@ public final class RegistryWorkload implements Workload {
       }
     }
     if (!(last instanceof Outcome.Written written)) {
-      throw new IOException("the healed store does not take a write: " + last);
+      throw new IOException("the store rejected a write after it was healed: " + last);
     }
     watches.finish(history, written.revision());
     freeSpace(cluster, written.revision());
   }
 
-  /** Each member must come to the end of a compaction, whatever happened to its state before. */
+  /**
+   * Verifies that every member completes a physical compaction, whatever happened to its data
+   * before.
+   */
   private static void freeSpace(Cluster cluster, long newest)
       throws IOException, InterruptedException {
     long revision = newest - cluster.members().size();
@@ -171,7 +177,7 @@ public final class RegistryWorkload implements Workload {
         var unused = client.compact(request);
       } catch (StatusRuntimeException e) {
         throw new MisconductException(
-            member + " does not free what a compaction removes: " + e.getMessage());
+            member + " did not complete a physical compaction: " + e.getMessage());
       }
     }
   }

@@ -21,9 +21,9 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out operations on one member, each sent once, and says what is certain about the result.
- * An error leaves a write unknown unless the request cannot have been sent or was refused before it
- * was proposed.
+ * Executes operations against one member without retries and classifies the outcome. After an
+ * error, a write is indeterminate unless the request cannot have been sent or was rejected before
+ * it was proposed.
  */
 final class StoreClient implements AutoCloseable {
   private final KvClient client;
@@ -31,7 +31,7 @@ final class StoreClient implements AutoCloseable {
   private final LockClient locks;
   private final RegistryClient registry;
 
-  /** The client owns the channel. */
+  /** Takes ownership of the channel. */
   StoreClient(ManagedChannel channel, Duration timeout) {
     this.client = new KvClient(channel, timeout, RetryPolicy.NONE);
     this.transactions = new TransactionClient(client);
@@ -39,7 +39,7 @@ final class StoreClient implements AutoCloseable {
     this.registry = new RegistryClient(client);
   }
 
-  /** Never throws what the store or the network says. */
+  /** Executes an operation. Store and network errors are returned as outcomes, not thrown. */
   Outcome execute(Operation operation) {
     try {
       return switch (operation) {

@@ -22,9 +22,9 @@ import kontiki.kvstore.api.pb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions as clients of etcd do them: the keys to change are read, then one Txn compares their
- * mod revisions, reads the rest and writes. Where somebody was quicker it begins again, a few
- * times.
+ * Executes transactions optimistically, as etcd clients do: reads the keys to be changed, then
+ * sends one Txn that compares their mod revisions, reads the other keys and writes. Retries a few
+ * times on conflict.
  */
 final class TransactionClient {
   private static final int MAX_ATTEMPTS = 5;
@@ -36,7 +36,8 @@ final class TransactionClient {
   }
 
   /**
-   * @throws StatusRuntimeException from the Txn that writes: it may have happened
+   * @throws StatusRuntimeException if the writing Txn fails, in which case it may still have been
+   *     applied
    */
   Outcome execute(Operation.Transaction transaction) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -54,7 +55,9 @@ final class TransactionClient {
     return new Outcome.Failed("others were quicker, " + MAX_ATTEMPTS + " times");
   }
 
-  /** What the keys hold that the transaction writes; a key that is not there has revision 0. */
+  /**
+   * Reads the current values of the keys that the transaction writes. A missing key has revision 0.
+   */
   private Map<String, KeyValue> changed(Operation.Transaction transaction) {
     var held = new LinkedHashMap<String, KeyValue>();
     for (var step : transaction.steps()) {
@@ -75,7 +78,10 @@ final class TransactionClient {
     return held;
   }
 
-  /** A key is written once, where its first writing step stands: the store takes no second. */
+  /**
+   * Builds the Txn. Each key is written once, at its first writing step, because the store rejects
+   * duplicate puts.
+   */
   private static TxnRequest request(Operation.Transaction transaction, Map<String, KeyValue> held) {
     var request = TxnRequest.newBuilder();
     held.forEach((key, kv) ->

@@ -21,12 +21,12 @@ import kontiki.kvstore.api.WatchListener;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 
 /**
- * One watch at each member over every key of a run, from its first revision; and in the end each
- * member's whole record once more, the first one's as the run's log. Starting and finishing is for
- * one thread; the watches record on threads of their own.
+ * Runs one watch per member on every key of a run, from its first revision. At the end it replays
+ * each member's changes, and records the first member's as the run's change log. Start and finish
+ * must be called from one thread; the watches record on their own threads.
  */
 final class Watches {
-  /** Of what a run cannot do without: a busy machine is slow. */
+  /** Generous, because the run cannot do without these calls and the host may be busy. */
   private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
@@ -48,7 +48,7 @@ final class Watches {
     this.prefix = prefix;
   }
 
-  /** A watch that records, and says when it has come to a revision. */
+  /** A watch that records its events and signals when it reaches a revision. */
   private final class Following implements WatchListener, AutoCloseable {
     private final HistoryFile history;
     private final int number;
@@ -121,7 +121,10 @@ final class Watches {
       history.append(new Event.WatchClosed(history.nanos(), number, text));
     }
 
-    /** The member was replaced, and its successor is a learner yet, which serves no watches. */
+    /**
+     * Retries the watch. The member was replaced, and its replacement is still a learner, which
+     * does not serve watches.
+     */
     private void askAgain() {
       try {
         Thread.sleep(LEARNER_MILLIS);
@@ -147,7 +150,10 @@ final class Watches {
       return arrived.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
-    /** A whole store has told everything by the deadline: what is missing then is lost. */
+    /**
+     * Waits for a revision. A healthy store delivers everything by the deadline, so any missing
+     * changes count as lost.
+     */
     void owes(long revision, long deadlineNanos) throws InterruptedException {
       if (!comesTo(revision, deadlineNanos)) {
         onProgress(revision);
@@ -184,11 +190,7 @@ final class Watches {
       try (var log = new Following(cluster, members.getFirst(), history, true)) {
         if (!log.comesTo(revision, deadline())) {
           throw new IOException(
-              "the store's changes came to revision "
-                  + log.reached
-                  + " of "
-                  + revision
-                  + " and no further");
+              "the store's change log stopped at revision " + log.reached + " of " + revision);
         }
       }
       deadline = deadline();

@@ -4,24 +4,26 @@ import java.io.IOException;
 import kontiki.chaos.cluster.Cluster;
 import kontiki.chaos.history.HistoryFile;
 
-/** What the clients of a run do, from {@link #start} to {@link #finish}; everything is recorded. */
+/**
+ * The client traffic of a run, from {@link #start} to {@link #finish}. Every operation is recorded.
+ */
 public interface Workload {
 
-  /** How the clients are doing, for the progress line. */
+  /** The outcome counts for the progress line. */
   record Progress(long ok, long failed, long unknown) {}
 
-  /** Begins; returns at once. */
+  /** Starts the clients and returns immediately. */
   void start(Cluster cluster, HistoryFile history);
 
   Progress progress();
 
-  /** Ends the clients. The cluster may still be broken. */
+  /** Stops the clients. The cluster may still be unhealthy. */
   void stop() throws InterruptedException;
 
   /**
-   * Reads what the store holds in the end; the cluster is whole again.
+   * Reads the final state of the store after the cluster has recovered.
    *
-   * @throws IOException where the store cannot be read to the end of what was written
+   * @throws IOException if the store cannot be read up to the last write
    */
   void finish(Cluster cluster, HistoryFile history) throws IOException, InterruptedException;
 }

@@ -4,14 +4,13 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What the clients of a run can do. */
+/** The workloads that a run can use. */
 public enum WorkloadKind {
-  REGISTERS("get, put, compare-and-set and delete of a few keys", RegisterWorkload::new),
-  APPEND(
-      "transactions that read lists and append to them, several keys in one", AppendWorkload::new),
-  BANK("move money between accounts, and read all of them at one revision", BankWorkload::new),
-  LOCKS("take locks by lease and write what they guard; some clients hang", LockWorkload::new),
-  KUBERNETES("what API servers ask of their store", RegistryWorkload::new);
+  REGISTERS("get, put, compare-and-set and delete on a few keys", RegisterWorkload::new),
+  APPEND("multi-key transactions that read lists and append to them", AppendWorkload::new),
+  BANK("transfer money between accounts and read all balances at one revision", BankWorkload::new),
+  LOCKS("acquire lease-based locks and write guarded keys; some clients hang", LockWorkload::new),
+  KUBERNETES("the requests that API servers send to their datastore", RegistryWorkload::new);
 
   private interface Factory {
     Workload create(Load load, long seed);
@@ -29,23 +28,23 @@ public enum WorkloadKind {
     return description;
   }
 
-  /** A new workload, whose clients choose by the seed. */
+  /** Creates a workload whose random choices derive from the seed. */
   public Workload create(Load load, long seed) {
     return factory.create(load, seed);
   }
 
-  /** What the keys of a run begin with. */
+  /** Returns the key prefix for a run. */
   public String prefix(long seed) {
     return "chaos-" + flag() + "/" + Long.toHexString(seed) + "/";
   }
 
-  /** As written on the command line. */
+  /** Returns the name used on the command line. */
   public String flag() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * @throws IllegalArgumentException naming every workload there is
+   * @throws IllegalArgumentException if the name is unknown, listing the valid ones
    */
   public static WorkloadKind of(String flag) {
     return Arrays.stream(values())
@@ -53,7 +52,7 @@ public enum WorkloadKind {
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "there is no workload '"
+                "unknown workload '"
                     + flag
                     + "': choose some of "
                     + Arrays.stream(values())

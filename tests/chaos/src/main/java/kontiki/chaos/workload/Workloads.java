@@ -5,7 +5,7 @@ import java.util.List;
 import kontiki.chaos.cluster.Cluster;
 import kontiki.chaos.history.HistoryFile;
 
-/** Several workloads at once, on keys of their own. */
+/** Runs several workloads concurrently, each on its own keys. */
 public record Workloads(List<Workload> all) implements Workload {
 
   public Workloads {

@@ -1,3 +1,3 @@
-/** What the clients of a run do. */
+/** The client workloads of a chaos run. */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.workload;

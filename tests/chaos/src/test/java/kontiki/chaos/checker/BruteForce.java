@@ -5,8 +5,8 @@ import kontiki.chaos.history.Call;
 import kontiki.chaos.history.Outcome;
 
 /**
- * The dumb twin of {@link Linearizability}: tries every order of every subset that leaves out only
- * unanswered calls. Small histories of one key only.
+ * A brute-force reference for {@link Linearizability}: tries every order of every subset that omits
+ * only indeterminate calls. Only for small, single-key histories.
  */
 final class BruteForce {
 

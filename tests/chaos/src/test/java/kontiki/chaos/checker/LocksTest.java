@@ -12,7 +12,10 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 import org.junit.jupiter.api.Test;
 
-/** Two clients, with leases 1 and 2 and fences 10 and 11, and one planted fault at a time. */
+/**
+ * Uses two clients, with leases 1 and 2 and fencing tokens 10 and 11, and one injected violation
+ * per test.
+ */
 class LocksTest {
   private static final long SECOND = 1_000_000_000;
 

@@ -13,7 +13,7 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 import org.junit.jupiter.api.Test;
 
-/** A good history, which each checker accepts, and one planted fault at a time. */
+/** Starts from a history that every checker accepts and injects one violation per test. */
 class OrderCheckersTest {
 
   private static final Change FIRST = new Change(2, Change.Kind.PUT, "k", "a");

@@ -10,8 +10,8 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * Makes small histories: clients of a true store, whose answers are sometimes lost, and sometimes
- * (where {@code lies}) replaced by ones that the store never gave.
+ * Generates small histories of a correct store whose responses are sometimes lost and, if {@code
+ * corruptsResponses} is set, sometimes replaced with wrong ones.
  */
 final class RandomHistory {
 

@@ -12,25 +12,25 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 import kontiki.chaos.history.Step;
 
-/** Makes small histories of transactions on lists, by a store with the given fault. */
+/** Generates small histories of list-append transactions from a store with the given bug. */
 final class RandomTransactions {
 
-  /** What the store does wrong. */
+  /** The bug that the simulated store has. */
   enum Fault {
     NONE,
-    /** Steps of several transactions mix. */
+    /** Steps of different transactions interleave. */
     NO_ISOLATION,
     /** Some reads miss the last elements of the list. */
     STALE_READS,
-    /** An append may take out the element before it. */
+    /** An append may remove the previous element. */
     LOST_ELEMENTS,
-    /** What it did it may call failed. */
+    /** A transaction that was applied may be reported as failed. */
     DIRTY_FAILURES
   }
 
   private static final int PROCESSES = 3;
 
-  /** A transaction on its way. */
+  /** A transaction in progress. */
   private static final class Open {
     final int process;
     final List<Step> steps;

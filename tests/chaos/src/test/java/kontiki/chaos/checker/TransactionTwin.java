@@ -11,8 +11,8 @@ import kontiki.chaos.history.Outcome;
 import kontiki.chaos.history.Step;
 
 /**
- * The dumb twin of {@link Transactions}: tries every order that respects real time, with and
- * without each unanswered transaction. Small histories only.
+ * A brute-force reference for {@link Transactions}: tries every order that respects real time, with
+ * and without each indeterminate transaction. Only for small histories.
  */
 final class TransactionTwin {
 

@@ -16,7 +16,10 @@ import kontiki.chaos.history.Outcome;
 import kontiki.chaos.history.Step;
 import org.junit.jupiter.api.Test;
 
-/** One planted history for each anomaly, and thousands of random ones against a dumb twin. */
+/**
+ * Tests one hand-built history per anomaly, and compares thousands of random ones with a
+ * brute-force reference.
+ */
 class TransactionsTest {
   private static final int HISTORIES = 10_000;
 
@@ -200,7 +203,7 @@ class TransactionsTest {
     assertThat(List.of(evidence)).allSatisfy(text -> assertThat(shown).contains(text));
   }
 
-  /** Steps first, then what their reads found. */
+  /** Takes the steps first, followed by the results of their reads. */
   private void done(int process, String... stepsAndLists) {
     var steps = Arrays.stream(stepsAndLists).filter(TransactionsTest::isStep);
     open(process, steps.toArray(String[]::new));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kontiki's store on a disk that returns errors. */
+/** Tests Kontiki's store on a disk that returns I/O errors. */
 @Tag("long")
 class BrokenDiskTest {
   private static final int BLOCK_BYTES = 4096;

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a run expects of a cluster, however its members run. The store is the distribution's etcd,
- * which starts fast and keeps its promises.
+ * The behaviour that a run expects from a cluster, whether members are processes or containers.
+ * Uses the distribution's etcd, which starts quickly and is assumed to be correct.
  */
 public abstract class ClusterContract {
   protected static final List<String> ETCD = List.of("/usr/bin/etcd");
 
-  /** Long, because a busy machine is slow. */
+  /** Generous, to allow for a busy host. */
   private static final Duration READY = Duration.ofMinutes(2);
 
   /** Longer than an election. */
@@ -37,7 +37,7 @@ public abstract class ClusterContract {
 
   @TempDir protected Path directory;
 
-  /** Starts a cluster of etcd's in the directory. */
+  /** Starts an etcd cluster in the directory. */
   protected abstract Cluster start(int members) throws IOException;
 
   private Cluster ready(int members) throws IOException {
@@ -52,7 +52,7 @@ public abstract class ClusterContract {
     return cluster;
   }
 
-  /** The members' command lines, which name the directory. */
+  /** Returns the command lines of the members, identified by the directory that they contain. */
   private List<String> processes() {
     return ProcessHandle.allProcesses()
         .flatMap(process -> process.info().commandLine().stream())
@@ -179,7 +179,7 @@ public abstract class ClusterContract {
     }
   }
 
-  /** The leader was cut off: the others need a while to elect another. */
+  /** Retries, because the others need time to elect a new leader if the old one was isolated. */
   private static void putSomehow(Cluster cluster, String member, String value) {
     long end = System.nanoTime() + READY.toNanos();
     while (true) {
@@ -213,7 +213,7 @@ public abstract class ClusterContract {
     }
   }
 
-  /** Whatever it says or not: it reads nothing. */
+  /** Asserts that a read fails, with any error or a timeout. */
   private static void assertSilent(Cluster cluster, String member) {
     assertThatThrownBy(() -> get(cluster, member, SILENCE_SECONDS))
         .isInstanceOf(StatusRuntimeException.class);

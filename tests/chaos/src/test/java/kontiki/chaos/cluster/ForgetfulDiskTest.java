@@ -16,7 +16,7 @@ class ForgetfulDiskTest {
 
   @TempDir Path directory;
 
-  /** Otherwise files of a member are lost long after its disk is sound again. */
+  /** Without the repair, a member would lose files long after its disk has been healed. */
   @Test
   void whatAFailingDiskHasDoneToItsFileSystemIsMended() throws Exception {
     String refusal = ForgetfulDisk.refusal().orElse("");
@@ -30,7 +30,7 @@ class ForgetfulDiskTest {
     }
   }
 
-  /** Where the kernel keeps what it knows of the file system at a place. */
+  /** Returns the sysfs directory of the file system mounted at a path. */
   private static Path device(Path place) throws IOException {
     String mount =
         Files.readAllLines(Path.of("/proc/self/mounts")).stream()

@@ -2,7 +2,7 @@ package kontiki.chaos.cluster;
 
 import java.io.IOException;
 
-/** Members as plain processes on loopback. */
+/** Runs the cluster contract with members as plain processes on loopback. */
 class ProcessClusterTest extends ClusterContract {
   @Override
   protected Cluster start(int members) throws IOException {

@@ -16,7 +16,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Half an entry behind those that Ratis has written: none of them is touched. */
+/**
+ * Tests that a torn entry is appended after the entries that Ratis wrote, without modifying them.
+ */
 class TornEntryTest {
   private static final int ROUNDS = 100;
   private static final int FILE_BYTES = 1 << 18;
@@ -31,7 +33,7 @@ class TornEntryTest {
       int end = write(file, random);
       byte[] before = Files.readAllBytes(file);
       TornEntry.RATIS.leaveIn(file, random);
-      // Again, before anybody has cut the first one off.
+      // Tear the log again before the first torn entry has been truncated.
       TornEntry.RATIS.leaveIn(file, random);
       byte[] after = Files.readAllBytes(file);
       assertThat(Arrays.copyOf(after, end))
@@ -41,7 +43,7 @@ class TornEntryTest {
     }
   }
 
-  /** Returns the end of the last entry; zeros follow. */
+  /** Returns the end of the last entry, which is followed by zeros. */
   private static int write(Path file, SplittableRandom random) throws IOException {
     var buffer = ByteBuffer.allocateDirect(FILE_BYTES);
     int end = "RaftLog1".length();
@@ -62,7 +64,7 @@ class TornEntryTest {
         end += (size < 128 ? 1 : 2) + size + Integer.BYTES;
       }
       out.flush();
-      // What the file holds while it is open: closing would cut off the zeros.
+      // Capture the content while the file is open, because closing it truncates the zeros.
       Files.copy(file, file.resolveSibling(file.getFileName() + ".open"));
     }
     Files.move(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Members in containers of a real engine. */
+/** Runs the cluster contract with members in containers on a real Docker daemon. */
 @Tag("long")
 class ContainersTest extends ClusterContract {
   @BeforeAll
@@ -28,7 +28,7 @@ class ContainersTest extends ClusterContract {
     return ProcessCluster.start(directory, ETCD, members, Set.of(), Containers.open(directory));
   }
 
-  /** Where nothing but loopback, bridges and their ends is, no packet has a way out. */
+  /** With only loopback, bridge and veth devices, no packet can leave the namespace. */
   @Test
   void theEngineIsConnectedToNothingButItsContainers() throws IOException {
     try (Cluster cluster = start(1)) {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
-/** Who hears whom in each partition, whatever the seed picks. */
+/** Tests which links each kind of partition blocks, for any random pick. */
 class LinkTest {
   private static final int PICKS = 60;
   private static final List<String> THREE = List.of("m1", "m2", "m3");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A member that echoes stands behind the network; clients pose as members by their port. */
+/** Puts an echo server behind the proxy. Clients are identified as members by their source port. */
 class PeerNetworkTest {
   private static final int SILENCE_MILLIS = 200;
   private static final int ANSWER_MILLIS = 10_000;
@@ -62,7 +62,7 @@ class PeerNetworkTest {
     echo.close();
   }
 
-  /** A connection to m1 that the network takes for the given member's. */
+  /** Opens a connection to m1 that the network attributes to the given member. */
   private Socket connectAs(String member) throws IOException {
     var socket = new Socket();
     socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -129,7 +129,7 @@ class PeerNetworkTest {
       send(m3, 1);
       assertThat(receive(m2, ANSWER_MILLIS)).isEqualTo(1);
       assertThat(receive(m3, ANSWER_MILLIS)).isEqualTo(1);
-      // m3's question arrives at m1, and its answer does not get back.
+      // The request from m3 reaches m1, but the response is held.
       network.hold(Set.of(new Link("m1", "m3")));
       send(m2, 2);
       send(m3, 2);

@@ -29,8 +29,8 @@ import kontiki.kvstore.server.raft.StateFolders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What members do wrong, in the place of a call or with its result: {@link Mutant} says where. Runs
- * in members, never in a test.
+ * The buggy methods that replace a call, or alter its result, at the places listed in {@link
+ * Mutant}. They run in member processes, never in the test JVM.
  */
 public final class Bugs {
   private static final int ENTRIES_FORGOTTEN = 5;
@@ -53,12 +53,12 @@ public final class Bugs {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** A leader that asks nobody whether it still leads. */
+  /** The leader does not confirm its leadership with a quorum. */
   public static boolean readWithoutQuorum(Object voters, Set<Long> agreed) {
     return true;
   }
 
-  /** Only a watch that resumes misses one; who reads from the beginning is told everything. */
+  /** Only a resumed watch misses an event; a watch from the beginning receives all of them. */
   public static boolean skipWatchEvent(StoreView view, long from, Predicate<Change> visitor) {
     return view.changesFrom(from < FIRST_SKIPPED ? from : from + 1, visitor);
   }
@@ -73,7 +73,7 @@ public final class Bugs {
         state.keys());
   }
 
-  /** The store forgets it once; then the next transaction gets it, too. */
+  /** The store fails to advance the revision once, so the next transaction reuses it. */
   public static synchronized long reuseRevision(long revision) {
     if (revision % REVISIONS_BETWEEN != 0 || revision == reused) {
       return revision;
@@ -95,7 +95,7 @@ public final class Bugs {
     return false;
   }
 
-  /** What the engine holds, without what the entry has written so far. */
+  /** Returns the storage engine's view, without the entry's own earlier writes. */
   public static EngineView compareTooEarly(EngineView view) throws ReflectiveOperationException {
     EngineView below = below(view);
     while (below.getClass() == view.getClass()) {
@@ -104,7 +104,7 @@ public final class Bugs {
     return below;
   }
 
-  /** One folder for all states, with a reader in the old one. */
+  /** Installs a snapshot into the existing state directory while a reader is still using it. */
   public static void replaceInPlace(Path whole, Path member) throws IOException {
     Path only = StateFolders.newest(member);
     try (Stream<Path> files = Files.list(only)) {
@@ -115,16 +115,19 @@ public final class Bugs {
     Files.move(whole, only, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** The member stays, and neither serves nor ends. */
+  /** The member keeps running without serving requests. */
   public static void hideFault(Object listener, Throwable failure) {}
 
-  /** Whoever fetches a state does not find in the log what comes behind it. */
+  /**
+   * The log is truncated during a snapshot transfer, so the follower cannot get the entries after
+   * it.
+   */
   public static boolean forgetFetches(
       Object latecomers, long near, LongUnaryOperator committed, LongConsumer over) {
     return false;
   }
 
-  /** The thread that frees space holds on to the state that it knew first. */
+  /** The compaction thread keeps using the first state that it saw. */
   public static synchronized Object freeTheOldState(Supplier<MvccStore> store) {
     if (firstState == null) {
       firstState = store.get();

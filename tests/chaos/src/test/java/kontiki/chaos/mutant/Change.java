@@ -15,30 +15,31 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A change to one class of the store: where a method, or a lambda in it, calls another, one of
- * {@link Bugs} is called.
+ * A bytecode change to one class of the store: where a method, or a lambda in it, makes a given
+ * call, a method of {@link Bugs} is called.
  *
- * @param owner the class that is changed
- * @param method of that class, in all its overloads; {@link #ANY} for each that makes the call
- * @param how what the bug is given
- * @param call what is called there: {@code Class.method}
- * @param bug name of a method of {@link Bugs}
+ * @param owner the class to change
+ * @param method the method to change, in all its overloads, or {@link #ANY} for every method that
+ *     makes the call
+ * @param how whether the bug replaces the call or its result
+ * @param call the call to intercept, as {@code Class.method}
+ * @param bug the name of a method of {@link Bugs}
  */
 record Change(String owner, String method, How how, String call, String bug) {
   static final String ANY = "*";
 
   enum How {
-    /** In the place of the call, with the same arguments, the receiver first. */
+    /** Replaces the call and receives the same arguments, with the receiver first. */
     INSTEAD,
-    /** After the call, with its result, which it replaces. */
+    /** Runs after the call and replaces its result. */
     WITH_RESULT
   }
 
   /**
-   * Writes the changed class below a folder that is to stand first on a member's class path.
+   * Writes the mutated class under a directory that must come first on a member's class path.
    *
-   * @throws IllegalStateException where there is no such call, or the bug does not fit it: the
-   *     store has changed, and the mutant must follow
+   * @throws IllegalStateException if the call does not exist or the bug does not match it, which
+   *     means that the store has changed and the mutant needs updating
    */
   void writeTo(Path folder) throws IOException {
     Path file = folder.resolve(resource());

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import kontiki.chaos.checker.Verdict;
 
-/** A store with one bug, and the run that shows it. */
+/** A store with one injected bug, and the run that detects it. */
 enum Mutant {
   ACKNOWLEDGE_BEFORE_SYNC(
       new Change(
@@ -171,7 +171,7 @@ enum Mutant {
     return trial;
   }
 
-  /** Whether the checker has rejected a run that must do so; others may, too. */
+  /** Returns whether the expected checker rejected the run. Other checkers may reject it too. */
   boolean isCaught(List<Verdict> verdicts) {
     return verdicts.stream()
         .anyMatch(each -> each instanceof Verdict.Invalid && each.checker().equals(checker));

@@ -19,15 +19,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs must reject a store that has a bug, and accept the same store without it. Minutes each:
- * {@code -Dchaos.mutant=NAME}, or {@code all}, asks for it. Without that only the bug is tried that
- * shows soonest.
+ * Verifies that runs reject a store with an injected bug and accept the same store without it. Each
+ * mutant takes minutes, so select them with {@code -Dchaos.mutant=NAME} or {@code all}. By default
+ * only the bug that is detected fastest is tested.
  */
 @Tag("long")
 class MutantTest {
   private static final long SEED = Long.getLong("seed", 7);
 
-  /** Members of a busy machine take long to start; a bug must be found within 5 after that. */
+  /** Members start slowly on a busy host; a bug must be found within 5 minutes after that. */
   private static final long MINUTES = 12;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -20,20 +20,20 @@ import kontiki.chaos.workload.Workload;
 import kontiki.chaos.workload.WorkloadKind;
 
 /**
- * Runs on one cluster, one after the other, until one of them shows what is looked for.
+ * Repeats runs on one cluster until one of them produces the expected verdicts.
  *
- * @param seconds that each run takes, without starting, healing and judging
- * @param calm seconds before each fault
+ * @param seconds the duration of each run, excluding startup, healing and checking
+ * @param calm the delay in seconds before each fault
  */
 record Trial(WorkloadKind workload, int seconds, int calm, List<FaultKind> faults) {
-  /** Takes the place of a checker where the run itself has seen what a member does. */
+  /** The checker name used when the run itself observes a member's incorrect behaviour. */
   static final String MEMBERS_THEMSELVES = "members";
 
   private static final int MEMBERS = 3;
 
   private static final Duration START = Duration.ofMinutes(4);
 
-  /** No run begins later, counted from when all members are ready. */
+  /** No run starts later than this after all members are ready. */
   private static final Duration PATIENCE = Duration.ofMinutes(4);
 
   Trial(WorkloadKind workload, int seconds, int calm, FaultKind... faults) {
@@ -41,9 +41,9 @@ record Trial(WorkloadKind workload, int seconds, int calm, List<FaultKind> fault
   }
 
   /**
-   * @param directory does not exist yet
-   * @param seed of the first run; the next one has the next
-   * @param enough whether these verdicts end the trial
+   * @param directory must not exist yet
+   * @param seed the seed of the first run; incremented for each further run
+   * @param enough returns whether these verdicts complete the trial
    * @return the verdicts of the last run
    */
   List<Verdict> run(

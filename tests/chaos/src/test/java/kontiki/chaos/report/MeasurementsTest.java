@@ -16,7 +16,7 @@ import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is counted in classes and buckets, compared with what is counted one by one. */
+/** Compares histogram and bucket results with exact counts. */
 class MeasurementsTest {
   private static final long SECOND = 1_000_000_000;
 
@@ -79,7 +79,7 @@ class MeasurementsTest {
             line(2.0, "fault\",\"fault\":\"resume m1"),
             line(2.1, "invoke\",\"process\":\"3"),
             line(2.7, "ok\",\"process\":\"3"),
-            // Nobody asks for a minute.
+            // The clients are idle for a minute.
             line(60, "invoke\",\"process\":\"4"),
             line(61, "info\",\"process\":\"4")));
     var faults = Measurements.of(history).faults;

@@ -11,17 +11,20 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * Whoever is asked from inside the cluster's network answers every request, whatever happens to the
- * components of the cluster meanwhile.
+ * Checks that every request from the pod network succeeded, whatever happened to the cluster's
+ * components.
  *
- * @param prefix of the keys that it is about
- * @param leastAsked fewer say nothing
+ * @param prefix selects the history keys to check
+ * @param leastAsked with fewer requests the verdict is undecided
  */
 public record Answers(String name, String prefix, int leastAsked) implements Checker {
-  /** A service whose pods nobody touches; a run asks several times a second. */
+  /** Checks a Service whose pods are undisturbed. A run probes it several times a second. */
   public static final Answers OF_SERVICES = new Answers("service", "services/", 20);
 
-  /** The name server; every run asks it in the end, and all the time while its upstream is gone. */
+  /**
+   * Checks cluster DNS. Every run queries it at the end, and continuously while its upstream is
+   * down.
+   */
   public static final Answers OF_NAMES = new Answers("names", "names/", 2);
 
   @Override

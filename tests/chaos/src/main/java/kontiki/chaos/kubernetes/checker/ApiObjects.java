@@ -17,13 +17,13 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * No acknowledged change of an object is lost: the store's own record has each at the version that
- * was acknowledged, made of the version that the client named and of no other. It has nothing that
- * was refused or that nobody asked for. What was read, or listed, is the state of one moment, which
- * is not from before the request.
+ * Checks API objects against the store's change log. Every acknowledged change must be in the log
+ * at the acknowledged version, and must replace exactly the version that the client specified. The
+ * log must contain no change that was rejected or never requested. Every get and list must return a
+ * consistent snapshot that is no older than the request.
  */
 public final class ApiObjects implements Checker {
-  /** In the keys of objects that run out by themselves. */
+  /** Appears in the keys of Events, which expire on their own. */
   private static final String EVENTS = "/events/";
 
   @Override
@@ -75,7 +75,7 @@ public final class ApiObjects implements Checker {
     return calls;
   }
 
-  /** The highest revision that anybody had been told of before a call began. */
+  /** The highest revision acknowledged to any client before a call was invoked. */
   private static final class Reached {
     private final TreeMap<Long, Long> byLine = new TreeMap<>();
 
@@ -92,7 +92,7 @@ public final class ApiObjects implements Checker {
       }
     }
 
-    /** The answer to a deletion does not say its revision; the record does. */
+    /** A delete response has no revision, so it is taken from the change log. */
     private static long revision(ApiStep step, Outcome.Acknowledged answer, Versions versions) {
       return step instanceof ApiStep.Delete delete
           ? versions.after(delete.key(), delete.version()).map(Change::revision).orElse(0L)
@@ -165,7 +165,7 @@ public final class ApiObjects implements Checker {
     };
   }
 
-  /** Whether an object is deleted by a change or after it. */
+  /** Returns whether the object is deleted by this change or a later one. */
   private static boolean goes(String key, Change from, Versions versions) {
     Optional<Change> change = Optional.of(from);
     while (change.isPresent() && change.get().kind() != Change.Kind.DELETE) {
@@ -205,8 +205,8 @@ public final class ApiObjects implements Checker {
   private record Deleted(String key, long version) {}
 
   /**
-   * Values are unique in a run: each may be in the record once, and only if it may have been
-   * written. Objects that no client of the run has made are other people's.
+   * Values are unique within a run, so each may appear in the log once, and only if its write may
+   * have succeeded. Objects that no client of the run created are ignored.
    */
   private static void inventions(
       List<ApiCall> calls, List<Change> changes, Versions versions, List<String> problems) {

@@ -11,9 +11,9 @@ import kontiki.chaos.history.Event;
 import kontiki.chaos.history.History;
 
 /**
- * Every watch of a resource saw exactly its changes, as {@link WatchOrder} has it for the whole
- * store. A watch that was cut and went on from the last version that it had seen is one watch; one
- * that had to list anew is two. The endpoint of a watch is its resource.
+ * Checks that every watch of a resource received exactly that resource's changes, as {@link
+ * WatchOrder} does for the whole store. A watch that resumes from its last seen version counts as
+ * the same watch; a relist starts a new one. The endpoint of a watch is its resource.
  */
 public final class ApiWatches implements Checker {
 
@@ -50,7 +50,7 @@ public final class ApiWatches implements Checker {
         : new Verdict.Valid(name(), summary);
   }
 
-  /** The same history with nothing in the place of what concerns other resources. */
+  /** Replaces the events of other resources with placeholders, which preserves line numbers. */
   private static History only(History history, String resource, HashSet<Integer> watches) {
     return new History(
         history.events().stream()

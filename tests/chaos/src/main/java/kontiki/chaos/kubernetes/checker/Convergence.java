@@ -10,8 +10,8 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * After the faults each workload came to have the pods that it wants, all ready, and no other; and
- * what pods wrote on their volumes is there.
+ * Checks that after the faults each workload has exactly its desired pods, all ready, and that the
+ * data pods wrote to their volumes is intact.
  */
 public final class Convergence implements Checker {
 

@@ -16,21 +16,21 @@ import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
 /**
- * A Lease never has two holders at once. Whoever has written its name into it holds it from the
- * answer until its renew deadline after it sent that request, or until it asks to give it back. The
- * value of a lease begins with the holder's name.
+ * Checks that a Lease never has two holders at once. A client that writes its name to a Lease holds
+ * it from the response until the renew deadline, measured from when the request was sent, or until
+ * it sends a release. The value of a Lease starts with the holder's name.
  */
 public final class LeaseHolders implements Checker {
-  /** The resource. */
+  /** The key prefix of Leases. */
   public static final String LEASES = "leases/";
 
-  /** Stands where a holder's name would, after it gave the lease back. */
+  /** Replaces the holder's name after the Lease is released. */
   public static final String NOBODY = "nobody";
 
   private final long deadlineNanos;
 
   /**
-   * @param renewDeadline of the clients that recorded the history
+   * @param renewDeadline the renew deadline of the clients that recorded the history
    */
   public LeaseHolders(Duration renewDeadline) {
     this.deadlineNanos = renewDeadline.toNanos();
@@ -41,7 +41,7 @@ public final class LeaseHolders implements Checker {
     return "leases";
   }
 
-  /** The time for which one answer allows its client to act as the holder. */
+  /** The interval in which one acknowledged write allows its client to act as the holder. */
   private record Claim(String holder, long fromNanos, long untilNanos, long line) {}
 
   @Override
@@ -87,7 +87,7 @@ public final class LeaseHolders implements Checker {
     }
     long asked = history.events().get((int) call.invoked()).nanos();
     if (holder.equals(NOBODY)) {
-      // Its client has stopped before it asked, whatever came of it.
+      // The client stopped acting as holder before it sent the release, whatever the outcome.
       endWith(asked, giver(step), claims);
     } else if (call.outcome() instanceof Outcome.Written) {
       long answered = history.events().get((int) call.returned()).nanos();
@@ -101,7 +101,7 @@ public final class LeaseHolders implements Checker {
     return value.split(" ", 2)[0];
   }
 
-  /** Who gives a lease back stands behind {@link #NOBODY}. */
+  /** Returns the releasing holder, whose name follows {@link #NOBODY} in the value. */
   private static String giver(ApiStep step) {
     return step instanceof ApiStep.Update update ? update.value().split(" ", 3)[1] : "";
   }

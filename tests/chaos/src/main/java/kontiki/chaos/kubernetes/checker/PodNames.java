@@ -10,8 +10,8 @@ import kontiki.chaos.history.Event;
 import kontiki.chaos.history.History;
 
 /**
- * Two pods of one name never run at the same time, on whatever nodes: that is what a StatefulSet
- * promises its members. Judged by the processes of their containers, not by what the API says.
+ * Checks that two pods with the same name never run at the same time on any nodes, as a StatefulSet
+ * guarantees. Uses the observed container processes rather than the API's status.
  */
 public final class PodNames implements Checker {
 

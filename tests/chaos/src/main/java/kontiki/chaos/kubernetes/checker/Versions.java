@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import kontiki.chaos.history.Change;
 import org.jspecify.annotations.Nullable;
 
-/** The store's record of changes by object. Nothing existed before its first change. */
+/** Indexes the store's change log by object. An object does not exist before its first change. */
 final class Versions {
   private final Map<String, TreeMap<Long, Change>> byKey = new HashMap<>();
 
@@ -23,7 +23,7 @@ final class Versions {
     return byKey.getOrDefault(key, new TreeMap<>());
   }
 
-  /** The change of this very revision. */
+  /** Returns the change at exactly this revision. */
   Optional<Change> at(String key, long revision) {
     return Optional.ofNullable(of(key).get(revision));
   }
@@ -32,12 +32,15 @@ final class Versions {
     return value(of(key).higherEntry(revision));
   }
 
-  /** The version that the change of this revision replaced; 0 where there was no object. */
+  /**
+   * Returns the version that the change at this revision replaced, or 0 if the object did not
+   * exist.
+   */
   long replacedBy(String key, long revision) {
     return version(of(key).lowerEntry(revision));
   }
 
-  /** What there was when the store had come to a revision; 0 where there was no object. */
+  /** Returns the object's version as of a revision, or 0 if it did not exist. */
   long versionAt(String key, long revision) {
     return version(of(key).floorEntry(revision));
   }
@@ -53,7 +56,7 @@ final class Versions {
         .orElse(0L);
   }
 
-  /** Every object of a resource at a revision, as a recorded list names them. */
+  /** Returns all objects of a resource at a revision, in the format of a recorded list. */
   String list(String resource, long revision) {
     String prefix = resource + "/";
     return byKey.keySet().stream()

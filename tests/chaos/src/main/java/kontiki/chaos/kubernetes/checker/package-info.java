@@ -1,3 +1,3 @@
-/** Judges of what a whole cluster promised: pure, on recorded histories alone. */
+/** Checkers for the guarantees of a full cluster. They are pure functions of a recorded history. */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.kubernetes.checker;

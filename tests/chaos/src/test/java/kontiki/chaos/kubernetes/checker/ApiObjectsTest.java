@@ -5,7 +5,7 @@ import kontiki.chaos.history.Observation;
 import kontiki.chaos.history.Outcome;
 import org.junit.jupiter.api.Test;
 
-/** A good history, and one planted fault at a time. */
+/** Starts from a valid history and injects one violation per test. */
 class ApiObjectsTest {
   private static final String KEY = "configmaps/a";
   private static final ApiStep CREATE = new ApiStep.Create(KEY, "1");
@@ -22,7 +22,10 @@ class ApiObjectsTest {
     return new Outcome.Read(revision, new Observation.Present(objects, revision));
   }
 
-  /** Created at 5, changed at 6, deleted at 8; somebody else's object at 7. */
+  /**
+   * The object is created at revision 5, updated at 6 and deleted at 8; an unrelated object changes
+   * at 7.
+   */
   private static Recorded good() {
     return new Recorded()
         .call(GET, NOT_FOUND)

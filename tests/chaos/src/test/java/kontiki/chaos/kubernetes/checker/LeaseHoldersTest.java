@@ -5,7 +5,7 @@ import kontiki.chaos.history.ApiStep;
 import kontiki.chaos.history.Outcome;
 import org.junit.jupiter.api.Test;
 
-/** Holders that go on for two seconds after their last request that was answered. */
+/** Uses holders with a renew deadline of two seconds after their last acknowledged request. */
 class LeaseHoldersTest {
   private static final LeaseHolders CHECKER = new LeaseHolders(Duration.ofSeconds(2));
   private static final String KEY = "leases/l";
@@ -31,7 +31,7 @@ class LeaseHoldersTest {
   @Test
   void findsTwoHoldersAtOnce() {
     then(taken(), 2.9, "b 0", 7).isInvalidFor(CHECKER, "b holds it from line 6 on, a for 9");
-    // The one that was first renews what is no longer its own.
+    // The first holder renews a Lease that it no longer holds.
     then(then(taken(), 3.1, "b 0", 7), 3.2, "a 2", 8).isInvalidFor(CHECKER, "a holds it");
   }
 
@@ -39,7 +39,7 @@ class LeaseHoldersTest {
   void aHolderMayLeaveEarly() {
     var left = then(taken(), 1.5, "nobody a 2", 7);
     then(left, 1.6, "b 0", 8).isValidFor(CHECKER);
-    // Another one's leave does not end its own.
+    // A release by another client does not end this holder's tenure.
     var other = then(taken(), 1.5, "nobody c 0", 7);
     then(other, 1.6, "b 0", 8).isInvalidFor(CHECKER, "b holds it");
   }

@@ -14,7 +14,7 @@ import kontiki.chaos.history.Observation;
 import kontiki.chaos.history.Operation;
 import kontiki.chaos.history.Outcome;
 
-/** A small history in the making; every event takes a millisecond. */
+/** Builds a small history in which every event takes one millisecond. */
 final class Recorded {
   private final List<Event> events = new ArrayList<>();
   private int process;
@@ -39,7 +39,7 @@ final class Recorded {
     return this;
   }
 
-  /** Asked now, to be answered with {@link #answer}. */
+  /** Records an invocation, to be completed with {@link #answer}. */
   int ask(ApiStep step) {
     events.add(new Event.Invoked(next(), ++process, new Operation.Api(step)));
     return process;

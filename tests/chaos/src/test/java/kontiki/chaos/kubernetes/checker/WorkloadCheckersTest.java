@@ -6,9 +6,7 @@ import kontiki.chaos.history.Event;
 import kontiki.chaos.history.Outcome;
 import org.junit.jupiter.api.Test;
 
-/**
- * What pods, workloads, services and watches of a cluster promise, each with its planted faults.
- */
+/** Tests the checkers for pods, workloads, Services and watches with injected violations. */
 class WorkloadCheckersTest {
 
   private static Event ran(String pod, String uid, long from, long until) {
@@ -31,7 +29,7 @@ class WorkloadCheckersTest {
         .add(ran("db-0", "u3", 19, 30))
         .add(ran("db-0", "u1", 10, 20))
         .isInvalidFor(new PodNames(), "db-0 ran as u1");
-    // The short run between does not hide the long one.
+    // A short run in between must not hide the overlap with the long one.
     new Recorded()
         .add(ran("db-0", "u1", 10, 50))
         .add(ran("db-0", "u1", 11, 12))
