@@ -15,8 +15,8 @@ import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Watches each Secret that an Ingress names for basic authentication, so that the gateway need not
- * hold all Secrets of the cluster. For one thread, except {@link #close}.
+ * Watches each Secret that an Ingress references for basic authentication, so that the gateway need
+ * not cache all Secrets of the cluster. Not thread-safe, except for {@link #close}.
  */
 final class AuthSecretWatcher implements AuthSecrets, AutoCloseable {
   private final ApiClient api;
@@ -56,7 +56,7 @@ final class AuthSecretWatcher implements AuthSecrets, AutoCloseable {
   /**
    * Stops watching the Secrets that no Ingress has used since the last call.
    *
-   * @return whether one of the others was still loading
+   * @return whether any Secret in use was still loading
    */
   boolean endRound() {
     informers.forEach((key, informer) -> {

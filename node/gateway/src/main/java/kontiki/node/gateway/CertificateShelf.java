@@ -24,13 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates in use, made from Secrets of type {@code kubernetes.io/tls}. A renewed Secret is
- * used from the next handshake. If it is invalid, the last valid version stays. For one thread.
+ * Caches the TLS contexts built from Secrets of type {@code kubernetes.io/tls}. A renewed Secret
+ * takes effect at the next handshake. If it is invalid, the last valid version stays in use. Not
+ * thread-safe.
  */
 final class CertificateShelf {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateShelf.class);
 
-  /** A valid version of a Secret, with its TLS contexts by what they ask of clients. */
+  /** A valid version of a Secret, with one TLS context for each client certificate setting. */
   private record Valid(SelfMade.Pair pair, Map<ClientCertificates, SslContext> contexts) {}
 
   private record Entry(String version, Optional<Valid> lastValid, Optional<String> problem) {}
@@ -41,9 +42,9 @@ final class CertificateShelf {
   private final Set<Site.TlsSettings> used = new HashSet<>();
 
   /**
-   * Makes the certificate for hosts that have none, which no client trusts.
+   * Generates the untrusted fallback certificate for hosts that have no certificate.
    *
-   * @param secrets by {@code namespace/name}
+   * @param secrets looks up a Secret by {@code namespace/name}
    */
   CertificateShelf(Instant now, Function<String, Optional<Secret>> secrets) {
     SelfMade.Pair pair =
@@ -52,7 +53,7 @@ final class CertificateShelf {
     this.secrets = secrets;
   }
 
-  /** Nothing but the fallback certificate. */
+  /** Returns a selector that always chooses the fallback certificate. */
   Certificates none() {
     return new Certificates(Map.of(), fallback);
   }
@@ -63,7 +64,7 @@ final class CertificateShelf {
   }
 
   /**
-   * The certificates for some listeners and Ingresses.
+   * Returns the certificate selector for a group of listeners and the given Ingress Secrets.
    *
    * @param ingressSecrets by host, as {@code namespace/name}
    */
@@ -84,7 +85,7 @@ final class CertificateShelf {
         .overriddenBy(name -> site.tlsSettings(name, usable).map(ofListeners::get));
   }
 
-  /** Drops all that was not asked for since the last call. */
+  /** Evicts the entries that were not used since the last call. */
   void dropUnused() {
     entries.keySet().removeIf(name -> !used.contains(new Site.TlsSettings(name)));
     entries.forEach((name, entry) ->
@@ -101,9 +102,10 @@ final class CertificateShelf {
     try {
       return entry(settings.secret()).lastValid.map(valid -> context(valid, settings));
     } catch (PkiException unusable) {
-      // The fallback verifies no client, so the listener refuses every request.
+      // The fallback context verifies no client certificates, so the listener rejects every
+      // request.
       LOG.warn(
-          "cannot use the CAs for clients secret={} reason=\"{}\"",
+          "cannot use the client CAs secret={} reason=\"{}\"",
           settings.secret(),
           unusable.getMessage());
       return Optional.empty();
@@ -133,9 +135,9 @@ final class CertificateShelf {
     Entry entry;
     try {
       entry = new Entry(version, Optional.of(read(name, secret)), Optional.empty());
-      LOG.info("certificate in use secret={}", name);
+      LOG.info("loaded certificate secret={}", name);
     } catch (RuntimeException invalid) {
-      // Parsers throw many kinds of exception, and each must fail this Secret alone.
+      // Parsers throw many kinds of exception, and none may affect other Secrets.
       Optional<Valid> last = before == null ? Optional.empty() : before.lastValid;
       String problem =
           (invalid instanceof PkiException

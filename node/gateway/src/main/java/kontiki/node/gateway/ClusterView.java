@@ -48,12 +48,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the cluster's objects and keeps the table of routes and the certificates equal to them.
- * Whoever asks gets those of one moment, from any thread. Many changes in a short time are one
- * round.
+ * Watches the cluster's objects and rebuilds the route table and the certificates when they change.
+ * Any thread can read immutable snapshots of both. A burst of changes causes a single rebuild.
  */
 final class ClusterView implements AutoCloseable {
-  /** Objects that belong together come one after the other. */
+  /** Batches related objects, which usually arrive in quick succession. */
   private static final Duration GATHERING = Duration.ofMillis(20);
 
   private static final Duration LOAD_RETRY = Duration.ofSeconds(1);
@@ -84,10 +83,10 @@ final class ClusterView implements AutoCloseable {
   private volatile boolean isCurrent;
 
   /**
-   * A view that is filled after {@link #start}.
+   * Creates a controller that has no routes until {@link #start}.
    *
-   * @param place where the gateway is reached
-   * @param node needed to give Gateways addresses of their own
+   * @param place the gateway's shared ports and addresses
+   * @param node required to give Gateways dedicated addresses
    */
   ClusterView(
       ApiClient api,
@@ -136,7 +135,7 @@ final class ClusterView implements AutoCloseable {
     loop.queue().addAfter(ROUTES, GATHERING);
   }
 
-  /** Informers to which others add their handlers before the start. */
+  /** Returns the informer, so that callers can add handlers before it starts. */
   Informer<Ingress> ingresses() {
     return ingresses;
   }
@@ -145,18 +144,21 @@ final class ClusterView implements AutoCloseable {
     return classes;
   }
 
-  /** Follows from now on. */
+  /** Starts the informers. */
   void start() {
     informers.start();
     gateways.start();
   }
 
-  /** Serves the Gateways that have their own address at this server from now on. */
+  /** Starts serving the Gateways that have a dedicated address on this server. */
   void serveOwnAddresses(GatewayServer server, GatewayServer.Sources shared) {
     ownAddresses.ifPresent(own -> own.start(server, shared));
   }
 
-  /** Waits for the whole state, and has a table of it then; false when the time was up first. */
+  /**
+   * Waits for the caches to sync and builds the first route table. Returns false if the call should
+   * be retried.
+   */
   boolean awaitSync(Duration timeout) throws InterruptedException {
     if (!informers.awaitSync(timeout)) {
       return false;
@@ -165,9 +167,10 @@ final class ClusterView implements AutoCloseable {
       Thread.sleep(LOAD_RETRY);
       return false;
     }
-    // Without the Gateways, Ingresses would get their hosts. But a broken CRD must not stop those.
+    // Without the Gateways, Ingresses could take their hosts. But a broken CRD must not block
+    // Ingresses.
     if (!gateways.awaitSync(timeout)) {
-      LOG.warn("the objects of the Gateway API are not read yet; serving Ingresses without them");
+      LOG.warn("the Gateway API objects have not synced yet; serving Ingresses without them");
     }
     refresh();
     loop.start(1);
@@ -218,7 +221,7 @@ final class ClusterView implements AutoCloseable {
     shelf.dropUnused();
     isCurrent = true;
     LOG.debug(
-        "table made ingresses={} routes={} micros={}",
+        "built route table ingresses={} routes={} micros={}",
         served.size(),
         routes.size(),
         (System.nanoTime() - began) / 1_000);
@@ -247,7 +250,7 @@ final class ClusterView implements AutoCloseable {
     return new OwnAddresses.Wanted(address.gateway(), ports);
   }
 
-  /** The routes of this moment. */
+  /** Returns the current router. */
   Router router() {
     return router;
   }
@@ -256,7 +259,7 @@ final class ClusterView implements AutoCloseable {
     return certificates;
   }
 
-  /** Whether there was a whole table yet. */
+  /** Returns whether the first route table has been built. */
   boolean isCurrent() {
     return isCurrent;
   }

@@ -38,19 +38,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs the gateway, where pods are reached: on a node. */
+/** Runs the gateway. It must run on a node, where pod IPs are reachable. */
 @Command(
     name = "gateway",
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
     description = {
-      "The way in from outside: serves the cluster's Ingresses, and its HTTPRoutes and GRPCRoutes",
-      "where the Gateway API is installed.",
-      "Takes HTTP/1.1 and HTTP/2, WebSockets and gRPC, and hands them to ready pods."
+      "Run the ingress gateway: serves the cluster's Ingresses, and its HTTPRoutes and GRPCRoutes",
+      "if the Gateway API is installed.",
+      "Proxies HTTP/1.1, HTTP/2, WebSocket and gRPC traffic to ready pods."
     },
     footer = {
       "",
-      "Example (on a node, as root for the ports below 1024):",
+      "Example (on a node, as root for ports below 1024):",
       "  kontiki gateway --kubeconfig gateway.conf --publish-address 203.0.113.7",
       "",
       "Then:",
@@ -69,36 +69,36 @@ public final class GatewayCommand implements Callable<Integer> {
       names = "--kubeconfig",
       required = true,
       paramLabel = "FILE",
-      description = "How to reach the API server.")
+      description = "Kubeconfig file for the API server.")
   private Path kubeconfig = Path.of("");
 
   @Option(
       names = "--listen-address",
       defaultValue = "0.0.0.0",
       paramLabel = "ADDRESS",
-      description = "Where clients come in; may be given several times.")
+      description = "Address to listen on; can be repeated.")
   private List<String> addresses = List.of();
 
   @Option(
       names = "--http-port",
       defaultValue = "80",
       paramLabel = "PORT",
-      description = "The port without TLS; 0 for none.")
+      description = "HTTP port; 0 disables it.")
   private int httpPort;
 
   @Option(
       names = "--https-port",
       defaultValue = "443",
       paramLabel = "PORT",
-      description = "The port with TLS; 0 for none.")
+      description = "HTTPS port; 0 disables it.")
   private int httpsPort;
 
   @Option(
       names = "--publish-address",
       paramLabel = "ADDRESS",
       description = {
-        "What to write into the status of Ingresses: an address or a host name at which clients",
-        "reach the gateway; may be given several times. The same for all gateways of a cluster."
+        "IP address or hostname at which clients reach the gateway, written to the status of",
+        "Ingresses; can be repeated. Must be the same for all gateways of a cluster."
       })
   private List<String> published = List.of();
 
@@ -106,8 +106,8 @@ public final class GatewayCommand implements Callable<Integer> {
       names = "--node",
       paramLabel = "NAME=ADDRESS",
       description = {
-        "The name and IP address of this node. With it, a Gateway that cannot share the published",
-        "address gets its own, from a Service of type LoadBalancer."
+        "Name and IP address of this node. If set, a Gateway that cannot share the published",
+        "address gets a dedicated one from a Service of type LoadBalancer."
       })
   private @Nullable String node;
 
@@ -116,16 +116,15 @@ public final class GatewayCommand implements Callable<Integer> {
       defaultValue = "kontiki",
       paramLabel = "NAME",
       description = {
-        "Make this IngressClass if it is not there, the default one if there is no other default."
+        "IngressClass to create if it is missing. It becomes the default unless there already is"
+            + " one."
       })
   private String className = "";
 
   @Option(
       names = "--trusted-proxy",
       paramLabel = "CIDR",
-      description = {
-        "Clients that may say for whom they ask, in X-Forwarded-For; may be given several times."
-      })
+      description = {"Proxies whose X-Forwarded-For header is trusted; can be repeated."})
   private List<String> proxies = List.of();
 
   @Option(
@@ -133,7 +132,7 @@ public final class GatewayCommand implements Callable<Integer> {
       defaultValue = "60s",
       converter = DurationFlag.class,
       paramLabel = "DURATION",
-      description = "How long a pod may take to begin its answer.")
+      description = "How long to wait for a pod to start its response.")
   private Duration answer = Duration.ZERO;
 
   @Option(
@@ -141,7 +140,7 @@ public final class GatewayCommand implements Callable<Integer> {
       defaultValue = "10m",
       converter = DurationFlag.class,
       paramLabel = "DURATION",
-      description = "How long a connection may go on without a byte.")
+      description = "How long a connection may be idle before it is closed.")
   private Duration idle = Duration.ZERO;
 
   @Mixin private NetworkFlags networkFlags = new NetworkFlags();
@@ -165,7 +164,7 @@ public final class GatewayCommand implements Callable<Integer> {
             clock);
     IngressStatuses statuses = new IngressStatuses(api, view, published, clock);
     PrometheusRegistry metrics = new PrometheusRegistry();
-    // It runs as long as the process.
+    // The health server runs until the process exits.
     healthFlags.serve(
         health(view, statuses),
         Map.of(MetricsPage.PATH, exchange -> MetricsPage.answer(exchange, metrics)));
@@ -192,7 +191,7 @@ public final class GatewayCommand implements Callable<Integer> {
     view.serveOwnAddresses(server, sources);
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("gateway-end").unstarted(server::close));
-    LOG.info("gateway runs addresses={}", server.addresses());
+    LOG.info("gateway started addresses={}", server.addresses());
     Thread.currentThread().join();
     return 0;
   }
@@ -200,18 +199,18 @@ public final class GatewayCommand implements Callable<Integer> {
   private void check() {
     for (int port : new int[] {httpPort, httpsPort}) {
       if (port < 0 || port > LAST_PORT) {
-        throw new ParameterException(spec.commandLine(), port + " is no port: use 0 to 65535");
+        throw new ParameterException(
+            spec.commandLine(), port + " is not a valid port: use 0 to 65535");
       }
     }
     if (httpPort == 0 && httpsPort == 0) {
       throw new ParameterException(
-          spec.commandLine(), "there is nothing to serve: give --http-port or --https-port");
+          spec.commandLine(), "both ports are disabled: set --http-port or --https-port");
     }
     for (String proxy : proxies) {
       if (!IpAddresses.isCidr(proxy)) {
         throw new ParameterException(
-            spec.commandLine(),
-            "--trusted-proxy " + proxy + " is no range of addresses: write it as 10.0.0.0/8");
+            spec.commandLine(), "--trusted-proxy " + proxy + " is not a CIDR such as 10.0.0.0/8");
       }
     }
   }
@@ -222,7 +221,7 @@ public final class GatewayCommand implements Callable<Integer> {
         || !Names.dnsSubdomain(parts[0]).isEmpty()
         || !IpAddresses.isAddress(parts[1])) {
       throw new ParameterException(
-          spec.commandLine(), "--node " + text + " is invalid: write it as node-1=10.0.0.5");
+          spec.commandLine(), "--node " + text + " is invalid: use the form node-1=10.0.0.5");
     }
     return new GatewayServices.Node(parts[0], parts[1]);
   }
@@ -273,13 +272,13 @@ public final class GatewayCommand implements Callable<Integer> {
                   .withController(IngressClasses.CONTROLLER)
                   .endSpec()
                   .build());
-      LOG.info("made an ingress class name={} default={}", className, isDefault);
+      LOG.info("created ingress class name={} default={}", className, isDefault);
     } catch (ApiException e) {
       if (e.isRetriable()) {
         LOG.warn("cannot create the ingress class yet name={} cause={}", className, e.getMessage());
         return false;
       }
-      // Another gateway was faster.
+      // Another gateway may have created it first.
       if (!e.isAlreadyExists()) {
         throw e;
       }

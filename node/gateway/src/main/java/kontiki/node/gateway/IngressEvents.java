@@ -12,8 +12,9 @@ import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Writes the problems of Ingresses as events: when one appears, and again before its event expires.
- * A namespace with many problems does not crowd out the events of others. For one thread.
+ * Records the problems of Ingresses as events: when a problem appears, and again before its event
+ * expires. Events are rate-limited per namespace, so that one namespace cannot starve the others.
+ * Not thread-safe.
  */
 final class IngressEvents {
   static final int MAX_PER_NAMESPACE_AND_SECOND = 20;
@@ -35,8 +36,10 @@ final class IngressEvents {
   }
 
   /**
-   * @param problems all that exist now, by {@code namespace/name}
-   * @return when to call again at the latest
+   * Records the events that are due.
+   *
+   * @param problems all current problems, by {@code namespace/name}
+   * @return the maximum delay until the next call
    */
   Duration report(List<Ingress> ingresses, Map<String, List<Problem>> problems) {
     Instant now = clock.instant();

@@ -13,7 +13,9 @@ import kontiki.node.gateway.route.Route;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Events;
 
-/** Plans the routes of Ingresses, with the Secrets that they need, and reports their problems. */
+/**
+ * Builds the routes of Ingresses, watches the Secrets that they need, and reports their problems.
+ */
 final class IngressRoutes implements AutoCloseable {
   /** No handler is called when a Secret turns out not to exist, so its informer is polled. */
   private static final Duration WHILE_LOADING = Duration.ofMillis(500);
@@ -23,7 +25,7 @@ final class IngressRoutes implements AutoCloseable {
   private final Consumer<Duration> planAgainAfter;
 
   /**
-   * @param planAgainAfter asks for another call of {@link #plan}; from any thread
+   * @param planAgainAfter schedules another call of {@link #plan}; may be called from any thread
    */
   IngressRoutes(
       ApiClient api, Events events, InstantSource clock, Consumer<Duration> planAgainAfter) {
@@ -32,7 +34,7 @@ final class IngressRoutes implements AutoCloseable {
     this.planAgainAfter = planAgainAfter;
   }
 
-  /** For one thread at a time. */
+  /** Builds the routes. Must not be called concurrently. */
   List<Route> plan(
       List<Ingress> all, IngressClasses classes, HostOwners owners, Backends backends) {
     IngressPlan plan =

@@ -19,8 +19,8 @@ import kontiki.orchestrator.client.WorkQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes where the gateway is reached into the status of its Ingresses. Gateways that are told the
- * same addresses write the same, so several may run.
+ * Publishes the gateway's addresses in the status of its Ingresses. Gateways configured with the
+ * same addresses write the same status, so several can run at once.
  */
 final class IngressStatuses implements AutoCloseable {
   private final ApiClient api;
@@ -30,9 +30,9 @@ final class IngressStatuses implements AutoCloseable {
   private final WorkLoop<String> loop;
 
   /**
-   * Before the informers start.
+   * Must be called before the informers start.
    *
-   * @param addresses IP addresses or host names
+   * @param addresses IP addresses or hostnames
    */
   IngressStatuses(ApiClient api, ClusterView view, List<String> addresses, InstantSource clock) {
     this.api = api;

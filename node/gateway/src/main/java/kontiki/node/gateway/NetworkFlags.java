@@ -12,7 +12,7 @@ import kontiki.node.gateway.route.AddressRange;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
-/** The flags that tell the gateway which names and addresses belong to the cluster. */
+/** The flags that tell the gateway which DNS names and addresses belong to the cluster. */
 final class NetworkFlags {
   @Option(
       names = "--cluster-domain",
@@ -28,11 +28,10 @@ final class NetworkFlags {
       converter = Cidr.class,
       paramLabel = "CIDR",
       description =
-          "The ranges of pods and Services. An auth-url or an ExternalName reaches them only by a"
+          "The pod and Service CIDRs. An auth-url or an ExternalName can reach them only by a"
               + " Service's name.")
   private List<AddressRange> ranges = List.of();
 
-  /** Reads a CIDR. */
   static final class Cidr implements ITypeConverter<AddressRange> {
     @Override
     public AddressRange convert(String text) {

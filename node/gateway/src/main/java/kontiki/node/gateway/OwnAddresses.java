@@ -36,12 +36,12 @@ import kontiki.orchestrator.client.WorkQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the Gateways that have an address of their own. It listens on a free port of the node for
- * each of their ports, and keeps the Service and the EndpointSlice that lead there. Each Gateway is
- * reconciled by itself. Thread-safe.
+ * Serves the Gateways that have a dedicated address. It listens on a free node port for each
+ * Gateway port, and maintains the Service and the EndpointSlice that route there. Each Gateway is
+ * reconciled independently. Thread-safe.
  */
 final class OwnAddresses implements AutoCloseable {
-  /** What is served at a port of a Gateway. */
+  /** The routes and certificates of one Gateway port. */
   record Port(boolean isSecure, Router router, Certificates certificates) {}
 
   record Wanted(Gateway gateway, SortedMap<Integer, Port> ports) {}
@@ -71,7 +71,7 @@ final class OwnAddresses implements AutoCloseable {
     this.loop = new WorkLoop<>("gateway-addresses", new WorkQueue<>(clock), this::reconcile);
   }
 
-  /** Opens ports at this server from now on. They trust the same proxies as its shared ports. */
+  /** Starts opening ports on this server. They trust the same proxies as its shared ports. */
   void start(GatewayServer server, GatewayServer.Sources shared) {
     this.server = server;
     this.shared = shared;
@@ -82,7 +82,7 @@ final class OwnAddresses implements AutoCloseable {
     return loop.stuck();
   }
 
-  /** Serves these Gateways and no others. */
+  /** Replaces the set of Gateways to serve. */
   void serve(List<Wanted> gateways) {
     Map<String, Wanted> next = new HashMap<>();
     for (Wanted one : gateways) {
@@ -127,7 +127,7 @@ final class OwnAddresses implements AutoCloseable {
     }
     Service service = GatewayServices.service(gateway.gateway, ports.keySet(), node);
     if (stored.isEmpty()) {
-      // The informer reports the new Service, and the EndpointSlice follows then.
+      // The EndpointSlice is created once the informer reports the new Service.
       create(resource, service);
       return;
     }
@@ -164,14 +164,16 @@ final class OwnAddresses implements AutoCloseable {
     try {
       resource.create(object);
     } catch (ApiException refused) {
-      // The informer is behind, or another gateway process was faster.
+      // The informer cache may be stale, or another gateway process created the object first.
       if (!refused.isAlreadyExists()) {
         throw refused;
       }
     }
   }
 
-  /** Opens and closes sockets; returns the port of the node for each port of the Gateway. */
+  /**
+   * Opens and closes sockets to match the Gateway's ports, and returns the node's port for each.
+   */
   private SortedMap<Integer, Integer> listen(String key, Map<Integer, Port> ports) {
     GatewayServer running = Objects.requireNonNull(server);
     Map<Socket, InetSocketAddress> open = sockets.computeIfAbsent(key, absent -> new HashMap<>());

@@ -11,8 +11,8 @@ import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Reports an unusable TLS Secret on each Ingress that names it, once for each problem. For one
- * thread.
+ * Reports an unusable TLS Secret on each Ingress that references it, once per problem. Not
+ * thread-safe.
  */
 final class SecretEvents {
   private record Report(String uid, String problem) {}
@@ -25,7 +25,7 @@ final class SecretEvents {
   }
 
   /**
-   * @param inUse the Secrets whose certificates are wanted, as {@code namespace/name}
+   * @param inUse the Secrets whose certificates are needed, as {@code namespace/name}
    */
   void report(List<Ingress> ingresses, Set<String> inUse, Function<String, SecretState> secrets) {
     Set<Report> current = new HashSet<>();

@@ -1,2 +1,2 @@
-/** The way in from outside: {@code kontiki gateway}. */
+/** The ingress and Gateway API controller and proxy: {@code kontiki gateway}. */
 package kontiki.node.gateway;

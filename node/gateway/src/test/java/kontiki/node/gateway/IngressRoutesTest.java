@@ -25,7 +25,7 @@ import kontiki.orchestrator.client.memory.MemoryApi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The events and the Secrets of Ingresses. */
+/** Tests the events and the Secrets of Ingresses. */
 @Timeout(30)
 class IngressRoutesTest implements Events {
   private final List<String> written = new ArrayList<>();

@@ -75,7 +75,7 @@ class OwnAddressesTest {
     server.close();
   }
 
-  /** A Gateway whose ports respond with its name and their number. */
+  /** Returns a Gateway whose ports respond with its name and their number. */
   private OwnAddresses.Wanted gateway(String namespace, int... numbers) {
     Gateway gateway =
         new GatewayBuilder()
@@ -97,7 +97,7 @@ class OwnAddressesTest {
     return new OwnAddresses.Wanted(gateway, ports);
   }
 
-  /** Serves again after each change of an object, as the gateway does. */
+  /** Reconciles after each change of an object, as the gateway does. */
   private void serveUntil(List<OwnAddresses.Wanted> wanted, BooleanSupplier done)
       throws InterruptedException {
     do {

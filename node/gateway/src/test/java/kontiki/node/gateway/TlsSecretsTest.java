@@ -68,7 +68,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** From Secrets and Gateways to real handshakes on loopback. */
+/** Tests TLS from Secrets and Gateways to real handshakes on loopback. */
 class TlsSecretsTest {
   private static final Identity ROOT = Identity.of("root", "secp256r1", null);
   private static final Identity MIDDLE = Identity.of("middle", "secp256r1", ROOT);
@@ -196,7 +196,7 @@ class TlsSecretsTest {
     shelf.dropUnused();
   }
 
-  /** A client that trusts only the root. */
+  /** Returns a client that trusts only the root CA. */
   private static SSLContext client(@Nullable Identity own)
       throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("JKS");
@@ -215,7 +215,7 @@ class TlsSecretsTest {
     return context;
   }
 
-  /** The status code; "refused" if the connection ends without one. */
+  /** Returns the status code, or "refused" if the connection closes without one. */
   private String ask(SSLContext client, String serverName, String host) throws IOException {
     try (SSLSocket socket =
         (SSLSocket)

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The routes that may attach to a listener.
  *
- * @param kinds the supported ones among those that it allows
+ * @param kinds the allowed kinds that the gateway supports
  */
 record AllowedRoutes(List<String> kinds, Predicate<String> namespaces) {
   static final AllowedRoutes NONE = new AllowedRoutes(List.of(), namespace -> false);
@@ -72,7 +72,7 @@ record AllowedRoutes(List<String> kinds, Predicate<String> namespaces) {
     return List.copyOf(kinds);
   }
 
-  /** Null, which selects nothing, if it is invalid. */
+  /** Parses a selector. Returns null, which selects nothing, if it is invalid. */
   private static @Nullable LabelSelector selector(Fields selector, List<Finding> findings) {
     List<LabelSelectorRequirement> requirements = new ArrayList<>();
     for (Fields one : selector.objects("matchExpressions")) {

@@ -11,8 +11,8 @@ import kontiki.node.gateway.route.HostPattern;
 /**
  * The listeners of one parent that a route attaches to.
  *
- * @param hosts what the route and each listener both match
- * @param findings why there is no listener, if there is none
+ * @param hosts for each listener, the hosts that both it and the route match
+ * @param findings why the route attaches to no listener, if so
  */
 record Attachment(Map<GatewayListener, List<HostPattern>> hosts, List<Finding> findings) {
 
@@ -66,7 +66,7 @@ record Attachment(Map<GatewayListener, List<HostPattern>> hosts, List<Finding> f
     return includes(a, b) ? Optional.of(b) : Optional.empty();
   }
 
-  /** Whether every host of {@code narrow} is one of {@code wide}. */
+  /** Returns whether {@code wide} matches every host that {@code narrow} matches. */
   static boolean includes(HostPattern wide, HostPattern narrow) {
     return wide.equals(narrow)
         || (wide.kind() != HostPattern.Kind.EXACT && wide.matches(narrow.name()));

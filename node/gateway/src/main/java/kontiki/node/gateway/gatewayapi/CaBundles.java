@@ -12,24 +12,24 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Joins the CA certificates that Gateways and policies name, and notes which ConfigMaps they need.
- * For one translation and one thread.
+ * Builds CA bundles from the references of Gateways and policies, and records which ConfigMaps they
+ * need. Used for one translation; not thread-safe.
  */
 final class CaBundles {
   /** The key of the certificates in a ConfigMap. */
   static final String KEY = "ca.crt";
 
-  /** Each of them is polled. */
+  /** Limited because each ConfigMap is polled. */
   static final int MAX_CONFIG_MAPS_PER_NAMESPACE = 32;
 
-  /** Each distinct combination of ConfigMaps counts once. */
+  /** Each distinct combination of ConfigMaps is counted once. */
   static final int MAX_BYTES_PER_NAMESPACE = 2 << 20;
 
   /**
-   * The result of reading a list of references.
+   * The result of resolving a list of references.
    *
-   * @param pem the certificates of the references that can be used; empty if none can
-   * @param findings why the others cannot
+   * @param pem the certificates of the usable references; empty if there are none
+   * @param findings why the other references are unusable
    */
   record Bundle(String pem, List<Finding> findings) {}
 
@@ -50,7 +50,7 @@ final class CaBundles {
     this.references = references;
   }
 
-  /** The ConfigMaps that were asked for, whether they exist or not. */
+  /** Returns the referenced ConfigMaps, whether or not they exist. */
   Set<String> needed() {
     return Set.copyOf(needed);
   }

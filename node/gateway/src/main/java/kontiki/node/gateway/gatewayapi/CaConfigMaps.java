@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the CA certificates of the ConfigMaps that are in use. It polls them, because a watch would
- * hold every ConfigMap of the cluster in memory. Thread-safe.
+ * Caches the CA certificates of the ConfigMaps in use. It polls them, because a watch would hold
+ * every ConfigMap of the cluster in memory. Thread-safe.
  */
 public final class CaConfigMaps implements AutoCloseable {
   static final int MAX_BYTES = 256 << 10;
@@ -52,12 +52,14 @@ public final class CaConfigMaps implements AutoCloseable {
     loop.start(1);
   }
 
-  /** In place of {@link #start}: does one piece of work that is due; false if none is. */
+  /**
+   * Processes one due work item, for use instead of {@link #start}. Returns false if none is due.
+   */
   boolean step() throws InterruptedException {
     return loop.step();
   }
 
-  /** PEM by ConfigMap, as {@code namespace/name}; only those that can be used. */
+  /** Returns the PEM of each usable ConfigMap, by {@code namespace/name}. */
   public Map<String, String> certificates() {
     return contents.entrySet().stream()
         .filter(entry -> entry.getValue().isValid)
@@ -65,9 +67,9 @@ public final class CaConfigMaps implements AutoCloseable {
   }
 
   /**
-   * Follows exactly these ConfigMaps from now on, and reads the new ones at once.
+   * Replaces the set of polled ConfigMaps, and reads the new ones immediately.
    *
-   * @return whether {@link #certificates} has more than before
+   * @return whether {@link #certificates} gained entries
    */
   public boolean follow(Set<String> keys) {
     contents.keySet().retainAll(keys);

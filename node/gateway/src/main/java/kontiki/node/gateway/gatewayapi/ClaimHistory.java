@@ -16,11 +16,11 @@ import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostPattern;
 
 /**
- * Remembers the order in which namespaces began to claim hosts. The age of objects alone would let
- * a namespace take a host by adding it to an old object. Immutable.
+ * Records the order in which namespaces first claimed hosts. Object age alone would let a namespace
+ * take over a host by adding it to an old object. Immutable.
  */
 public final class ClaimHistory {
-  /** When only the age of objects is known. */
+  /** The empty history, in which only object age decides. */
   public static final ClaimHistory NONE = new ClaimHistory(0, Map.of());
 
   /** The limit on {@link #text}; a ConfigMap holds 1 MiB. */
@@ -47,7 +47,7 @@ public final class ClaimHistory {
 
   private final long round;
 
-  /** Texts that sort by round, and then by age. */
+  /** Sort keys that order claims by round, then by age. */
   private final Map<Key, String> ranks;
 
   private ClaimHistory(long round, Map<Key, String> ranks) {
@@ -56,7 +56,8 @@ public final class ClaimHistory {
   }
 
   /**
-   * Reads a {@link #text}. Its claims rank before all others; lines of another form are skipped.
+   * Parses the output of {@link #text}. Its claims rank before all others; malformed lines are
+   * skipped.
    */
   static ClaimHistory parse(String text) {
     Map<Key, String> ranks = new HashMap<>();
@@ -78,8 +79,9 @@ public final class ClaimHistory {
   }
 
   /**
-   * The owners, one per line, the oldest first. If they are too many, only those of contested
-   * hosts. Whatever is cut off is newer than what stays, so it cannot lose a host by that.
+   * Serializes the owners, one per line, oldest first. If there are too many, only contested hosts
+   * are kept. Truncated claims are newer than the remaining ones, so truncation cannot cost them a
+   * host.
    */
   String text(HostOwners owners) {
     List<Key> winners = owners.winners().stream().map(Key::of).toList();
@@ -96,7 +98,7 @@ public final class ClaimHistory {
     return text.toString();
   }
 
-  /** The claims that overlap with one of another namespace. */
+  /** Returns the claims that overlap with a claim of another namespace. */
   private Set<Key> contested() {
     Map<HostPattern, List<Key>> byHost =
         ranks.keySet().stream().collect(Collectors.groupingBy(Key::host));
@@ -111,7 +113,7 @@ public final class ClaimHistory {
     return contested;
   }
 
-  /** The history with exactly these claims. Those that are new rank behind all others. */
+  /** Returns a history with exactly these claims. New claims rank after all others. */
   ClaimHistory next(List<HostOwners.Claim> claims) {
     String prefix = prefix(round);
     Map<Key, String> next = new HashMap<>();
@@ -125,7 +127,7 @@ public final class ClaimHistory {
     return new ClaimHistory(round + 1, next);
   }
 
-  /** Decides between claims that are all in this history. */
+  /** Determines the owners. All claims must be in this history. */
   HostOwners owners(List<HostOwners.Claim> claims) {
     return HostOwners.of(
         claims.stream()

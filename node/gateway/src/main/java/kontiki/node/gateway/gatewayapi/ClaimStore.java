@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link ClaimHistory} between translations, and across restarts in a ConfigMap that
- * tenants cannot write. For one thread; it writes in the background.
+ * Keeps the {@link ClaimHistory} between translations, and persists it in a ConfigMap that tenants
+ * cannot write. Not thread-safe; writes happen in the background.
  */
 public final class ClaimStore implements AutoCloseable {
   private static final String NAMESPACE = "kube-system";
@@ -32,7 +32,7 @@ public final class ClaimStore implements AutoCloseable {
   private final ApiClient api;
   private final WorkLoop<String> loop;
 
-  /** Of the last translation that had all objects. */
+  /** The history of the last translation that saw all objects. */
   private ClaimHistory complete = ClaimHistory.NONE;
 
   private ClaimHistory latest = ClaimHistory.NONE;
@@ -43,7 +43,9 @@ public final class ClaimStore implements AutoCloseable {
     this.loop = new WorkLoop<>("gateway-hosts", new WorkQueue<>(clock), key -> write());
   }
 
-  /** Reads the stored owners; false if the API server failed and the call should be retried. */
+  /**
+   * Loads the stored owners. Returns false if the API server failed and the call should be retried.
+   */
   public boolean load() {
     try {
       text =
@@ -69,7 +71,7 @@ public final class ClaimStore implements AutoCloseable {
   /**
    * Translates with the history, and remembers the result.
    *
-   * @param isComplete false while the Gateways are not read. Ingresses do not keep the hosts that
+   * @param isComplete false until the Gateways have synced. Ingresses do not keep the hosts that
    *     they get in that time.
    */
   public Translation translate(boolean isComplete, Function<ClaimHistory, Translation> translator) {
@@ -86,7 +88,10 @@ public final class ClaimStore implements AutoCloseable {
     return translation;
   }
 
-  /** Unlike a POST, an apply can create the ConfigMap with a Role for that name alone. */
+  /**
+   * Uses server-side apply, which unlike a POST can create the ConfigMap under a Role limited to
+   * its name.
+   */
   private @Nullable Duration write() {
     ConfigMap map =
         new ConfigMapBuilder()
@@ -113,8 +118,8 @@ public final class ClaimStore implements AutoCloseable {
 
   private static void warn(String verb, ApiException cause) {
     LOG.warn(
-        "cannot {} the owners of hosts, without which the age of objects decides at a restart"
-            + " configMap={}/{} reason=\"{}\"",
+        "cannot {} the host owners, so object age will decide after a restart configMap={}/{}"
+            + " reason=\"{}\"",
         verb,
         NAMESPACE,
         NAME,

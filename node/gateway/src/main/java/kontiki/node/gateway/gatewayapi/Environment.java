@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * What a translation needs besides the objects of the Gateway API.
+ * The inputs of a translation other than the Gateway API objects.
  *
  * @param secrets the state of a TLS Secret, by {@code namespace/name}
  * @param caCertificates PEM by ConfigMap, as {@code namespace/name}
  * @param ownAddresses the addresses of each Gateway that has a Service, by the Gateway's UID; an
- *     empty list until it can be reached there
- * @param now in the API's format
+ *     empty list until an address is assigned
+ * @param now the current time as an API timestamp
  */
 public record Environment(
     Translator.Place place,

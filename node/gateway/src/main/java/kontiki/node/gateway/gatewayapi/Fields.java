@@ -12,11 +12,10 @@ import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One object in a spec. It remembers which fields were read, so that every other field that is set
- * can be reported, including those of later versions of the API. For one thread.
+ * Reads one object in a spec. It tracks which fields were read, so that every other field that is
+ * set can be reported, including fields of later API versions. Not thread-safe.
  *
- * <p>A required field that is missing, or a value of the wrong type, is an {@link
- * IllegalArgumentException}.
+ * <p>A missing required field or a value of the wrong type throws {@link IllegalArgumentException}.
  */
 final class Fields {
   private final String path;
@@ -28,12 +27,12 @@ final class Fields {
     this.values = values;
   }
 
-  /** The spec of an object. */
+  /** Returns a reader for the spec of an object. */
   static Fields ofSpec(@Nullable Object spec) {
     return new Fields("spec", spec == null ? Map.of() : Json.map(spec));
   }
 
-  /** The path of a field, for messages: {@code spec.rules[0].name}. */
+  /** Returns the path of a field, for messages: {@code spec.rules[0].name}. */
   String path(String name) {
     return path + "." + name;
   }
@@ -58,13 +57,13 @@ final class Fields {
     return new IllegalArgumentException(path(name) + " is required");
   }
 
-  /** The error for a field whose value the gateway does not implement. */
+  /** Returns the error for a field whose value the gateway does not implement. */
   IllegalArgumentException unsupported(String name) {
     return new IllegalArgumentException(
         path(name) + " '" + values.get(name) + "' is not supported");
   }
 
-  /** Whether a field is set. It counts as read, with all that it contains. */
+  /** Returns whether a field is set, and marks it and its contents as read. */
   boolean has(String name) {
     return value(name, Object.class).isPresent();
   }
@@ -106,7 +105,7 @@ final class Fields {
     return texts;
   }
 
-  /** A nested object; one without fields if it is not set. */
+  /** Returns a nested object, which has no fields if it is not set. */
   Fields object(String name) {
     if (read.getOrDefault(name, List.of()).isEmpty()) {
       Map<?, ?> inner = value(name, Map.class).orElse(Map.of());
@@ -131,7 +130,7 @@ final class Fields {
   }
 
   /**
-   * Says which field is set and was not read, if there is one.
+   * Returns a message for the first field that is set but was not read.
    *
    * @param except fields of this object that are checked separately
    */

@@ -15,7 +15,7 @@ import kontiki.node.gateway.route.HttpSyntax;
 import kontiki.node.gateway.route.PathChange;
 import kontiki.node.gateway.route.PathRule;
 
-/** What the filters of a rule or of a backendRef ask for. */
+/** The parsed filters of a rule or a backendRef. */
 record Filters(Changes changes, Optional<Action.Redirect> redirect, Optional<Cors> cors) {
   private static final int DEFAULT_CORS_MAX_AGE_SECONDS = 5;
   private static final int DEFAULT_REDIRECT_STATUS = 302;
@@ -24,8 +24,8 @@ record Filters(Changes changes, Optional<Action.Redirect> redirect, Optional<Cor
   /**
    * Reads a list of filters.
    *
-   * @param prefix the rule's path, if it has one match and that is a PathPrefix
-   * @throws IllegalArgumentException if one is invalid or not supported
+   * @param prefix the rule's path, if its only match is a PathPrefix
+   * @throws IllegalArgumentException if a filter is invalid or not supported
    */
   static Filters read(List<Fields> filters, Optional<String> prefix) {
     Changes changes = Changes.NONE;

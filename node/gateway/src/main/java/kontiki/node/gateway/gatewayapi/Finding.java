@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A status condition, without its time and generation.
  *
  * @param type such as {@code Accepted}
- * @param reason one of those that the Gateway API lists for the type
+ * @param reason one of the reasons that the Gateway API defines for the type
  */
 record Finding(String type, boolean holds, String reason, String message) {
   static final String ACCEPTED = "Accepted";
@@ -22,7 +22,7 @@ record Finding(String type, boolean holds, String reason, String message) {
   static final String CONFLICTED = "Conflicted";
   static final String UNSUPPORTED_VALUE = "UnsupportedValue";
 
-  /** Messages quote what users wrote, and the API limits their length. */
+  /** Messages quote user input, and the API limits their length. */
   private static final int MAX_MESSAGE_LENGTH = 1024;
 
   Finding {
@@ -43,28 +43,28 @@ record Finding(String type, boolean holds, String reason, String message) {
     return new Finding(PROGRAMMED, false, reason, message);
   }
 
-  /** A setting has no effect. Only for settings that do not restrict access. */
+  /** Reports that a setting has no effect. Only for settings that do not restrict access. */
   static Finding ignored(String message) {
     return new Finding("kontiki.io/IgnoredFields", true, UNSUPPORTED_VALUE, message);
   }
 
-  /** Why reading an object failed. */
+  /** Returns the message for a failure to read an object. */
   static String describe(RuntimeException failure) {
     return failure instanceof IllegalArgumentException
         ? String.valueOf(failure.getMessage())
         : "internal error: " + failure;
   }
 
-  /** Whether the object cannot be served. */
+  /** Returns whether this condition prevents the object from being served. */
   boolean blocks() {
     return !holds && (type.equals(ACCEPTED) || type.equals(PROGRAMMED));
   }
 
   /**
-   * One finding of each type: the first that was found, with the messages of all that agree with
-   * it.
+   * Returns the first condition of each type, with the messages of all that have the same status
+   * and reason.
    *
-   * @param required types that hold unless something was found
+   * @param required types that default to true
    */
   static List<Finding> summary(Collection<Finding> findings, String... required) {
     Map<String, Finding> byType = new TreeMap<>();
@@ -82,11 +82,11 @@ record Finding(String type, boolean holds, String reason, String message) {
   }
 
   /**
-   * As the API has it.
+   * Converts this to an API condition.
    *
-   * @param generation that of the object that was looked at
-   * @param before what its status says now: a condition that stays keeps its time
-   * @param now as the API writes times
+   * @param generation the observed generation
+   * @param before the current conditions; an unchanged condition keeps its transition time
+   * @param now the current time as an API timestamp
    */
   Condition condition(@Nullable Long generation, @Nullable List<Condition> before, String now) {
     String status = holds ? "True" : "False";

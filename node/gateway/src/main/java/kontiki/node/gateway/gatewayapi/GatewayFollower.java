@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Follows the objects of the Gateway API from when its CRDs are installed, which may be never.
+ * Watches the Gateway API objects once their CRDs are installed, which may never happen.
  * Thread-safe.
  */
 public final class GatewayFollower implements AutoCloseable {
@@ -58,9 +58,9 @@ public final class GatewayFollower implements AutoCloseable {
       Store<Namespace> namespaces) {}
 
   /**
-   * Looks for the CRDs after {@link #start}.
+   * CRD discovery begins with {@link #start}.
    *
-   * @param changed is called at each change of an object
+   * @param changed is called whenever an object changes
    */
   public GatewayFollower(ApiClient api, InstantSource clock, Events events, Runnable changed) {
     this.events = events;
@@ -74,12 +74,15 @@ public final class GatewayFollower implements AutoCloseable {
     loop.start(1);
   }
 
-  /** Waits until all objects are read, or there are no CRDs; false if the timeout came first. */
+  /**
+   * Waits until all informers have synced or the CRDs are found to be missing. Returns false on
+   * timeout.
+   */
   public boolean awaitSync(Duration timeout) throws InterruptedException {
     return firstRead.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Whether {@link #awaitSync} would return at once. */
+  /** Returns whether {@link #awaitSync} would return immediately. */
   public boolean hasSynced() {
     return firstRead.getCount() == 0;
   }
@@ -88,7 +91,7 @@ public final class GatewayFollower implements AutoCloseable {
     return loop.stuck();
   }
 
-  /** All objects at this moment; empty until every kind was read. */
+  /** Returns a snapshot of all objects; empty until every informer has synced. */
   public Optional<GatewayObjects> objects() {
     boolean isComplete = isSynced;
     Stores known = stores;
@@ -115,7 +118,7 @@ public final class GatewayFollower implements AutoCloseable {
       }
       return DISCOVERY_INTERVAL;
     }
-    // A kind without objects calls no handler when it has been read.
+    // An informer without objects calls no handler when it syncs, so poll.
     if (!informers.stream().allMatch(Informer::hasSynced)) {
       return SYNC_INTERVAL;
     }
@@ -154,7 +157,7 @@ public final class GatewayFollower implements AutoCloseable {
                     true),
                 ReferenceGrant.class),
             follow(ResourceRef.of(Namespace.class), Namespace.class));
-    LOG.info("the Gateway API is served");
+    LOG.info("found the Gateway API CRDs");
     return true;
   }
 

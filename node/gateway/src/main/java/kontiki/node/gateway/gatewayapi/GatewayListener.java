@@ -8,13 +8,16 @@ import kontiki.node.gateway.route.ClientCertificates;
 import kontiki.node.gateway.route.Handshake;
 import kontiki.node.gateway.route.HostPattern;
 
-/** A listener of a Gateway. It collects findings during one translation, and is constant after. */
+/**
+ * A listener of a Gateway. It collects conditions during one translation and does not change
+ * afterwards.
+ */
 final class GatewayListener {
   /**
-   * The settings of the handshake.
+   * The TLS settings of a listener.
    *
-   * @param secret the certificate's Secret as {@code namespace/name}; empty if none can be used
-   * @param requiresClientCertificate also true if no CA can be used
+   * @param secret the certificate's Secret as {@code namespace/name}; empty if none is usable
+   * @param requiresClientCertificate also true if no CA is usable
    */
   record Tls(String secret, boolean requiresClientCertificate, ClientCertificates clients) {}
 
@@ -47,7 +50,7 @@ final class GatewayListener {
     return gateway;
   }
 
-  /** That of its Gateway. */
+  /** Returns the namespace of the Gateway. */
   String namespace() {
     return gateway.getMetadata().getNamespace();
   }
@@ -89,7 +92,7 @@ final class GatewayListener {
     return tls.isPresent() ? tls.get().clients.requiredCas() : "";
   }
 
-  /** Whether a client has shown the certificate that the listener requires, if any. */
+  /** Returns whether the client presented the certificate that the listener requires, if any. */
   boolean admits(Handshake handshake) {
     return !requiresClientCertificate()
         || (!clientCas().isEmpty() && clientCas().equals(handshake.clientCas()));
@@ -112,24 +115,27 @@ final class GatewayListener {
     findings.add(finding);
   }
 
-  /** Takes its port and host away. A listener that is merely invalid keeps them. */
+  /** Releases the listener's port and host. A listener that is merely invalid keeps them. */
   void unbind(Finding why) {
     isBound = false;
     findings.add(why);
   }
 
-  /** Unbinds it because of another listener or an Ingress. */
+  /** Unbinds the listener because it conflicts with another listener or an Ingress. */
   void conflict(String reason, String message) {
     findings.addFirst(Finding.rejected(reason, message));
     unbind(new Finding(Finding.CONFLICTED, true, reason, message));
   }
 
-  /** Whether requests for its port and host belong to it, even if it cannot serve them. */
+  /**
+   * Returns whether the listener owns the requests for its port and host, even if it cannot serve
+   * them.
+   */
   boolean isBound() {
     return isBound;
   }
 
-  /** Whether its routes are served. */
+  /** Returns whether the listener's routes are served. */
   boolean isServing() {
     return isBound && findings.stream().noneMatch(Finding::blocks);
   }

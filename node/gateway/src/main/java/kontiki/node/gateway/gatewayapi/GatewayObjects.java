@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.gatewayapi.v1.HTTPRoute;
 import io.fabric8.kubernetes.api.model.gatewayapi.v1.ReferenceGrant;
 import java.util.List;
 
-/** The objects of one moment. They are never changed. */
+/** A snapshot of the Gateway API objects. They are never modified. */
 public record GatewayObjects(
     List<GatewayClass> classes,
     List<Gateway> gateways,

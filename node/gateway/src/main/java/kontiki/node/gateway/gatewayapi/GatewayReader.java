@@ -11,8 +11,8 @@ import java.util.Set;
 import kontiki.node.gateway.route.HostPattern;
 
 /**
- * Reads Gateways, the oldest first. A field that is not understood blocks its listener, or else the
- * whole Gateway. For one translation and one thread.
+ * Reads Gateways, oldest first. An unknown field blocks its listener, or the whole Gateway if it is
+ * outside a listener. Used for one translation; not thread-safe.
  */
 final class GatewayReader {
   static final int MAX_LISTENERS_PER_NAMESPACE = 1024;
@@ -32,9 +32,9 @@ final class GatewayReader {
   }
 
   /**
-   * Never throws.
+   * Reads one Gateway; never throws.
    *
-   * @param ofClass what is wrong with its GatewayClass
+   * @param ofClass the problems of its GatewayClass
    */
   ParsedGateway read(Gateway gateway, List<Finding> ofClass) {
     List<Finding> findings = new ArrayList<>(ofClass);

@@ -21,8 +21,9 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
 
 /**
- * The objects that give a Gateway its own address: a Service of type LoadBalancer in its namespace,
- * and for each gateway process an EndpointSlice with the ports on which it listens. Pure.
+ * Builds the objects that give a Gateway a dedicated address: a Service of type LoadBalancer in its
+ * namespace, and for each gateway process an EndpointSlice with the ports on which it listens.
+ * Pure.
  */
 public final class GatewayServices {
   private static final String PREFIX = "gateway-";
@@ -34,18 +35,21 @@ public final class GatewayServices {
 
   private GatewayServices() {}
 
-  /** The name of a Gateway's Service. A Gateway's own name need not be valid for one. */
+  /**
+   * Returns the name of a Gateway's Service. The Gateway's own name may not be a valid Service
+   * name.
+   */
   public static String name(Gateway gateway) {
     return PREFIX + gateway.getMetadata().getUid();
   }
 
-  /** Whether a Service was made for a Gateway. */
+  /** Returns whether a Service was created for a Gateway. */
   public static boolean isManaged(Service service) {
     return service.getMetadata().getName().startsWith(PREFIX)
         && MANAGER.equals(LabelSelectors.labels(service).get(MANAGED_BY));
   }
 
-  /** The addresses of those Gateways that have a Service, by the Gateway's UID. */
+  /** Returns the addresses of the Gateways that have a Service, by Gateway UID. */
   public static Map<String, List<String>> addresses(
       List<Gateway> gateways, Store<Service> services) {
     Map<String, List<String>> addresses = new HashMap<>();
@@ -65,7 +69,7 @@ public final class GatewayServices {
         .toList();
   }
 
-  /** With the traffic policy Local, the gateway sees the addresses of clients. */
+  /** Builds the Service. The external traffic policy Local preserves client addresses. */
   public static Service service(Gateway gateway, Collection<Integer> ports, Node node) {
     return new ServiceBuilder()
         .withNewMetadata()
@@ -89,7 +93,7 @@ public final class GatewayServices {
   }
 
   /**
-   * The EndpointSlice of one gateway process.
+   * Builds the EndpointSlice of one gateway process.
    *
    * @param ports the port of the process for each port of the Gateway
    */

@@ -19,8 +19,8 @@ import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostPattern;
 
 /**
- * Decides who has each host. A listener with a hostname claims it for its Gateway's namespace. On a
- * listener without one, each route claims its hostnames for its own namespace.
+ * Decides which namespace owns each host. A listener with a hostname claims it for its Gateway's
+ * namespace. On a listener without one, each route claims its hostnames for its own namespace.
  */
 final class HostClaims {
   /** These sort before and after every timestamp. */
@@ -36,7 +36,9 @@ final class HostClaims {
   private final ClaimHistory history;
   private final HostOwners owners;
 
-  /** Also reports the result to each listener, and unbinds those that lose. */
+  /**
+   * Resolves the claims, reports the result to each listener, and unbinds the listeners that lose.
+   */
   HostClaims(
       List<ParsedGateway> gateways,
       List<ParsedRoute> routes,
@@ -95,9 +97,9 @@ final class HostClaims {
   }
 
   /**
-   * The namespace on whose behalf a route serves a host. A listener with a hostname lends it to the
-   * routes that it allows. Routes on one listener without a hostname are merged, as the API
-   * requires, so there the owner's route lends it.
+   * Returns the namespace on whose behalf a route serves a host. A listener with a hostname
+   * delegates it to the routes that it allows. Routes on one listener without a hostname are
+   * merged, as the API requires, so there the owner's route delegates it.
    */
   String user(ParsedRoute route, GatewayListener listener, HostPattern host) {
     if (listener.hasHostname()) {
@@ -112,8 +114,8 @@ final class HostClaims {
   }
 
   /**
-   * The status keeps a decision across a restart: a listener that won an exact host counts as the
-   * oldest, and one that lost as the youngest.
+   * Returns the timestamp of a listener's claim. The status preserves a decision across restarts: a
+   * listener that won an exact host ranks as the oldest, and one that lost as the youngest.
    */
   private static String age(GatewayListener listener) {
     Gateway gateway = listener.gateway();

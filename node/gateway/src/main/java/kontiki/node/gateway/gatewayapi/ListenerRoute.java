@@ -20,7 +20,7 @@ import kontiki.orchestrator.client.Store;
  */
 record ListenerRoute(Route route, GatewayListener listener, List<HostPattern> excluded) {
 
-  /** The entries of the listeners that are serving, in the order of their routes. */
+  /** Returns the entries of the serving listeners, in the order of their routes. */
   static Map<GatewayListener, List<ListenerRoute>> of(
       List<ParsedGateway> gateways, List<ParsedRoute> routes, HostClaims claims) {
     Map<String, List<GatewayListener>> byNamespace =
@@ -55,7 +55,7 @@ record ListenerRoute(Route route, GatewayListener listener, List<HostPattern> ex
 
   /**
    * The listeners on one port of a Gateway are isolated from each other. A route from another
-   * namespace is also kept from the hosts of the other Gateways in the listener's namespace.
+   * namespace is also excluded from the hosts of the other Gateways in the listener's namespace.
    */
   private static List<HostPattern> excluded(
       GatewayListener listener, boolean isForeign, List<GatewayListener> neighbors) {
@@ -87,7 +87,7 @@ record ListenerRoute(Route route, GatewayListener listener, List<HostPattern> ex
     return routes;
   }
 
-  /** A redirect that names neither scheme nor port keeps the listener's port. */
+  /** A redirect that sets neither scheme nor port keeps the listener's port. */
   private static Action withPort(Action action, int port) {
     return action instanceof Action.Redirect to && to.scheme().isEmpty() && to.port().isEmpty()
         ? new Action.Redirect(
@@ -95,7 +95,10 @@ record ListenerRoute(Route route, GatewayListener listener, List<HostPattern> ex
         : action;
   }
 
-  /** Whether a request for this host, on a connection with this handshake, may use the entry. */
+  /**
+   * Returns whether a request for this host, on a connection with this handshake, may use the
+   * entry.
+   */
   boolean admits(String host, Handshake handshake) {
     return listener.admits(handshake) && excluded.stream().noneMatch(other -> other.matches(host));
   }

@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import kontiki.node.gateway.route.ClientCertificates;
 
-/** Reads the TLS settings of one Gateway: its certificates, and its validation of clients. */
+/**
+ * Reads the TLS settings of one Gateway: its certificates and its client certificate validation.
+ */
 final class ListenerTls {
   private static final String REQUIRED = "AllowValidOnly";
   private static final String OPTIONAL = "AllowInsecureFallback";
@@ -33,7 +35,7 @@ final class ListenerTls {
     this.secrets = secrets;
   }
 
-  /** Reads {@code spec.tls.frontend}; before any listener. */
+  /** Reads {@code spec.tls.frontend}. Must be called before any listener is read. */
   void readFrontend(Fields frontend, List<Finding> findings) {
     fallback = validation(frontend.object("default"), findings);
     for (Fields one : frontend.objects("perPort")) {
@@ -96,7 +98,7 @@ final class ListenerTls {
         isRequired ? new ClientCertificates(true, bundle.pem()) : ClientCertificates.OPTIONAL);
   }
 
-  /** The first Secret that can be used; empty if there is none. */
+  /** Returns the first usable Secret, or an empty string if there is none. */
   private String certificate(List<Reference> wanted, List<Finding> findings) {
     if (wanted.isEmpty()) {
       findings.add(invalid("HTTPS needs tls.certificateRefs"));

@@ -10,9 +10,9 @@ import kontiki.node.gateway.route.PathRule;
 import kontiki.node.gateway.route.RequestHead;
 
 /**
- * Reads the matches of HTTPRoutes and GRPCRoutes. A part that cannot be used is reported and left
- * out, so the match becomes wider and the rule's refusal covers all that it may have meant. For one
- * translation and one thread.
+ * Reads the matches of HTTPRoutes and GRPCRoutes. An unusable part is reported and left out. That
+ * widens the match, so the invalid rule rejects every request that it could have been meant for.
+ * Used for one translation; not thread-safe.
  */
 final class Matches {
   /** The total compiled size of a namespace's regular expressions, in instructions. */
@@ -24,7 +24,7 @@ final class Matches {
   private static final String EXACT = "Exact";
   private static final String PREFIX = "PathPrefix";
 
-  /** What a rule without matches gets. */
+  /** The default match of a rule without matches. */
   static final Condition ALL = Condition.of(PathRule.prefix("/"));
 
   private final String namespace;
@@ -46,7 +46,7 @@ final class Matches {
         fields(match.objects("queryParams")));
   }
 
-  /** A call is a POST to {@code /SERVICE/METHOD}. */
+  /** A gRPC call is a POST to {@code /SERVICE/METHOD}. */
   Condition grpc(Fields match) {
     return new Condition(
         Condition.Ports.BOTH,
@@ -75,7 +75,7 @@ final class Matches {
     };
   }
 
-  /** Requests are compared after their percent-escapes are resolved. */
+  /** Request paths are compared after percent-decoding. */
   private static String decoded(String path) {
     return RequestHead.of(false, "GET", "", path, name -> Optional.empty()).path();
   }
@@ -110,7 +110,7 @@ final class Matches {
     return new PathRule(PathRule.Kind.PATTERN, text, Optional.of(compile(text)));
   }
 
-  /** All paths that begin with the literal text at the start of an unusable expression. */
+  /** Returns a rule for all paths that begin with the literal prefix of an unusable expression. */
   private PathRule widened(String expression) {
     String literal = literalStart(expression);
     if (literal.length() > 1 && expressions.take(namespace, 2L * MAX_LITERAL_LENGTH)) {

@@ -3,7 +3,7 @@ package kontiki.node.gateway.gatewayapi;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A limit that each namespace has for itself. The oldest objects ask first. For one thread. */
+/** A per-namespace limit. Callers charge the oldest objects first. Not thread-safe. */
 final class NamespaceQuota {
   private final long limit;
   private final Map<String, Long> used = new HashMap<>();
@@ -16,7 +16,7 @@ final class NamespaceQuota {
     return used.getOrDefault(namespace, 0L) + amount <= limit;
   }
 
-  /** Takes all of the amount or nothing. */
+  /** Acquires the whole amount or nothing. */
   boolean take(String namespace, long amount) {
     boolean fits = has(namespace, amount);
     if (fits) {

@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * A Gateway of this controller.
  *
- * @param isPinned whether {@code spec.addresses} asks for the shared address
- * @param findings about the Gateway as a whole; added to during the translation
+ * @param isPinned whether {@code spec.addresses} requests the shared address
+ * @param findings conditions of the Gateway as a whole; extended during the translation
  */
 record ParsedGateway(
     Gateway gateway, List<GatewayListener> listeners, boolean isPinned, List<Finding> findings) {

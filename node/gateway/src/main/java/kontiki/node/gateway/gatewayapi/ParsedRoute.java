@@ -12,7 +12,7 @@ import kontiki.node.gateway.route.HostPattern;
  *
  * @param hosts by listener, over all parents; empty if the route is not served
  * @param services the backends, as {@code namespace/name}
- * @param findings those that apply to all parents
+ * @param findings the conditions that apply to all parents
  */
 record ParsedRoute(
     HasMetadata route,

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides where Gateways are served. All are served at the shared address as far as they can be. A
- * Gateway also gets an address of its own if it needs another port, or if an older Gateway has a
- * listener with the same port and hostname there. It then keeps that address.
+ * Decides at which addresses Gateways are served. Every Gateway uses the shared address as far as
+ * possible. It also gets a dedicated address if it needs another port, or if an older Gateway has a
+ * listener with the same port and hostname on the shared address. It then keeps that address.
  */
 final class Placement {
   static final int MAX_ADDRESSES_PER_NAMESPACE = 32;
@@ -23,9 +23,9 @@ final class Placement {
   private final NamespaceQuota ports = new NamespaceQuota(MAX_OWN_PORTS_PER_NAMESPACE);
 
   /**
-   * Also unbinds the listeners whose port is not available.
+   * Assigns the addresses, and unbinds the listeners whose port is not available.
    *
-   * @param gateways the oldest first
+   * @param gateways oldest first
    */
   Placement(List<ParsedGateway> gateways, Environment environment) {
     this.environment = environment;
@@ -88,7 +88,7 @@ final class Placement {
     return String.valueOf(gateway.gateway().getMetadata().getUid());
   }
 
-  /** Whether the shared address has the port and protocol of a listener. */
+  /** Returns whether the shared address serves the port and protocol of a listener. */
   boolean isShared(GatewayListener listener) {
     return listener.port() == sharedPort(listener);
   }
@@ -97,7 +97,7 @@ final class Placement {
     return withOwnAddress.contains(gateway);
   }
 
-  /** What the status of a Gateway shows. */
+  /** Returns the addresses for the status of a Gateway. */
   List<String> addresses(ParsedGateway gateway) {
     return hasOwnAddress(gateway)
         ? environment.ownAddresses().getOrDefault(uid(gateway), List.of())

@@ -5,7 +5,7 @@ import kontiki.orchestrator.client.Store;
 /** A reference to another object, with the defaults filled in. */
 record Reference(String group, String kind, String namespace, String name) {
 
-  /** Reads one that is in the core group and in {@code namespace} unless it says otherwise. */
+  /** Reads a reference, which defaults to the core group and to {@code namespace}. */
   static Reference read(Fields reference, String defaultKind, String namespace) {
     return new Reference(
         reference.text("group", ""),
@@ -18,7 +18,7 @@ record Reference(String group, String kind, String namespace, String name) {
     return group.isEmpty() && kind.equals(wantedKind);
   }
 
-  /** {@code namespace/name}. */
+  /** Returns {@code namespace/name}. */
   String key() {
     return Store.key(namespace, name);
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Decides by the ReferenceGrants which objects may refer to those of other namespaces. */
+/** Checks cross-namespace references against the ReferenceGrants. */
 final class References {
   static final String GROUP = "gateway.networking.k8s.io";
 
@@ -36,7 +36,7 @@ final class References {
                     && grant.getTo().stream().anyMatch(one -> isTo(one, to)));
   }
 
-  /** The condition for a reference that is not allowed. */
+  /** Returns the condition for a reference that is not allowed. */
   static Finding notPermitted(Reference to) {
     return Finding.unresolved("RefNotPermitted", "no ReferenceGrant allows the reference to " + to);
   }

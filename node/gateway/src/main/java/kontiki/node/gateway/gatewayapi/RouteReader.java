@@ -12,7 +12,7 @@ import kontiki.node.gateway.route.HostPattern;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
-/** Reads HTTPRoutes and GRPCRoutes, the oldest first. For one translation and one thread. */
+/** Reads HTTPRoutes and GRPCRoutes, oldest first. Used for one translation; not thread-safe. */
 final class RouteReader {
   /** A route has one entry for each combination of listener, hostname and match. */
   static final int MAX_ENTRIES_PER_NAMESPACE = 20_000;
@@ -30,7 +30,7 @@ final class RouteReader {
     this.references = references;
   }
 
-  /** Never throws. */
+  /** Reads one route; never throws. */
   ParsedRoute read(HasMetadata route, @Nullable Object spec) {
     Map<ParentReference, Attachment> parents = new LinkedHashMap<>();
     try {

@@ -18,8 +18,8 @@ import kontiki.node.gateway.route.Policy;
 import kontiki.node.gateway.route.Timeouts;
 
 /**
- * Reads the rules of one HTTPRoute or GRPCRoute. A rule with anything that is invalid or not
- * understood refuses its requests with 500, so that they do not reach a wider rule.
+ * Reads the rules of one HTTPRoute or GRPCRoute. A rule with an invalid or unknown field rejects
+ * its requests with 500, so that they do not fall through to a wider rule.
  */
 final class Rules {
   private static final Action REFUSAL =
@@ -31,7 +31,7 @@ final class Rules {
   private static final Pattern DURATION = Pattern.compile("(\\d{1,5}(ms|h|m|s)){1,4}");
   private static final Pattern DURATION_PART = Pattern.compile("(\\d+)(ms|h|m|s)");
 
-  /** One match of a rule, with what the rule does. */
+  /** One match of a rule, with the rule's action and policy. */
   record Entry(Condition condition, Action action, Policy policy) {}
 
   private record Behavior(Action action, Policy policy) {}
@@ -73,7 +73,10 @@ final class Rules {
     }
   }
 
-  /** Refusals come first, to win against valid rules that are just as specific. */
+  /**
+   * Returns the entries. Rejecting entries come first, so that they win over equally specific valid
+   * rules.
+   */
   List<Entry> entries() {
     return Stream.concat(refusing.stream(), valid.stream()).toList();
   }
@@ -82,7 +85,7 @@ final class Rules {
     return findings;
   }
 
-  /** The Services that get requests, as {@code namespace/name}. */
+  /** Returns the backend Services, as {@code namespace/name}. */
   Set<String> services() {
     return services;
   }
@@ -203,7 +206,7 @@ final class Rules {
     return Backend.wrong(to.key(), "the backend of this route is invalid; see the route's status");
   }
 
-  /** The format of GEP-2257, such as {@code 1m30s}. */
+  /** Parses a GEP-2257 duration, such as {@code 1m30s}. */
   private static Optional<Duration> duration(Fields timeouts, String name) {
     return timeouts
         .text(name)

@@ -21,10 +21,10 @@ import kontiki.node.gateway.route.Router;
 import kontiki.orchestrator.client.Store;
 
 /**
- * The listeners at the shared address, or at one port of a Gateway's own address. Immutable.
+ * The listeners on the shared address, or on one port of a Gateway's dedicated address. Immutable.
  *
- * <p>The SNI name selects the TLS settings and the Host header selects the route, and a client
- * chooses both. So every request is checked against what its connection has proved.
+ * <p>The SNI name selects the TLS settings and the Host header selects the route, and the client
+ * chooses both. Every request is therefore checked against what its handshake verified.
  */
 public final class Site {
   private static final int MISDIRECTED = 421;
@@ -58,7 +58,7 @@ public final class Site {
     this.owners = owners;
     listeners.forEach(listener -> routes.addAll(entries.getOrDefault(listener, List.of())));
     for (GatewayListener listener : listeners) {
-      // One that cannot validate clients keeps its host closed.
+      // A listener that cannot validate client certificates still claims its host, to fail closed.
       if (listener.isSecure() && (listener.isServing() || listener.requiresClientCertificate())) {
         tlsHosts.putIfAbsent(
             listener.host(), new TlsHost(listener.host(), listener, listener.namespace()));
@@ -94,12 +94,12 @@ public final class Site {
     return find(host).filter(candidate -> serves(candidate, host)).map(TlsHost::listener);
   }
 
-  /** The entries of the route table, in order of precedence. */
+  /** Returns the entries of the route table, in order of precedence. */
   public List<Route> routes() {
     return routes.stream().map(ListenerRoute::route).toList();
   }
 
-  /** All that {@link #tlsSettings} can return. */
+  /** Returns every value that {@link #tlsSettings} can return. */
   public Set<TlsSettings> allTlsSettings() {
     return tlsHosts.values().stream()
         .map(host -> settings(host.listener))
@@ -107,7 +107,7 @@ public final class Site {
   }
 
   /**
-   * The settings for an SNI name; empty if no listener decides them.
+   * Returns the settings for an SNI name; empty if no listener controls them.
    *
    * @param ingressSecrets the Secrets of Ingresses by host, as {@code namespace/name}
    */
@@ -118,7 +118,7 @@ public final class Site {
         .map(candidate -> settings(candidate.listener));
   }
 
-  /** The Secret of the most specific Ingress entry that may be used for an SNI name. */
+  /** Returns the Secret of the most specific Ingress entry that may be used for an SNI name. */
   public Optional<String> ingressSecret(String name, Map<HostPattern, String> ingressSecrets) {
     HostPattern host = new HostPattern(HostPattern.Kind.EXACT, name);
     return host.covering().stream()
@@ -161,7 +161,7 @@ public final class Site {
         : new TlsSettings("");
   }
 
-  /** A router for these listeners and some Ingresses, whose routes win where all else is equal. */
+  /** Returns a router for these listeners and the given Ingress routes, which win ties. */
   public Router router(List<Route> ingressRoutes) {
     List<Route> all = new ArrayList<>(ingressRoutes);
     all.addAll(routes());

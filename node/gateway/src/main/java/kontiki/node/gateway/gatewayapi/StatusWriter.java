@@ -23,9 +23,11 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Writes statuses. Each object is retried by itself, and delays no other. Thread-safe. */
+/**
+ * Writes the statuses of Gateway API objects. Each object is retried independently. Thread-safe.
+ */
 public final class StatusWriter implements AutoCloseable {
-  /** A status that was written, and the resourceVersion that it led to. */
+  /** A status that was written, and the resulting resourceVersion. */
   private record Written(Object status, String version) {}
 
   private final ApiClient api;
@@ -42,7 +44,9 @@ public final class StatusWriter implements AutoCloseable {
     loop.start(1);
   }
 
-  /** In place of {@link #start}: does one piece of work that is due; false if none is. */
+  /**
+   * Processes one due work item, for use instead of {@link #start}. Returns false if none is due.
+   */
   boolean step() throws InterruptedException {
     return loop.step();
   }
@@ -51,7 +55,7 @@ public final class StatusWriter implements AutoCloseable {
     return loop.stuck();
   }
 
-  /** Writes these statuses soon, in place of all that are still waiting. */
+  /** Queues these statuses for writing, replacing any that are still pending. */
   public void write(List<Translation.Status> statuses) {
     Map<String, Translation.Status> next = new LinkedHashMap<>();
     statuses.forEach(one -> next.put(one.object().getKind() + " " + Store.key(one.object()), one));
@@ -59,7 +63,7 @@ public final class StatusWriter implements AutoCloseable {
     wanted = next;
     written.keySet().retainAll(next.keySet());
     next.forEach((key, status) -> {
-      // One that keeps failing for the same version waits for its backoff.
+      // A write that keeps failing for the same version waits for its backoff.
       Translation.Status old = before.get(key);
       if (old == null
           || loop.queue().failures(key) == 0
@@ -71,13 +75,13 @@ public final class StatusWriter implements AutoCloseable {
 
   private @Nullable Duration write(String key) {
     Translation.Status status = wanted.get(key);
-    // An older CRD drops fields, so what is stored may never equal what is wanted.
+    // An older CRD drops fields, so the stored status may never equal the desired one.
     if (status == null
         || new Written(status.wanted(), version(status.object())).equals(written.get(key))) {
       return null;
     }
     HasMetadata object = status.object();
-    // The version keeps other controllers' entries from being overwritten with older ones.
+    // The resourceVersion prevents overwriting other controllers' entries with stale ones.
     Map<String, Object> patch =
         Map.of(
             "metadata",

@@ -37,11 +37,9 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the statuses that objects should have, and keeps those that differ from what they have.
- */
+/** Builds the desired statuses of objects, and collects those that differ from the current ones. */
 final class Statuses {
-  /** The API allows no more in the status of a policy. */
+  /** The API's limit for the status of a policy. */
   private static final int MAX_ANCESTORS = 16;
 
   private final String now;
@@ -49,7 +47,7 @@ final class Statuses {
   private final List<Translation.Status> changed = new ArrayList<>();
 
   /**
-   * @param now in the API's format
+   * @param now the current time as an API timestamp
    */
   Statuses(String now, boolean assignsAddresses) {
     this.now = now;
@@ -164,7 +162,7 @@ final class Statuses {
         .build();
   }
 
-  /** What other controllers wrote stays. */
+  /** Adds the status of a route, preserving the entries of other controllers. */
   void add(ParsedRoute route, HostClaims claims) {
     List<RouteParentStatus> old = parentStatuses(route.route());
     List<RouteParentStatus> own = new ArrayList<>();
@@ -194,7 +192,7 @@ final class Statuses {
             all -> changed.add(new Translation.Status(route.route(), new HTTPRouteStatus(all))));
   }
 
-  /** The list with this controller's entries replaced; empty if they are the same. */
+  /** Returns the list with this controller's entries replaced; empty if they are unchanged. */
   private static <T> Optional<List<T>> merged(List<T> old, List<T> own, Predicate<T> isOwn) {
     return old.stream().filter(isOwn).toList().equals(own)
         ? Optional.empty()
@@ -228,9 +226,9 @@ final class Statuses {
   }
 
   /**
-   * What other controllers wrote stays.
+   * Adds the status of a policy, preserving the entries of other controllers.
    *
-   * @param gateways those that send requests to the policy's Services, as {@code namespace/name}
+   * @param gateways the Gateways that route to the policy's Services, as {@code namespace/name}
    */
   void add(TlsPolicies.Result result, Collection<String> gateways) {
     BackendTLSPolicy policy = result.policy();

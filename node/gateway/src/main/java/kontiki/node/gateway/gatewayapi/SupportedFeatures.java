@@ -41,7 +41,7 @@ final class SupportedFeatures {
 
   private SupportedFeatures() {}
 
-  /** Sorted, as the API requires. */
+  /** Returns the features, sorted as the API requires. */
   static List<String> of(boolean assignsAddresses) {
     return Stream.concat(
             ALWAYS.stream(), assignsAddresses ? Stream.of("GatewayPort8080") : Stream.of())

@@ -15,7 +15,7 @@ import kontiki.orchestrator.client.Store;
 /** Reads BackendTLSPolicies. A Service whose policy cannot be used gets no requests. */
 final class TlsPolicies {
   /**
-   * What became of a policy.
+   * The result of reading a policy.
    *
    * @param services its targets, as {@code namespace/name}
    */
@@ -30,7 +30,7 @@ final class TlsPolicies {
     policies.stream().sorted(Age.OLDEST_FIRST).forEach(this::add);
   }
 
-  /** Of two policies for the same port of a Service, the older one applies. */
+  /** Returns the rules. Of two policies for the same Service port, the older one applies. */
   TlsRules rules() {
     return new TlsRules(rules);
   }

@@ -6,12 +6,12 @@ import java.util.List;
 import kontiki.node.gateway.route.HostOwners;
 
 /**
- * What the gateway makes of the Gateway API's objects.
+ * The result of translating the Gateway API objects.
  *
- * @param owners of the hosts of Gateways, routes and Ingresses
+ * @param owners the owners of the hosts of Gateways, routes and Ingresses
  * @param history for the next translation
- * @param shared the listeners at the address that Ingresses have too
- * @param statuses those that differ from what the objects have
+ * @param shared the listeners on the address that is shared with Ingresses
+ * @param statuses the statuses that need updating
  */
 public record Translation(
     HostOwners owners,
@@ -20,12 +20,12 @@ public record Translation(
     List<OwnAddress> ownAddresses,
     List<Status> statuses) {
 
-  /** A Gateway that needs an address of its own. */
+  /** A Gateway that needs a dedicated address. */
   public record OwnAddress(Gateway gateway, List<Port> ports) {}
 
-  /** A port at a Gateway's own address. */
+  /** A port on a Gateway's dedicated address. */
   public record Port(int number, boolean isSecure, Site site) {}
 
-  /** The status that an object should have. */
+  /** The desired status of an object. */
   public record Status(HasMetadata object, Object wanted) {}
 }

@@ -22,17 +22,18 @@ import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the objects of the Gateway API into routes, TLS settings and statuses. Each object is read
- * by itself: a failure becomes its condition. Pure; an instance translates once, on one thread.
+ * Translates Gateway API objects into routes, TLS settings and statuses. Each object is read
+ * independently, and a failure becomes a condition on that object. Pure; an instance translates
+ * once, on one thread.
  */
 public final class Translator {
   /**
-   * How the gateway is reached.
+   * The ports and addresses of the gateway.
    *
-   * @param httpPort 0 for none
-   * @param httpsPort 0 for none
+   * @param httpPort 0 if disabled
+   * @param httpsPort 0 if disabled
    * @param addresses the shared addresses
-   * @param assignsAddresses whether Gateways can get addresses of their own
+   * @param assignsAddresses whether Gateways can get dedicated addresses
    */
   public record Place(
       int httpPort, int httpsPort, List<String> addresses, boolean assignsAddresses) {}
@@ -55,12 +56,12 @@ public final class Translator {
     policies = new TlsPolicies(objects.tlsPolicies(), cas);
   }
 
-  /** The ConfigMaps whose CA certificates are needed, as {@code namespace/name}. */
+  /** Returns the ConfigMaps whose CA certificates are needed, as {@code namespace/name}. */
   public Set<String> caConfigMaps() {
     return cas.needed();
   }
 
-  /** What BackendTLSPolicies say, for the {@link Backends} of routes and Ingresses. */
+  /** Returns the BackendTLSPolicy rules, for the {@link Backends} of routes and Ingresses. */
   public TlsRules tlsRules() {
     return policies.rules();
   }

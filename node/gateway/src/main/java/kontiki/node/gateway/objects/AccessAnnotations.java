@@ -19,9 +19,9 @@ import kontiki.node.gateway.route.Template;
 import kontiki.orchestrator.api.value.Names;
 
 /**
- * Reads the annotations for source ranges and authentication of one Ingress.
+ * Reads the source range and authentication annotations of one Ingress.
  *
- * @param hosts those that the Ingress serves
+ * @param hosts the hosts that the Ingress serves
  */
 record AccessAnnotations(
     String namespace, Set<HostPattern> hosts, Annotations annotations, Problems problems) {
@@ -90,9 +90,8 @@ record AccessAnnotations(
     if (users.unusable() > 0) {
       problems.add(
           Problem.Reason.USERS_IGNORED,
-          ("%d users in the auth-secret cannot sign in: their password hash is of an unknown form,"
-                  + " or has a bcrypt cost above %d or more than %d rounds. Make it again with"
-                  + " htpasswd -B")
+          ("%d users in the auth-secret cannot sign in: their password hash has an unknown format,"
+               + " a bcrypt cost above %d or more than %d rounds. Regenerate it with htpasswd -B")
               .formatted(
                   users.unusable(), PasswordHash.MAX_BCRYPT_COST, PasswordHash.MAX_SHA_ROUNDS));
     }

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Objects;
 import kontiki.orchestrator.client.Store;
 
-/** Who was there first wins where two want the same. */
+/** Orders objects by creation time. The oldest object wins a conflict. */
 public final class Age {
   public static final Comparator<HasMetadata> OLDEST_FIRST =
       Comparator.comparing((HasMetadata one) ->

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads the ingress-nginx annotations of one Ingress, and remembers which are unread. A parser
- * refuses a value with an {@link IllegalArgumentException}.
+ * Reads the ingress-nginx annotations of one Ingress, and tracks which are unread. A parser rejects
+ * a value by throwing {@link IllegalArgumentException}.
  */
 final class Annotations {
   static final String PREFIX = "nginx.ingress.kubernetes.io/";
@@ -32,12 +32,12 @@ final class Annotations {
     return all.containsKey(PREFIX + name);
   }
 
-  /** A value that decides who reaches what: if it is invalid, the Ingress is blocked. */
+  /** Reads a value that affects access or routing. If it is invalid, the Ingress is blocked. */
   <T> Optional<T> strict(String name, Function<String, T> parser) {
     return read(name, parser, problems::block);
   }
 
-  /** A value that only tunes: if it is invalid, the default applies. */
+  /** Reads a tuning value. If it is invalid, the default applies. */
   <T> Optional<T> lenient(String name, Function<String, T> parser) {
     return read(
         name,
@@ -62,7 +62,10 @@ final class Annotations {
     }
   }
 
-  /** Marks annotations as understood that have no effect beside the others, as in ingress-nginx. */
+  /**
+   * Marks annotations as read that, as in ingress-nginx, have no effect given the other
+   * annotations.
+   */
   void skip(String namePrefix) {
     unread.keySet().removeIf(key -> key.startsWith(PREFIX + namePrefix));
   }
@@ -81,7 +84,7 @@ final class Annotations {
     return List.of("true", "t", "1").contains(oneOf(text, "true", "false", "t", "f", "1", "0"));
   }
 
-  /** Returns the choice as it is written here. */
+  /** Returns the choice that matches, ignoring case, in its canonical spelling. */
   static String oneOf(String text, String... choices) {
     return Arrays.stream(choices)
         .filter(text::equalsIgnoreCase)
@@ -102,7 +105,7 @@ final class Annotations {
     return Long.parseLong(unit == 0 ? text : text.substring(0, text.length() - 1)) << (10 * unit);
   }
 
-  /** A comma-separated list. */
+  /** Parses a comma-separated list. */
   static <T> List<T> list(String text, int maxEntries, Function<String, T> parser) {
     List<String> entries =
         Arrays.stream(text.split(",", -1))

@@ -3,14 +3,14 @@ package kontiki.node.gateway.objects;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.util.Optional;
 
-/** The Secrets that Ingresses name for basic authentication. */
+/** Looks up the Secrets that Ingresses reference for basic authentication. */
 public interface AuthSecrets {
-  /** What is known about a Secret. */
+  /** The loading state of a Secret. */
   sealed interface State {
-    /** It has not been fetched yet. */
+    /** The Secret has not been fetched yet. */
     record Loading() implements State {}
 
-    /** It was fetched; empty if it does not exist. */
+    /** The Secret was fetched; empty if it does not exist. */
     record Known(Optional<Secret> secret) implements State {}
   }
 

@@ -28,18 +28,16 @@ import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
-/** The services of a cluster at one moment, with the pods that answer for them. */
+/** Resolves Service ports to their endpoints, from a snapshot of Services and EndpointSlices. */
 public final class Backends {
 
   private static final String SERVICE_NAME = "kubernetes.io/service-name";
 
-  /** What the port of a service says of itself, where its pods speak HTTP/2. */
   private static final Set<String> HTTP2 = Set.of("kubernetes.io/h2c", "h2c", "grpc");
 
-  /** The same, where they speak TLS. */
   private static final Set<String> TLS = Set.of("https", "kubernetes.io/wss", "tls");
 
-  /** Of one port of a Service; further ones get no requests. */
+  /** The limit per Service port; further endpoints get no requests. */
   static final int MAX_ENDPOINTS = 5_000;
 
   private static final String NO_READY_POD = "the service of this route has no ready pod";
@@ -51,15 +49,15 @@ public final class Backends {
   private final ClusterNetwork network;
 
   /**
-   * The services of one moment.
+   * Creates a resolver that reaches nothing outside the cluster.
    *
-   * @param tls what some of them say of TLS
+   * @param tls the TLS rules of Services
    */
   public Backends(Collection<Service> services, Collection<EndpointSlice> slices, TlsRules tls) {
     this(services, slices, tls, ClusterNetwork.CLOSED);
   }
 
-  /** The same, with the names outside of the cluster that the network allows. */
+  /** Creates a resolver that also reaches the external names that the network allows. */
   public Backends(
       Collection<Service> services,
       Collection<EndpointSlice> slices,
@@ -83,15 +81,15 @@ public final class Backends {
     return Optional.ofNullable(object.getMetadata().getLabels()).map(labels -> labels.get(name));
   }
 
-  /** Whether there is such a service. */
+  /** Returns whether a Service exists. */
   public boolean has(String namespace, String name) {
     return services.containsKey(Store.key(namespace, name));
   }
 
   /**
-   * A port of a service.
+   * Returns the backend for a Service port.
    *
-   * @param port its number or its name
+   * @param port its number or name
    */
   public Backend at(String namespace, String name, String port) {
     String label = Store.key(namespace, name) + ":" + port;
@@ -103,12 +101,14 @@ public final class Backends {
     return backend;
   }
 
-  /** Whether a backend lacks endpoints for a reason that will not pass by itself. */
+  /** Returns whether a backend has no endpoints because of a configuration error. */
   public static boolean isMisconfigured(Backend backend) {
     return !backend.lack().isEmpty() && !backend.lack().equals(NO_READY_POD);
   }
 
-  /** The same backend with TLS, which is not verified unless a BackendTLSPolicy says how. */
+  /**
+   * Returns the backend with TLS. Certificates are not verified unless a BackendTLSPolicy applies.
+   */
   static Backend withTls(Backend backend) {
     if (backend.tls().isPresent()) {
       return backend;
@@ -122,9 +122,10 @@ public final class Backends {
   }
 
   /**
-   * The server of a URL in an Ingress.
+   * Returns the backend for the auth-url of an Ingress.
    *
-   * @param isTrusted whether it may be a Service of another namespace without that one's consent
+   * @param isTrusted whether it may be a Service of another namespace without that namespace's
+   *     consent
    * @throws IllegalArgumentException if the host or the port is not allowed
    */
   Backend server(String namespace, String host, int port, boolean isTls, boolean isTrusted) {
@@ -156,7 +157,7 @@ public final class Backends {
         .toLowerCase(Locale.ROOT);
   }
 
-  /** The checks that need no DNS; each address is checked again when it is resolved. */
+  /** Runs the checks that need no DNS; each address is checked again when it is resolved. */
   private static boolean isExternal(String name, int port) {
     return Names.portNumber(port).isEmpty()
         && literal(name)
@@ -299,7 +300,10 @@ public final class Backends {
     return List.copyOf(found);
   }
 
-  /** The first address: the others of an endpoint are the same pod's (discovery.k8s.io/v1). */
+  /**
+   * Returns the first address; the others of an endpoint belong to the same pod
+   * (discovery.k8s.io/v1).
+   */
   private static Optional<InetAddress> address(Endpoint endpoint) {
     return list(endpoint.getAddresses()).stream()
         .findFirst()
@@ -324,7 +328,7 @@ public final class Backends {
     return conditions == null || !Boolean.FALSE.equals(conditions.getReady());
   }
 
-  /** Whether it still answers while it ends: where no pod is ready, such a one is asked. */
+  /** Such endpoints are used only if no pod is ready. */
   private static boolean isLastResort(@Nullable EndpointConditions conditions) {
     return conditions != null
         && Boolean.TRUE.equals(conditions.getServing())

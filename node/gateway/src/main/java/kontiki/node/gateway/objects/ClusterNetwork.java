@@ -5,24 +5,24 @@ import kontiki.node.gateway.route.AddressGuard;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Which names and addresses belong to the cluster.
+ * The DNS names and addresses that belong to the cluster.
  *
  * @param domain the DNS domain of Services, such as {@code cluster.local}
  */
 public record ClusterNetwork(String domain, AddressGuard guard) {
   public static final String DEFAULT_DOMAIN = "cluster.local";
 
-  /** For a gateway that knows nothing about its node, and so reaches nothing outside. */
+  /** Denies all external addresses, for a gateway that has no information about its node. */
   public static final ClusterNetwork CLOSED =
       new ClusterNetwork(
           DEFAULT_DOMAIN, new AddressGuard(address -> true, address -> true, address -> false));
 
   /**
-   * The Service that a DNS name stands for, as {@code namespace/name}. The short form {@code
-   * name.namespace} counts only for the own namespace: one named {@code com} must not take {@code
-   * example.com}.
+   * Returns the Service that a DNS name refers to, as {@code namespace/name}. The short form {@code
+   * name.namespace} is accepted only for the caller's namespace, so that a namespace named {@code
+   * com} cannot capture {@code example.com}.
    *
-   * @param name in lower case, without a final dot
+   * @param name in lower case, without a trailing dot
    */
   Optional<String> service(String name, String ownNamespace) {
     if (name.contains(":") || name.equals("localhost")) {

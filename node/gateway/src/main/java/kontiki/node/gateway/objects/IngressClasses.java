@@ -13,17 +13,20 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Which Ingresses the gateway serves: those that name one of its classes, and those without a class
- * if one of its classes is the default. Immutable.
+ * Decides which Ingresses the gateway serves: those that name one of its classes, and those without
+ * a class if one of its classes is the default. Immutable.
  */
 public final class IngressClasses {
   /** The controller of the gateway's classes. */
   public static final String CONTROLLER = "kontiki.io/gateway";
 
-  /** Marks the class of Ingresses that name none. */
+  /** The annotation that marks the default IngressClass. */
   public static final String DEFAULT = "ingressclass.kubernetes.io/is-default-class";
 
-  /** Hands a class of ingress-nginx to the gateway; the field {@code controller} is immutable. */
+  /**
+   * The annotation that hands an ingress-nginx class to the gateway; the field {@code controller}
+   * is immutable.
+   */
   private static final String SERVE = "kontiki.io/serve";
 
   private static final String NGINX_CONTROLLER = "k8s.io/ingress-nginx";
@@ -47,7 +50,7 @@ public final class IngressClasses {
     return new IngressClasses(classes);
   }
 
-  /** Whether a class is marked as the default. */
+  /** Returns whether a class is marked as the default. */
   public static boolean isDefault(IngressClass one) {
     return "true".equals(ownAnnotations(one).get(DEFAULT));
   }
@@ -78,12 +81,12 @@ public final class IngressClasses {
         : classes.values().stream().filter(one -> isDefault(one) && isServed(one)).findFirst();
   }
 
-  /** Whether an Ingress is the gateway's. */
+  /** Returns whether the gateway serves an Ingress. */
   public boolean has(Ingress ingress) {
     return ingress.getSpec() != null && servedClass(ingress).isPresent();
   }
 
-  /** Whether the defaults of ingress-nginx apply. */
+  /** Returns whether the defaults of ingress-nginx apply. */
   boolean isNginx(Ingress ingress) {
     return servedClass(ingress)
         .filter(one ->
@@ -91,7 +94,7 @@ public final class IngressClasses {
         .isPresent();
   }
 
-  /** The annotations of an Ingress, over the defaults that its class has. */
+  /** Returns the annotations of an Ingress, merged over the defaults of its class. */
   Map<String, String> annotations(Ingress ingress) {
     Map<String, String> own = ownAnnotations(ingress);
     Map<String, String> merged = new HashMap<>(isNginx(ingress) ? NGINX_DEFAULTS : Map.of());
@@ -111,12 +114,12 @@ public final class IngressClasses {
     return merged;
   }
 
-  /** Whether an Ingress leaves an annotation of ingress-nginx to its class. */
+  /** Returns whether an Ingress inherits an ingress-nginx annotation from its class. */
   boolean inherits(Ingress ingress, String annotation) {
     return !ownAnnotations(ingress).containsKey(Annotations.PREFIX + annotation);
   }
 
-  /** Advice for an Ingress that no controller seems to serve. */
+  /** Returns advice for an Ingress that no controller seems to serve. */
   Optional<String> whyUnserved(Ingress ingress) {
     if (has(ingress)) {
       return Optional.empty();

@@ -12,15 +12,15 @@ import kontiki.node.gateway.route.Route;
 import kontiki.orchestrator.client.Store;
 
 /**
- * The routes of all Ingresses, and what is wrong with them. Each Ingress is translated by itself:
- * one that fails is blocked, and the others are served.
+ * The routes and problems of all Ingresses. Each Ingress is translated independently: one that
+ * fails is blocked, and the others are served.
  *
- * @param routes those of older Ingresses first
- * @param problems by {@code namespace/name}, of the Ingresses that have any
+ * @param routes ordered by Ingress, oldest first
+ * @param problems by {@code namespace/name}, for the Ingresses that have any
  */
 public record IngressPlan(List<Route> routes, Map<String, List<Problem>> problems) {
 
-  /** What Ingresses refer to. */
+  /** The objects that Ingresses refer to. */
   public record Context(
       IngressClasses classes, HostOwners owners, Backends backends, AuthSecrets secrets) {}
 

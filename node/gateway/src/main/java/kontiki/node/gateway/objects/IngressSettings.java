@@ -17,7 +17,7 @@ import kontiki.node.gateway.route.Rewrite;
 import kontiki.node.gateway.route.Template;
 import kontiki.node.gateway.route.Timeouts;
 
-/** What the ingress-nginx annotations of one Ingress say about its routes. Immutable. */
+/** The route settings from the ingress-nginx annotations of one Ingress. Immutable. */
 final class IngressSettings {
   private static final int MAX_CORS_ENTRIES = 256;
   private static final long NGINX_BODY_BYTES = 1 << 20;
@@ -56,7 +56,8 @@ final class IngressSettings {
 
   IngressSettings(Annotations annotations, Access access) {
     this.access = access;
-    // If the value is invalid, the paths are blocked as the expressions that they probably are.
+    // If the value is invalid, the paths are blocked as regular expressions, which they probably
+    // are.
     usesRegex =
         annotations.strict("use-regex", Annotations::bool).orElse(annotations.has("use-regex"));
     redirectsWithTls = annotations.strict("ssl-redirect", Annotations::bool).orElse(false);
@@ -161,7 +162,7 @@ final class IngressSettings {
   }
 
   private static Optional<Cookie> cookie(Annotations annotations) {
-    // The cookie names a pod, so a session always stays while its pod does.
+    // The cookie identifies a pod, so a session always persists as long as its pod exists.
     annotations.lenient("affinity-mode", text -> Annotations.oneOf(text, "balanced", "persistent"));
     annotations.lenient("session-cookie-change-on-failure", Annotations::bool);
     if (annotations.lenient("affinity", text -> Annotations.oneOf(text, "cookie")).isEmpty()) {
@@ -203,7 +204,7 @@ final class IngressSettings {
     return text;
   }
 
-  /** Whether this path makes regular expressions of all paths of its host. */
+  /** Returns whether this path turns all paths of its host into regular expressions. */
   boolean needsRegex(String path) {
     return usesRegex || rewriteOf(path).isPresent();
   }
@@ -213,7 +214,7 @@ final class IngressSettings {
     return rewriteTarget.filter(target -> !path.isEmpty() && !target.text().equals(path));
   }
 
-  /** The action for the path {@code /}. */
+  /** Returns the action for the path {@code /}. */
   Optional<Action> appRoot() {
     return appRoot;
   }
@@ -223,7 +224,7 @@ final class IngressSettings {
         cors, access, alwaysRedirects || (redirectsWithTls && hostHasTls), maxBodyBytes);
   }
 
-  /** The action of a redirect annotation, with which a path needs no backend. */
+  /** Returns the action of a redirect annotation. A redirected path needs no backend. */
   Optional<Action> redirect(String path) {
     return redirect.or(() ->
         rewriteOf(path)

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Translates one Ingress into routes. Ingresses on one host affect each other, so all read their
- * annotations before any makes its routes.
+ * Translates one Ingress into routes. Ingresses on the same host affect each other, so all
+ * annotations are read before any routes are built.
  */
 final class IngressTranslator {
   static final int MAX_PATHS = 1_000;
@@ -185,7 +185,7 @@ final class IngressTranslator {
   }
 
   /**
-   * @param taken the Ingress that has each path so far
+   * @param taken the Ingress that owns each path so far
    */
   List<Route> routes(Map<Slot, String> taken) {
     if (isCanary) {
@@ -213,7 +213,9 @@ final class IngressTranslator {
     return route(host, path, BLOCKED, Policy.NONE);
   }
 
-  /** Covers a path that is not translated. All namespaces share the rules without a host. */
+  /**
+   * Returns a rule that covers an untranslated path. All namespaces share the rules without a host.
+   */
   private static PathRule unknownPath(Entry entry) {
     if (!entry.host.equals(HostPattern.EVERY)) {
       return PathRule.ALL;
@@ -284,7 +286,7 @@ final class IngressTranslator {
   }
 
   /**
-   * If only another Ingress on the host asked for regular expressions, a path may be meant as text
+   * If only another Ingress on the host enabled regular expressions, a path may be meant literally
    * or as a pattern. A restriction covers both.
    */
   private Optional<PathRule> otherMeaning(Entry entry, IngressSettings read) {
@@ -308,7 +310,7 @@ final class IngressTranslator {
   }
 
   /**
-   * @param isIntended false if only another Ingress on the host asked for regular expressions
+   * @param isIntended false if only another Ingress on the host enabled regular expressions
    */
   private PathRule expression(Entry entry, boolean isIntended) {
     String path = entry.path;
@@ -341,7 +343,8 @@ final class IngressTranslator {
   }
 
   /**
-   * A rule with the rank of a pattern that cannot be compiled, for all paths that it could match.
+   * Returns a rule with the rank of an uncompilable pattern, covering all paths that it could
+   * match.
    */
   private PathRule widened(Entry entry) {
     return shared.isOverBudget()
@@ -354,7 +357,7 @@ final class IngressTranslator {
     return new String(start, 0, start.length);
   }
 
-  /** A text with which every path begins that a pattern can match. */
+  /** Returns a prefix of every path that the pattern can match. */
   private static String literalStart(String pattern) {
     String outsideGroups = pattern.replaceAll("\\([^()]*\\)", "");
     if (outsideGroups.contains("|")) {
@@ -376,7 +379,7 @@ final class IngressTranslator {
           Reason.BACKEND_UNAVAILABLE,
           "A resource backend gets no requests: only Services are supported");
       return Backend.lacking(
-          key(), "the backend of this route is not a service, which is not served");
+          key(), "the backend of this route is not a service; only services are supported");
     }
     String port = service.getPort().getName();
     Backend backend =

@@ -15,18 +15,19 @@ import kontiki.node.gateway.route.HostPattern;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the hosts and certificates of Ingresses. {@link IngressPlan} makes their routes. */
+/** Reads the hosts and certificates of Ingresses. {@link IngressPlan} builds their routes. */
 public final class Ingresses {
 
   private Ingresses() {}
 
-  /** The Ingresses of the gateway, the oldest first. */
+  /** Returns the Ingresses that the gateway serves, oldest first. */
   public static List<Ingress> own(Collection<Ingress> all, IngressClasses classes) {
     return all.stream().filter(classes::has).sorted(Age.OLDEST_FIRST).toList();
   }
 
   /**
-   * The hosts that the gateway's Ingresses name. A wildcard under {@code tls} claims no requests.
+   * Returns the host claims of the served Ingresses. A wildcard under {@code tls} claims no
+   * requests.
    */
   public static List<HostOwners.Claim> claims(Collection<Ingress> served, IngressClasses classes) {
     List<HostOwners.Claim> claims = new ArrayList<>();
@@ -49,8 +50,8 @@ public final class Ingresses {
   }
 
   /**
-   * The Secrets with the certificates of hosts, as {@code namespace/name}. One that is for no host
-   * is for all that have none.
+   * Returns the certificate Secret of each host, as {@code namespace/name}. A Secret without hosts
+   * is the default for all hosts that have none.
    */
   public static Map<HostPattern, String> certificates(
       Collection<Ingress> served, HostOwners owners) {
@@ -66,7 +67,7 @@ public final class Ingresses {
         }
       }
     }
-    // A host is served with its owner's fallback before that of an older Ingress.
+    // A host uses its owner's default certificate in preference to that of an older Ingress.
     for (Ingress ingress : served) {
       String namespace = ingress.getMetadata().getNamespace();
       list(ingress.getSpec().getTls()).stream()
@@ -83,7 +84,10 @@ public final class Ingresses {
     return secrets;
   }
 
-  /** Whether a Secret is the default, and no other namespace's wildcard would come before it. */
+  /**
+   * Returns whether a Secret is the default, and no other namespace's wildcard takes precedence
+   * over it.
+   */
   private static boolean isDefaultFor(
       HostPattern host, String secret, Map<HostPattern, String> secrets) {
     return secret.equals(secrets.get(HostPattern.EVERY))

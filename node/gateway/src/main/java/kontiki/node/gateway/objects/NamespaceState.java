@@ -6,7 +6,7 @@ import kontiki.node.gateway.route.Expression;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.PathRule;
 
-/** What the Ingresses of one namespace share while they are translated, the oldest first. */
+/** The state that the Ingresses of one namespace share while they are translated, oldest first. */
 final class NamespaceState {
   /** The compiled size of all regular expressions of a namespace, in instructions. */
   static final int MAX_EXPRESSION_SIZE = 100_000;
@@ -22,7 +22,7 @@ final class NamespaceState {
     passwordFiles = new PasswordFiles(namespace, secrets);
   }
 
-  /** Whether no further expression may be compiled. */
+  /** Returns whether no further expression may be compiled. */
   boolean isOverBudget() {
     return expressionSize > MAX_EXPRESSION_SIZE;
   }

@@ -3,7 +3,7 @@ package kontiki.node.gateway.objects;
 /**
  * A warning event about an Ingress.
  *
- * @param message becomes printable ASCII of bounded length, since it may quote what a user wrote
+ * @param message is truncated and reduced to printable ASCII, since it may quote user input
  */
 public record Problem(Reason reason, String message) {
   private static final int MAX_LENGTH = 1_000;

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import kontiki.node.gateway.objects.Problem.Reason;
 
-/** Collects what is wrong with one Ingress. */
+/** Collects the problems of one Ingress. */
 final class Problems {
-  /** Events for one reason; the API server keeps only a few for each object. */
+  /** The event limit per reason; the API server keeps only a few events for each object. */
   private static final int MAX_PER_REASON = 8;
 
   private final Map<Reason, Set<Problem>> problems = new EnumMap<>(Reason.class);
@@ -22,13 +22,13 @@ final class Problems {
     }
   }
 
-  /** From now on the routes of the Ingress refuse every request. */
+  /** Makes the routes of the Ingress reject every request. */
   void block(String why) {
     isBlocked = true;
     add(Reason.BLOCKED, "All requests to this Ingress get 503: " + why);
   }
 
-  /** Blocks without an event, for the moment in which something is still being loaded. */
+  /** Blocks without an event, while a dependency is still loading. */
   void blockSilently() {
     isBlocked = true;
   }

@@ -10,7 +10,10 @@ import kontiki.node.gateway.route.HostOwners;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** The annotation with which an Ingress or Gateway shares its hosts, or a Service itself. */
+/**
+ * The annotation that shares the hosts of an Ingress or Gateway, or a Service, with other
+ * namespaces.
+ */
 public final class Sharing {
   static final String ANNOTATION = "kontiki.io/allowed-namespaces";
   static final int MAX_NAMESPACES = 100;
@@ -26,9 +29,9 @@ public final class Sharing {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** The command that shares a Service with one more namespace. */
+  /** Returns the kubectl command that shares a Service with one more namespace. */
   static String command(Service service, String namespace) {
-    // The reader may paste it into a shell, so it repeats only valid names.
+    // The user may paste the command into a shell, so it includes only valid names.
     String all =
         Stream.concat(
                 Stream.of(namespace), namespaces(service.getMetadata().getAnnotations()).stream())

@@ -6,7 +6,7 @@ import kontiki.node.gateway.route.PodTls;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Which services want TLS by a rule of their own.
+ * The TLS settings that BackendTLSPolicies define for Services.
  *
  * @param rules by {@code namespace/service}, or {@code namespace/service:port} with the port's name
  */
@@ -14,9 +14,9 @@ public record TlsRules(Map<String, Rule> rules) {
   public static final TlsRules NONE = new TlsRules(Map.of());
 
   /**
-   * What one says.
+   * The settings for one target.
    *
-   * @param tls empty if the rule cannot be used: nobody gets through then, least of all unencrypted
+   * @param tls empty if the policy is unusable; requests then fail and are never sent unencrypted
    */
   public record Rule(Optional<PodTls> tls) {}
 
@@ -24,7 +24,7 @@ public record TlsRules(Map<String, Rule> rules) {
     rules = Map.copyOf(rules);
   }
 
-  /** The name of a target. */
+  /** Returns the key of a target. */
   public static String target(String namespace, String service, String port) {
     return Store.key(namespace, service) + (port.isEmpty() ? "" : ":" + port);
   }

@@ -1,2 +1,4 @@
-/** Objects of the API as routes, backends and certificates: pure. */
+/**
+ * Translates Ingresses, Services and EndpointSlices into routes, backends and certificates. Pure.
+ */
 package kontiki.node.gateway.objects;

@@ -43,7 +43,7 @@ public final class PasswordHash {
     this.check = check;
   }
 
-  /** Empty if the format is unknown or the cost is above the limit. */
+  /** Parses a hash. Returns empty if the format is unknown or the cost is above the limit. */
   public static Optional<PasswordHash> parse(String text) {
     return bcrypt(text)
         .or(() -> md5(text))
@@ -59,7 +59,7 @@ public final class PasswordHash {
     return password.length <= MAX_PASSWORD_BYTES && check.test(password);
   }
 
-  /** A digest of this hash and a password, under which a successful check can be cached. */
+  /** Returns a digest of this hash and a password, under which a successful check can be cached. */
   public String cacheKey(byte[] password) {
     return Sha256.hex(text + "\n" + new String(password, ISO_8859_1));
   }

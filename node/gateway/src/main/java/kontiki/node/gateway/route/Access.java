@@ -7,9 +7,9 @@ import java.util.Optional;
 import kontiki.node.gateway.password.PasswordHash;
 
 /**
- * Who may use a route. A request must pass every check.
+ * The access restrictions of a route. A request must pass every check.
  *
- * @param allowed empty for all addresses
+ * @param allowed empty to allow all addresses
  */
 public record Access(
     List<AddressRange> allowed,
@@ -29,9 +29,9 @@ public record Access(
   public record BasicAuth(String realm, Map<String, PasswordHash> users) {}
 
   /**
-   * A server that is asked about each request.
+   * An external server that authenticates each request.
    *
-   * @param responseHeaders those that are copied from its response to the request
+   * @param responseHeaders the headers to copy from its response to the request
    * @param signIn where a client is redirected after a 401
    * @param requestRedirect the value of {@code X-Auth-Request-Redirect}
    */
@@ -50,7 +50,7 @@ public record Access(
     /** A Service, or a server outside of the cluster. */
     record Fixed(Backend backend, String authority, Template target) implements Server {}
 
-    /** A route of the gateway on the host that the client asked for. */
+    /** A route of the gateway on the requested host. */
     record SameHost(Template target) implements Server {}
   }
 

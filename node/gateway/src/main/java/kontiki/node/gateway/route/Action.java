@@ -19,13 +19,13 @@ public sealed interface Action {
   }
 
   /**
-   * Refuses every request, so that no wider route serves them.
+   * Rejects every request, so that no wider route serves it.
    *
-   * @param reason one line for the client, without details of the cluster
+   * @param reason one line for the client, without cluster internals
    */
   record Refuse(int status, String reason) implements Action {}
 
-  /** Hands them to one of its backends. */
+  /** Forwards each request to one of the backends. */
   record Forward(
       List<Share> shares,
       Changes changes,
@@ -45,12 +45,12 @@ public sealed interface Action {
       this(shares, changes, Timeouts.DEFAULT);
     }
 
-    /** To one backend, as they are. */
+    /** Returns an action that forwards requests unchanged to one backend. */
     public static Forward to(Backend backend) {
       return new Forward(List.of(new Share(1, backend)), Changes.NONE);
     }
 
-    /** The backend that a lot falls on; empty if none has a weight. */
+    /** Picks a backend by weight, using a random number. Returns empty if all weights are zero. */
     Optional<Share> draw(int lot) {
       long all = 0;
       for (Share share : shares) {
@@ -75,7 +75,7 @@ public sealed interface Action {
     }
   }
 
-  /** Tells the client to ask elsewhere; what is empty stays as it was asked for. */
+  /** Redirects the client. Empty components keep their values from the request. */
   record Redirect(
       int status,
       Optional<String> scheme,
@@ -85,7 +85,7 @@ public sealed interface Action {
       List<Changes.HeaderChange> headers)
       implements Action {
 
-    /** A redirect without changes of its headers. */
+    /** Creates a redirect without header changes. */
     public Redirect(
         int status,
         Optional<String> scheme,
@@ -98,7 +98,7 @@ public sealed interface Action {
     private static final int HTTP = 80;
     private static final int HTTPS = 443;
 
-    /** The URL to ask instead. */
+    /** Returns the URL to redirect to. */
     String location(RequestHead request, String target) {
       String to = scheme.orElse(request.secure() ? "https" : "http");
       int usual = to.equals("https") ? HTTPS : HTTP;

@@ -7,12 +7,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Which addresses a tenant may make the gateway connect to. The gateway runs on the node's network,
- * where it reaches more than a pod does.
+ * Restricts the addresses that a tenant can make the gateway connect to. The gateway runs in the
+ * host network, where it can reach more than a pod can.
  *
  * @param isNodeAddress whether an address belongs to this node; may block
  * @param isClusterAddress whether an address belongs to a pod or a Service
- * @param isGatewayListener whether the gateway listens at an address of the node, which is then
+ * @param isGatewayListener whether the gateway listens on an address of the node, which is then
  *     public anyway
  */
 public record AddressGuard(
@@ -33,7 +33,10 @@ public record AddressGuard(
           .map(AddressRange::parse)
           .toList();
 
-  /** Whether an EndpointSlice may name an address. Pods with hostNetwork have the node's. */
+  /**
+   * Returns whether an EndpointSlice may use an address. Node addresses are allowed, for
+   * hostNetwork pods.
+   */
   public static boolean allowsEndpoint(InetAddress address) {
     return !address.isLoopbackAddress()
         && !address.isLinkLocalAddress()
@@ -41,7 +44,7 @@ public record AddressGuard(
         && !AddressRange.anyContains(RESERVED, address);
   }
 
-  /** Whether an ExternalName may lead to an address that it did not name as a Service. */
+  /** Returns whether an ExternalName that does not name a Service may resolve to an address. */
   public boolean allowsExternal(InetSocketAddress target) {
     InetAddress address = target.getAddress();
     return allowsEndpoint(address)
@@ -49,7 +52,9 @@ public record AddressGuard(
         && !isClusterAddress.test(address);
   }
 
-  /** The same for an auth-url, whose server is often published by this gateway. */
+  /**
+   * Like {@link #allowsExternal}, for an auth-url, whose server is often published by this gateway.
+   */
   public boolean allowsAuthServer(InetSocketAddress target) {
     InetAddress address = target.getAddress();
     return allowsExternal(target)

@@ -14,7 +14,7 @@ import kontiki.orchestrator.api.value.Sha256;
 public record Affinity(String cookieName, String attributes, boolean alwaysSecure) {
   private static final int ID_LENGTH = 32;
 
-  /** The pod that the request's cookie names, if the backend still has it. */
+  /** Returns the pod that the request's cookie identifies, if the backend still has it. */
   public Optional<InetSocketAddress> pod(RequestHead request, Backend backend) {
     String start = cookieName + "=";
     return Arrays.stream(request.fields().apply("cookie").orElse("").split("[;,]", -1))
@@ -25,7 +25,7 @@ public record Affinity(String cookieName, String attributes, boolean alwaysSecur
         .flatMap(id -> backend.endpoints().stream().filter(pod -> id(pod).equals(id)).findFirst());
   }
 
-  /** The header that ties a client to a pod. */
+  /** Returns the header that pins a client to a pod. */
   public Changes.HeaderChange setCookie(RequestHead request, InetSocketAddress pod) {
     String secure = alwaysSecure || request.peer().https() ? "; Secure" : "";
     return Changes.HeaderChange.add(

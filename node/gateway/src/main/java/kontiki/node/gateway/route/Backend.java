@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A port of a service, and who answers there now.
+ * A Service port and its current endpoints.
  *
  * @param name for the log: {@code default/web:80}
- * @param http2 whether its pods speak HTTP/2; else HTTP/1.1
- * @param tls how they are spoken to under TLS; empty for without
+ * @param http2 whether its pods use HTTP/2 rather than HTTP/1.1
+ * @param tls the TLS settings for its pods; empty for plaintext
  * @param endpoints its ready pods
- * @param status what a client is answered where there is none
- * @param lack why there is none, in words for a client; empty if there is one
- * @param lookup present if its only endpoint is a name that must be resolved first
+ * @param status the response status if there are no endpoints
+ * @param lack the message for the client if there are no endpoints; otherwise empty
+ * @param lookup present if its only endpoint is a DNS name that must be resolved first
  */
 public record Backend(
     String name,
@@ -26,9 +26,9 @@ public record Backend(
     Optional<Lookup> lookup) {
 
   /**
-   * How to resolve a name outside of the cluster.
+   * How to resolve an external DNS name.
    *
-   * @param namespace the one that named it
+   * @param namespace the namespace that references the name
    * @param isAllowed whether the gateway may connect to an address; may block
    */
   public record Lookup(String namespace, Predicate<InetSocketAddress> isAllowed) {}
@@ -37,7 +37,7 @@ public record Backend(
     endpoints = List.copyOf(endpoints);
   }
 
-  /** One whose addresses are known. */
+  /** Creates a backend whose addresses need no DNS lookup. */
   public Backend(
       String name,
       boolean http2,
@@ -48,17 +48,17 @@ public record Backend(
     this(name, http2, tls, endpoints, status, lack, Optional.empty());
   }
 
-  /** The same endpoints with another protocol. */
+  /** Returns a copy with another protocol. */
   public Backend speaking(boolean withHttp2, Optional<PodTls> withTls) {
     return new Backend(name, withHttp2, withTls, endpoints, status, lack, lookup);
   }
 
-  /** One that nobody answers for now. */
+  /** Returns a backend without endpoints, whose requests get 503. */
   public static Backend lacking(String name, String lack) {
     return new Backend(name, false, Optional.empty(), List.of(), 503, lack);
   }
 
-  /** One that a route names in vain. */
+  /** Returns a backend for an invalid reference, whose requests get 500. */
   public static Backend wrong(String name, String lack) {
     return new Backend(name, false, Optional.empty(), List.of(), 500, lack);
   }

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a route changes in requests and answers on their way.
+ * The modifications that a route applies to requests and responses.
  *
- * @param host in the place of the one that the client asked for
+ * @param host replaces the requested host
  */
 public record Changes(
     List<HeaderChange> request,
@@ -18,14 +18,13 @@ public record Changes(
   public static final Changes NONE =
       new Changes(List.of(), List.of(), Optional.empty(), Optional.empty());
 
-  /** What is done to a header. */
   public enum Verb {
     SET,
     ADD,
     REMOVE
   }
 
-  /** A change of one header; the value of one that is removed is empty. */
+  /** A change to one header. The value is empty for a removal. */
   public record HeaderChange(Verb verb, String name, String value) {
     public static HeaderChange set(String name, String value) {
       return new HeaderChange(Verb.SET, name, value);
@@ -41,12 +40,12 @@ public record Changes(
     response = List.copyOf(response);
   }
 
-  /** Changes of response headers only. */
+  /** Returns changes to response headers only. */
   public static Changes ofResponse(List<HeaderChange> response) {
     return new Changes(List.of(), response, Optional.empty(), Optional.empty());
   }
 
-  /** These changes followed by others, whose host and path win. */
+  /** Returns these changes followed by {@code next}, whose host and path take precedence. */
   public Changes then(Changes next) {
     return next.equals(NONE)
         ? this

@@ -1,13 +1,13 @@
 package kontiki.node.gateway.route;
 
 /**
- * What a handshake asks of clients.
+ * The client certificate requirements of a TLS handshake.
  *
  * @param requiredCas PEM; unless it is empty, a client needs a certificate from one of these CAs
  */
 public record ClientCertificates(boolean isRequested, String requiredCas) {
   public static final ClientCertificates NONE = new ClientCertificates(false, "");
 
-  /** Asks for a certificate, and admits clients with any or none. */
+  /** Requests a certificate, but accepts clients with any certificate or none. */
   public static final ClientCertificates OPTIONAL = new ClientCertificates(true, "");
 }

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a request must be like for a route, besides its host. Methods are compared as they are, and
- * values as a whole, also where a regular expression says what they are.
+ * The criteria other than the host that a request must meet for a route. Methods are compared
+ * exactly, and values must match in full, even with a regular expression.
  *
- * @param ports where it must have come in
+ * @param ports the ports on which the request must arrive
  * @param method empty for any
- * @param headers by name
- * @param parameters those of the query, by name
+ * @param headers the header matches
+ * @param parameters the query parameter matches
  */
 public record Condition(
     Ports ports,
@@ -20,13 +20,12 @@ public record Condition(
     List<Field> headers,
     List<Field> parameters) {
 
-  /** The ports that a route is reached at. */
+  /** The ports on which a route is served. */
   public enum Ports {
     PLAIN,
     SECURE,
     BOTH;
 
-    /** Whether one of these ports is meant. */
     boolean matches(boolean secure) {
       return switch (this) {
         case PLAIN -> !secure;
@@ -37,9 +36,9 @@ public record Condition(
   }
 
   /**
-   * A name and the value that it must have.
+   * A name and its required value.
    *
-   * @param expression where there is one, the value must match it instead
+   * @param expression if present, the value must match it instead
    */
   public record Field(String name, String value, Optional<Expression> expression) {
     public Field(String name, String value) {
@@ -59,17 +58,17 @@ public record Condition(
     parameters = List.copyOf(parameters);
   }
 
-  /** Only about the path. */
+  /** Returns a match on the path only. */
   public static Condition of(PathRule path) {
     return new Condition(Ports.BOTH, path, Optional.empty(), List.of(), List.of());
   }
 
-  /** The same for these ports only. */
+  /** Returns a copy that is limited to these ports. */
   public Condition at(Ports other) {
     return new Condition(other, path, method, headers, parameters);
   }
 
-  /** An upper bound of the regular expression work that matching a request takes. */
+  /** Returns an upper bound on the regular expression cost of matching a request. */
   long work(RequestHead request) {
     long work = path.expression().map(pattern -> pattern.work(request.readings().raw())).orElse(0L);
     for (Field header : headers) {

@@ -59,7 +59,7 @@ public record Cors(
             || (dialect == Dialect.NGINX && allowedOrigin(request).isPresent()));
   }
 
-  /** The header changes for the response to a request. */
+  /** Returns the header changes for the response to a request. */
   List<HeaderChange> responseHeaders(RequestHead request) {
     List<HeaderChange> changes = new ArrayList<>();
     changes.add(new HeaderChange(Verb.REMOVE, ALLOW_ORIGIN, ""));

@@ -9,17 +9,17 @@ import java.util.stream.IntStream;
 import kontiki.orchestrator.api.value.RegularExpressions;
 
 /**
- * A regular expression as RE2 has them, which a whole text must match. It takes time in proportion
- * to the text, whatever somebody writes into a route.
+ * An RE2 regular expression that must match a whole text. Matching takes time linear in the text,
+ * whatever pattern a route specifies.
  */
 public record Expression(Pattern pattern) {
   /** The limit on the compiled size, in instructions. Matching runs on the event loop. */
   public static final int MAX_SIZE = 1_000;
 
   /**
-   * Reads one.
+   * Compiles an expression.
    *
-   * @throws IllegalArgumentException if it is none; the message says what is wrong with it
+   * @throws IllegalArgumentException if it is invalid; the message says why
    */
   public static Expression of(String text) {
     try {
@@ -30,7 +30,7 @@ public record Expression(Pattern pattern) {
     }
   }
 
-  /** One that means this text alone. */
+  /** Returns an expression that matches this text literally. */
   public static String quoted(String text) {
     return Pattern.quote(text);
   }
@@ -43,7 +43,7 @@ public record Expression(Pattern pattern) {
     return pattern.matcher(text).lookingAt();
   }
 
-  /** The first nine groups; one that captured nothing is empty. */
+  /** Returns the first nine groups; a group that captured nothing is empty. */
   List<String> groupsAtStart(String text) {
     Matcher match = pattern.matcher(text);
     return match.lookingAt()
@@ -53,7 +53,7 @@ public record Expression(Pattern pattern) {
         : List.of();
   }
 
-  /** The compiled size, in instructions. */
+  /** Returns the compiled size, in instructions. */
   public int size() {
     return pattern.programSize();
   }

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Which namespace owns each host. The oldest claim wins. A wildcard owns the hosts that it covers,
- * except those that were claimed before it. "Every host" cannot be owned. Immutable.
+ * Maps each host to the namespace that owns it. The oldest claim wins. A wildcard owns the hosts
+ * that it covers, except those that were claimed before it. The catch-all pattern cannot be owned.
+ * Immutable.
  */
 public final class HostOwners {
   /** In {@link Claim#sharedWith}: all namespaces. */
@@ -22,11 +23,11 @@ public final class HostOwners {
   public static final HostOwners NONE = of(List.of());
 
   /**
-   * An Ingress or a Gateway listener names a host.
+   * A claim on a host by an Ingress or a Gateway listener.
    *
    * @param sharedWith other namespaces that may use the host
    * @param creationTimestamp of the object, as the API server wrote it
-   * @param isCertificateOnly whether it claims a wildcard's certificate, and no requests
+   * @param isCertificateOnly whether it claims only a wildcard's certificate, and no requests
    */
   public record Claim(
       HostPattern host,
@@ -73,27 +74,27 @@ public final class HostOwners {
     }
   }
 
-  /** Of claims that are equally old, the first one wins. */
+  /** Resolves the claims. Of claims that are equally old, the first one wins. */
   public static HostOwners of(Collection<Claim> claims) {
     return new HostOwners(claims);
   }
 
-  /** Whether a namespace may use a host. */
+  /** Returns whether a namespace may use a host. */
   public boolean allows(HostPattern host, String namespace) {
     return owner(host).map(owner -> owner.allows(namespace)).orElse(true);
   }
 
-  /** Whether a host is a namespace's own, and not only shared with it. */
+  /** Returns whether a namespace owns a host, as opposed to having it shared. */
   public boolean owns(HostPattern host, String namespace) {
     return owner(host).filter(owner -> owner.namespace.equals(namespace)).isPresent();
   }
 
-  /** The claims that made an owner, the oldest first. */
+  /** Returns the winning claims, oldest first. */
   public List<Claim> winners() {
     return List.copyOf(winners);
   }
 
-  /** Whether a namespace may name the certificate of a host or wildcard. */
+  /** Returns whether a namespace may set the certificate of a host or wildcard. */
   public boolean allowsCertificate(HostPattern host, String namespace) {
     Owner first = certificateOwners.get(host);
     if (first == null || owns(host, namespace)) {
@@ -104,8 +105,8 @@ public final class HostOwners {
   }
 
   /**
-   * Whether a namespace's wildcard certificate may be used for a host that it covers: if the host's
-   * owner allows it, or if the certificate was there first.
+   * Returns whether a namespace's wildcard certificate may be used for a host that it covers: if
+   * the host's owner allows it, or if the certificate was claimed first.
    */
   public boolean allowsWildcard(HostPattern wildcard, String namespace, HostPattern host) {
     Owner first = certificateOwners.get(wildcard);
@@ -116,7 +117,7 @@ public final class HostOwners {
         .orElse(true);
   }
 
-  /** Which namespaces may receive the requests for a host. */
+  /** Returns a predicate for the namespaces that may receive the requests for a host. */
   Predicate<String> allowed(String host) {
     Optional<Owner> owner = owner(new HostPattern(HostPattern.Kind.EXACT, host));
     return namespace -> owner.isEmpty() || namespace.isEmpty() || owner.get().allows(namespace);

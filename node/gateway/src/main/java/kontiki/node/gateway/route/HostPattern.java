@@ -5,30 +5,30 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The hosts of a route.
+ * An exact or wildcard hostname of a route.
  *
- * @param name in lower case; of a wildcard what follows {@code *.}; empty for every host
+ * @param name in lower case; for a wildcard, the part after {@code *.}; empty for all hosts
  */
 public record HostPattern(Kind kind, String name) {
 
-  /** Which hosts a pattern means. */
+  /** How a pattern matches hosts. */
   public enum Kind {
-    /** The one of this name. */
+    /** Exactly this name. */
     EXACT,
-    /** Those with one label before the name, as Ingress has it. */
+    /** One label followed by the name, as in Ingress. */
     ONE_LABEL,
-    /** Those with one or more labels before the name, as the Gateway API has it. */
+    /** One or more labels followed by the name, as in the Gateway API. */
     LABELS,
-    /** All. */
+    /** All hosts. */
     EVERY
   }
 
   public static final HostPattern EVERY = new HostPattern(Kind.EVERY, "");
 
   /**
-   * Reads {@code a.example}, {@code *.example} or nothing.
+   * Parses {@code a.example}, {@code *.example} or an empty string.
    *
-   * @param wildcard what a {@code *} stands for
+   * @param wildcard the meaning of a {@code *}
    */
   public static HostPattern of(String text, Kind wildcard) {
     String lower = text.toLowerCase(Locale.ROOT);
@@ -44,7 +44,7 @@ public record HostPattern(Kind kind, String name) {
     return kind == Kind.ONE_LABEL || kind == Kind.LABELS;
   }
 
-  /** Whether a host, in lower case, is meant. */
+  /** Returns whether a lower-case host matches. */
   public boolean matches(String host) {
     return switch (kind) {
       case EXACT -> host.equals(name);
@@ -54,7 +54,7 @@ public record HostPattern(Kind kind, String name) {
     };
   }
 
-  /** This pattern and all that include it, the most specific first. */
+  /** Returns this pattern and all patterns that include it, most specific first. */
   public List<HostPattern> covering() {
     List<HostPattern> patterns = new ArrayList<>();
     String parent = kind == Kind.EXACT ? parent(name) : name;

@@ -10,7 +10,7 @@ public final class HttpSyntax {
 
   private HttpSyntax() {}
 
-  /** A header name, method or cookie name. */
+  /** Checks a header name, method or cookie name. */
   public static String token(String text) {
     if (!isToken(text)) {
       throw new IllegalArgumentException(
@@ -27,17 +27,17 @@ public final class HttpSyntax {
     return c < 0x7f && (Character.isLetterOrDigit(c) || "!#$%&'*+-.^_`|~".indexOf(c) >= 0);
   }
 
-  /** Whether a header says where a body ends. */
+  /** Returns whether a header determines where the body ends. */
   public static boolean isFramingHeader(String name) {
     return name.equalsIgnoreCase("content-length") || name.equalsIgnoreCase("transfer-encoding");
   }
 
-  /** Whether no route may change a header. */
+  /** Returns whether routes are forbidden to change a header. */
   public static boolean isReservedHeader(String name) {
     return isFramingHeader(name) || name.replace('_', '-').equalsIgnoreCase(HOPS);
   }
 
-  /** A header value. */
+  /** Checks a header value. */
   public static String headerValue(String text) {
     if (!text.equals(text.strip())
         || !text.chars().allMatch(c -> c == '\t' || (c >= ' ' && c < 0x7f))) {
@@ -47,7 +47,7 @@ public final class HttpSyntax {
     return text;
   }
 
-  /** A URL or a part of one, such as a host or a path. */
+  /** Checks a URL or a part of one, such as a host or a path. */
   public static String urlPart(String text) {
     if (!text.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
       throw new IllegalArgumentException(

@@ -1,12 +1,12 @@
 package kontiki.node.gateway.route;
 
-/** Another path in the place of the one that a client sent, both without query. */
+/** Rewrites the path of a request. */
 public sealed interface PathChange {
 
-  /** The new path. */
+  /** Returns the new path. Neither the argument nor the result has a query. */
   String apply(String path);
 
-  /** The new path and query. */
+  /** Returns the new path and query. */
   default String applyToTarget(String target) {
     int mark = target.indexOf('?');
     return mark < 0 ? apply(target) : apply(target.substring(0, mark)) + target.substring(mark);
@@ -25,7 +25,7 @@ public sealed interface PathChange {
     }
   }
 
-  /** The same path, whatever was asked for. */
+  /** Replaces the whole path. */
   record Whole(String text) implements PathChange {
     @Override
     public String apply(String path) {
@@ -34,14 +34,14 @@ public sealed interface PathChange {
   }
 
   /**
-   * Another beginning for a path that matches a prefix.
+   * Replaces the matched prefix of a path.
    *
-   * @param prefix as {@link PathRule#prefix} has it, without a slash at its end
+   * @param prefix without a trailing slash, as in {@link PathRule#prefix}
    */
   record Prefix(String prefix, String text) implements PathChange {
     @Override
     public String apply(String path) {
-      // The client may have percent-encoded the prefix, so it is skipped by its segments.
+      // The client may have percent-encoded the prefix, so it is skipped by counting segments.
       int end = 0;
       for (long left = prefix.chars().filter(c -> c == '/').count(); left > 0; left--) {
         int slash = path.indexOf('/', end + 1);

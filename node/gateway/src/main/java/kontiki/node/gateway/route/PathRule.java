@@ -5,10 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The paths of a route.
+ * Matches the paths of a route.
  *
- * @param text begins with a slash; of a prefix without one at its end
- * @param expression what {@code text} stands for, if it is a pattern
+ * @param text begins with a slash; a prefix has no trailing slash
+ * @param expression the compiled {@code text}, if it is a pattern
  */
 public record PathRule(Kind kind, String text, Optional<Expression> expression) {
 
@@ -20,7 +20,7 @@ public record PathRule(Kind kind, String text, Optional<Expression> expression) 
     EXACT(1),
     /** The whole path, by a regular expression. */
     PATTERN(2),
-    /** Whole segments at its beginning. */
+    /** A prefix of whole segments. */
     PREFIX(3),
     /** As in nginx: the beginning of the normalized path, as text or by a regular expression. */
     START(3),
@@ -53,26 +53,29 @@ public record PathRule(Kind kind, String text, Optional<Expression> expression) 
   }
 
   /**
-   * Paths that match a regular expression as a whole.
+   * Matches whole paths against a regular expression.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the expression is invalid
    */
   public static PathRule pattern(String text) {
     return new PathRule(Kind.PATTERN, text, Optional.of(Expression.of(text)));
   }
 
-  /** {@code /a/b} and {@code /a/b/} both mean {@code /a/b} and all below it. */
+  /**
+   * Matches by prefix: {@code /a/b} and {@code /a/b/} both match {@code /a/b} and everything below
+   * it.
+   */
   public static PathRule prefix(String path) {
     return new PathRule(Kind.PREFIX, withoutFinalSlashes(path));
   }
 
-  /** Paths that begin with a text, even in the middle of a segment. */
+  /** Matches paths that begin with a text, even in the middle of a segment. */
   public static PathRule startsWith(String text) {
     return new PathRule(Kind.START, Percent.toBytes(text));
   }
 
   /**
-   * Paths whose beginning matches a regular expression, in any case.
+   * Matches paths whose beginning matches a regular expression, ignoring case.
    *
    * @param text its length ranks the rule
    * @throws IllegalArgumentException if the expression is invalid
@@ -96,7 +99,7 @@ public record PathRule(Kind kind, String text, Optional<Expression> expression) 
     return isStartPattern() && expression.orElseThrow().pattern().groupCount() > 0;
   }
 
-  /** How many characters at the start of a path the rule spells out. */
+  /** Returns the length of the rule's literal prefix. */
   int literalLength() {
     if (expression.isEmpty()) {
       return kind == Kind.PREFIX ? text.length() + 1 : text.length();
@@ -125,7 +128,7 @@ public record PathRule(Kind kind, String text, Optional<Expression> expression) 
     };
   }
 
-  /** Also ignores case and a final slash, as many backends do. */
+  /** Also ignores case and a trailing slash, as many backends do. */
   boolean matchesLeniently(RequestPath path) {
     return switch (kind) {
       case EXACT -> withoutFinalSlashes(path.text()).equalsIgnoreCase(withoutFinalSlashes(text));
@@ -145,7 +148,7 @@ public record PathRule(Kind kind, String text, Optional<Expression> expression) 
     return path.length() == text.length() || path.charAt(text.length()) == '/';
   }
 
-  /** What the groups of the expression captured, as decoded byte strings. */
+  /** Returns the captured groups, as decoded byte strings. */
   List<String> groups(RequestPath path) {
     return expression.map(pattern -> pattern.groupsAtStart(path.normalized())).orElse(List.of());
   }

@@ -9,7 +9,7 @@ import java.net.InetAddress;
  * @param port the port that the client connected to
  */
 public record Peer(InetAddress address, boolean https, int port) {
-  /** A client of which only the scheme is known. */
+  /** Returns a client of which only the scheme is known. */
   static Peer unknown(boolean https) {
     return new Peer(InetAddress.ofLiteral("0.0.0.0"), https, https ? 443 : 80);
   }

@@ -12,7 +12,7 @@ public final class Percent {
 
   private Percent() {}
 
-  /** Encodes only the bytes that no request line may have: controls, spaces and non-ASCII. */
+  /** Encodes only the bytes that are invalid in a request line: controls, spaces and non-ASCII. */
   public static String encodeRawBytes(String bytes) {
     return encode(bytes, c -> c > ' ' && c < 0x7f);
   }
@@ -70,7 +70,7 @@ public final class Percent {
         : -1;
   }
 
-  /** The byte string of a text in UTF-8. */
+  /** Returns the UTF-8 encoding of a text as a byte string. */
   static String toBytes(String text) {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }

@@ -1,25 +1,28 @@
 package kontiki.node.gateway.route;
 
 /**
- * How the gateway speaks TLS with the pods of a service.
+ * The TLS settings for connections to the pods of a Service.
  *
- * @param host whom it asks for in the handshake
+ * @param host the server name for the handshake
  */
 public record PodTls(String host, Trust trust) {
 
-  /** Whose certificates count. */
+  /** How the backend's certificate is verified. */
   public sealed interface Trust {
-    /** Anybody's, for any host: what is said is encrypted, and nobody knows to whom. */
+    /**
+     * Accepts any certificate for any host: traffic is encrypted, but the backend is not
+     * authenticated.
+     */
     record Anybody() implements Trust {}
 
-    /** Those for the host that an authority which machines know has signed. */
+    /** Requires a certificate for the host from a CA in the system trust store. */
     record Known() implements Trust {}
 
-    /** Those for the host that one of these authorities has signed, as PEM. */
+    /** Requires a certificate for the host from one of these CAs, given as PEM. */
     record Signed(String authorities) implements Trust {}
   }
 
-  /** Encrypted, without a proof of who answers. */
+  /** Returns settings that encrypt without verifying the backend's certificate. */
   public static PodTls unproven(String host) {
     return new PodTls(host, new Trust.Anybody());
   }

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What routes look at in a request.
+ * The parts of a request that routing uses.
  *
- * @param secure whether it came under TLS
- * @param host in lower case, without port; empty if the client named none
+ * @param secure whether it arrived over TLS
+ * @param host in lower case, without port; empty if the client sent none
  * @param query as sent, without the question mark
- * @param fields the value of a header by its name; several are joined by commas
+ * @param fields looks up a header by name; multiple values are joined by commas
  */
 public record RequestHead(
     boolean secure,
@@ -22,10 +22,10 @@ public record RequestHead(
     Peer peer) {
 
   /**
-   * Reads the parts of a request line.
+   * Parses the parts of a request line.
    *
-   * @param authority host and port as the client wrote them
-   * @param target path and query, or a whole URL, as a client writes it to a proxy
+   * @param authority host and port as the client sent them
+   * @param target path and query, or an absolute URL as sent to a proxy
    */
   public static RequestHead of(
       boolean secure,
@@ -45,12 +45,12 @@ public record RequestHead(
         Peer.unknown(secure));
   }
 
-  /** The same request from this client. */
+  /** Returns a copy with this client. */
   public RequestHead from(Peer client) {
     return new RequestHead(secure, method, host, readings, query, fields, client);
   }
 
-  /** Path and query of a target that may be a whole URL. */
+  /** Returns the path and query of a target that may be an absolute URL. */
   public static String originForm(String target) {
     int scheme = target.startsWith("/") ? -1 : target.indexOf("://");
     if (scheme < 0) {
@@ -67,31 +67,31 @@ public record RequestHead(
     return rooted.toLowerCase(Locale.ROOT);
   }
 
-  /** The path with its percent-escapes resolved, except for those of a slash. */
+  /** Returns the percent-decoded path. Encoded slashes stay encoded. */
   public String path() {
     return readings.text();
   }
 
-  /** Path and query as they were sent. */
+  /** Returns the path and query as they were sent. */
   public String target() {
     return query.isEmpty() ? readings.raw() : readings.raw() + "?" + query;
   }
 
-  /** Host and port as they were sent. */
+  /** Returns the host and port as they were sent. */
   public String authority() {
     return fields.apply("host").orElse(host);
   }
 
   /**
-   * Whether a segment of the path is {@code .} or {@code ..}. Browsers resolve these before they
-   * send a request; a backend that did so itself would serve another path than the one that was
-   * routed.
+   * Returns whether a segment of the path is {@code .} or {@code ..}. Browsers resolve these before
+   * sending a request; a backend that resolved them would serve a different path from the one that
+   * was routed.
    */
   public boolean climbs() {
     return readings.hasDotSegment();
   }
 
-  /** The first value of a parameter of the query, as sent. */
+  /** Returns the first value of a query parameter, as sent. */
   public Optional<String> parameter(String name) {
     for (String pair : query.split("&", -1)) {
       int equals = pair.indexOf('=');

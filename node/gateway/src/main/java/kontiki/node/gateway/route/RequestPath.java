@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The path of a request. Backends disagree on what a path means, so there are several readings.
+ * The path of a request, in several forms because backends interpret paths differently.
  *
  * @param raw as it was sent, as a byte string
  * @param text decoded as UTF-8, except for encoded slashes
@@ -27,9 +27,9 @@ public record RequestPath(String raw, String text, String normalized) {
   }
 
   /**
-   * What a lenient backend may take this path for. It may decode slashes, merge them, take
-   * backslashes for slashes, drop path parameters before or after decoding, and end the path at a
-   * fragment or a NUL.
+   * Returns the ways in which a lenient backend may interpret this path. It may decode slashes,
+   * merge them, treat backslashes as slashes, drop path parameters before or after decoding, and
+   * truncate the path at a fragment or a NUL.
    */
   List<RequestPath> lenientReadings() {
     String slashes = normalized.replace('\\', '/');
@@ -51,7 +51,7 @@ public record RequestPath(String raw, String text, String normalized) {
     return PARAMETERS.matcher(path).replaceAll("");
   }
 
-  /** Whether any reading has the segment {@code .} or {@code ..}. */
+  /** Returns whether any variant has the segment {@code .} or {@code ..}. */
   boolean hasDotSegment() {
     return (normalized.startsWith(".") || normalized.contains("/.") || normalized.contains("\\."))
         && lenientReadings().stream()

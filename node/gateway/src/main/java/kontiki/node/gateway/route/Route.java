@@ -1,11 +1,11 @@
 package kontiki.node.gateway.route;
 
 /**
- * One way for requests.
+ * One entry of the route table.
  *
- * @param origin the object that it comes from, for the log: {@code Ingress default/web}
- * @param namespace it gets only requests for hosts that {@link HostOwners} allows this namespace to
- *     use; empty for no such check
+ * @param origin the source object, for the log: {@code Ingress default/web}
+ * @param namespace the route gets requests only for hosts that {@link HostOwners} allows this
+ *     namespace to use; empty to skip that check
  */
 public record Route(
     String origin,
@@ -14,12 +14,12 @@ public record Route(
     Condition condition,
     Action action,
     Policy policy) {
-  /** A route without a namespace. */
+  /** Creates a route without a namespace. */
   public Route(String origin, HostPattern host, Condition condition, Action action, Policy policy) {
     this(origin, "", host, condition, action, policy);
   }
 
-  /** A route without a namespace or a policy. */
+  /** Creates a route without a namespace or a policy. */
   public Route(String origin, HostPattern host, Condition condition, Action action) {
     this(origin, host, condition, action, Policy.NONE);
   }

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Looks for the route of one request. A request that a backend could take for one to a restricted
- * route is refused, so that no wider route serves it without the restriction.
+ * Finds the route for one request. A request that a backend could interpret as one for a restricted
+ * route is rejected, so that no wider route serves it without the restriction.
  */
 final class RouteSearch {
-  /** The most regular expression work for one request: instructions times characters. */
+  /** The regular expression budget of one request: instructions times characters. */
   static final long MAX_WORK = 6_000_000;
 
-  /** Capturing groups matches twice more, and the second time is slower. */
+  /** Capturing groups takes two more matches, and the second is slower. */
   private static final int CAPTURE_PASSES = 3;
 
   private static final Action AMBIGUOUS =
@@ -24,7 +24,7 @@ final class RouteSearch {
   private final RequestHead request;
   private final Predicate<Route> eligible;
 
-  /** Restricted routes that match only a lenient reading of the path. */
+  /** Restricted routes that match only a lenient variant of the path. */
   private final List<Route> passed = new ArrayList<>();
 
   private List<RequestPath> lenientReadings = List.of();
@@ -35,7 +35,7 @@ final class RouteSearch {
     this.eligible = eligible;
   }
 
-  /** The first of these routes that matches, or a route that refuses the request. */
+  /** Returns the first of these routes that matches, or a route that rejects the request. */
   Optional<Route> first(List<Route> routes) {
     Route found = null;
     for (Route route : routes) {
@@ -65,7 +65,7 @@ final class RouteSearch {
     return found == null ? Optional.empty() : checked(found);
   }
 
-  /** The length of a pattern ranks it, but must not put it above a narrower restriction. */
+  /** A pattern is ranked by its length, but must not outrank a narrower restricted route. */
   private static boolean overrides(Route later, Route pattern) {
     return later.isRestricted()
         && later.condition().path().literalLength() > pattern.condition().path().literalLength()
@@ -84,7 +84,7 @@ final class RouteSearch {
         : refusal(found, AMBIGUOUS);
   }
 
-  /** The lenient readings that a route must be matched against too. */
+  /** Returns the lenient variants that a route must also be matched against. */
   private List<RequestPath> otherReadings(Route route) {
     if (!route.isRestricted()) {
       return List.of();

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * All routes of one moment. Of those that mean a request the one with the most particular host
- * wins; then a whole path before the beginning of one, and a longer beginning before a shorter;
- * then a method, more headers, more parameters; then the one that was given first. That is the
- * order of the Gateway API, and what Ingress says of paths agrees with it. Immutable.
+ * An immutable table of all routes. Among the routes that match a request, the most specific host
+ * wins; then an exact path over a prefix, and a longer prefix over a shorter one; then a method
+ * match, more header matches, more query parameter matches; then the route that was given first.
+ * This is the precedence of the Gateway API, and it agrees with the path rules of Ingress.
  */
 public final class RouteTable implements Router {
 
@@ -51,15 +51,15 @@ public final class RouteTable implements Router {
   }
 
   /**
-   * A table.
+   * Builds a table.
    *
-   * @param routes in the order in which they win where nothing else tells them apart
+   * @param routes in tie-breaking order
    */
   public static RouteTable of(Collection<Route> routes) {
     return of(routes, HostOwners.NONE);
   }
 
-  /** A table in which no route gets requests for a host that its namespace may not use. */
+  /** Builds a table in which no route gets requests for a host that its namespace may not use. */
   public static RouteTable of(Collection<Route> routes, HostOwners owners) {
     return new RouteTable(routes, owners);
   }
@@ -75,7 +75,7 @@ public final class RouteTable implements Router {
       return new Decision.Refuse(400, "the host name is too long");
     }
     if (request.climbs()) {
-      return new Decision.Refuse(400, "the path has an element . or .. in it");
+      return new Decision.Refuse(400, "the path has the segment . or ..");
     }
     Optional<Route> found = find(request, eligible);
     if (found.isEmpty()) {
@@ -88,7 +88,7 @@ public final class RouteTable implements Router {
     return Decisions.of(found.get(), request, target, lot);
   }
 
-  /** The route of a request. */
+  /** Returns the route for a request. */
   public Optional<Route> find(RequestHead request) {
     return find(request, route -> true);
   }

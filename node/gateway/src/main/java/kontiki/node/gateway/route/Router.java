@@ -1,17 +1,17 @@
 package kontiki.node.gateway.route;
 
-/** Says what becomes of requests. Any thread; never waits. */
+/** Routes requests. Thread-safe and non-blocking. */
 public interface Router {
 
   /**
-   * Decides about one request.
+   * Routes one request.
    *
    * @param target path and query as the client sent them
-   * @param lot any number, evenly spread: it chooses between backends with weights
+   * @param lot a uniformly distributed number that chooses between weighted backends
    */
   Decision decide(RequestHead request, String target, int lot);
 
-  /** The router for the requests of a connection with this handshake. */
+  /** Returns the router for a connection with this handshake. */
   default Router after(Handshake handshake) {
     return this;
   }

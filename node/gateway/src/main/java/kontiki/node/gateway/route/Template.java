@@ -39,8 +39,8 @@ public record Template(String text) {
           Map.entry("is_args", request -> request.query().isEmpty() ? "" : "?"));
 
   /**
-   * @throws IllegalArgumentException if the text is too long, is no part of a URL, or has a
-   *     variable that is not supported
+   * @throws IllegalArgumentException if the text is too long, is not valid in a URL, or has an
+   *     unsupported variable
    */
   public Template {
     HttpSyntax.urlPart(text);
@@ -90,7 +90,7 @@ public record Template(String text) {
     return isInQuery ? Percent.encodeQueryValue(group) : Percent.encodePath(group);
   }
 
-  /** Like {@link #expand}, and keeps the request's query unless this text ends with {@code ?}. */
+  /** Like {@link #expand}, but keeps the request's query unless this text ends with {@code ?}. */
   String expandWithQuery(RequestHead request, List<String> groups) {
     String url = expand(request, groups);
     if (text.endsWith("?")) {

@@ -24,13 +24,13 @@ public record Timeouts(
 
   public static final Timeouts DEFAULT = of(Optional.empty(), Optional.empty());
 
-  /** The timeouts of an HTTPRoute rule. */
+  /** Returns the timeouts of an HTTPRoute rule. */
   public static Timeouts of(Optional<Duration> request, Optional<Duration> backendRequest) {
     return new Timeouts(
         request, backendRequest, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** Whether the gateway's default response timeout applies. */
+  /** Returns whether the gateway's default response timeout applies. */
   public boolean usesDefault() {
     return request.isEmpty() && backendRequest.isEmpty() && read.isEmpty();
   }

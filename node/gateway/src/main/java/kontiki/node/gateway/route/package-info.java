@@ -1,2 +1,2 @@
-/** Where requests go: pure, from immutable tables. */
+/** Routes requests, using immutable route tables. Pure. */
 package kontiki.node.gateway.route;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * cancelled. The body of the response is dropped. Confined to its event loop.
  */
 final class AuthRequest implements Upstreams.Taker, Back.Listener {
-  /** After this many parts of a body, closing the connection is cheaper than keeping it. */
+  /** After this many body chunks, closing the connection is cheaper than reusing it. */
   private static final int MAX_PARTS = 8;
 
   private final Upstreams upstreams;

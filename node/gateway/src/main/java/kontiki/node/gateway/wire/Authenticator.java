@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs basic and then external authentication for one request. Any failure refuses the request.
+ * Runs basic and then external authentication for one request. Any failure rejects the request.
  * Confined to the event loop of its client.
  */
 final class Authenticator {
@@ -75,7 +75,7 @@ final class Authenticator {
                 front.context().executor());
   }
 
-  /** The client has gone. */
+  /** Cancels the authentication because the client has disconnected. */
   void cancel() {
     isCancelled = true;
     if (pending != null) {
@@ -84,7 +84,7 @@ final class Authenticator {
   }
 
   private void finish(Decision decision) {
-    // A closing connection hands over what it had buffered, so the body may be gone.
+    // A closing connection delivers its buffered messages, so the body may already be discarded.
     if (!isCancelled && front.context().channel().isActive()) {
       front.apply(request, view, decision);
     }
@@ -154,7 +154,7 @@ final class Authenticator {
     List<HeaderChange> toClient = new ArrayList<>(copies(headers, "set-cookie"));
     int status = response.status().code();
     if (response.status().codeClass() == HttpStatusClass.SUCCESS) {
-      // A client must not supply these itself, even if the server sends none.
+      // A client must not supply these headers itself, even if the server sends none.
       Forwarding.removeInAnySpelling(
           request.headers(), auth.responseHeaders().stream().map(Forwarding::canonical).toList());
       List<HeaderChange> toBackend =

@@ -11,28 +11,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The side of a backend: a connection of HTTP/1.1 that serves one exchange after the other, or a
- * stream of HTTP/2 for one. Confined to its event loop.
+ * The Netty handler on the backend side: for an HTTP/1.1 connection, which serves one exchange at a
+ * time, or for one HTTP/2 stream. Confined to its event loop.
  */
 final class Back extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Back.class);
 
-  /** Gets what happens on the connection while its request is under way. */
+  /** Receives the events of the connection while a request is in flight. */
   interface Listener {
-    /** The head or a part of a response, or bytes of another protocol. */
+    /** Receives the head or a chunk of a response, or the bytes of an upgraded connection. */
     void fromBackend(Object message);
 
-    /** The backend accepts more of the request than before. */
+    /** Called when the backend's channel becomes writable again. */
     void backendTakesMore();
 
-    /** The connection has ended before the response did. */
+    /** Called when the connection closes before the response is complete. */
     void backendGone();
   }
 
   private @Nullable Listener exchange;
 
   static Back of(Channel channel) {
-    return Objects.requireNonNull(channel.pipeline().get(Back.class), "not a backend's");
+    return Objects.requireNonNull(channel.pipeline().get(Back.class), "not a backend channel");
   }
 
   /** Writes the head of a request, without flushing. */
@@ -45,7 +45,7 @@ final class Back extends ChannelInboundHandlerAdapter {
     var unused = channel.write(head);
   }
 
-  /** What comes from now on is nobody's. */
+  /** Detaches the listener. Any further message closes the connection. */
   void leave() {
     exchange = null;
   }
@@ -54,7 +54,7 @@ final class Back extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     if (exchange == null) {
       ReferenceCountUtil.release(message);
-      // An answer without a question.
+      // An unsolicited response.
       var unused = ctx.close();
     } else {
       exchange.fromBackend(message);

@@ -11,7 +11,7 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import java.util.Optional;
 import kontiki.node.gateway.route.PodTls;
 
-/** Sets up a connection to a backend: TLS if it has it, then HTTP/1.1 or HTTP/2. */
+/** Sets up a connection to a backend: TLS if configured, then HTTP/1.1 or HTTP/2. */
 final class BackendPipeline extends ChannelInitializer<Channel> {
   private static final int WINDOW_BYTES = 1 << 20;
 

@@ -45,7 +45,7 @@ public final class Certificates implements Mapping<String, SslContext> {
   /** The longest DNS name. */
   private static final int MAX_NAME_LENGTH = 253;
 
-  /** Hybrid first: today's recordings must not be readable to tomorrow's machines. */
+  /** The post-quantum hybrid comes first, so that recorded traffic cannot be decrypted later. */
   private static final String[] GROUPS = {"X25519MLKEM768", "X25519", "P-256"};
 
   private static final AttributeKey<String> CLIENT_CAS = AttributeKey.valueOf("clientCas");
@@ -71,19 +71,19 @@ public final class Certificates implements Mapping<String, SslContext> {
                 .orElse(fallback);
   }
 
-  /** These certificates, except for the names for which {@code first} has a context. */
+  /** Returns a selector that prefers the context from {@code overrides} where there is one. */
   public Certificates overriddenBy(Function<String, Optional<SslContext>> first) {
     return new Certificates(name -> first.apply(name).orElseGet(() -> byName.apply(name)));
   }
 
-  /** A context that asks for no client certificate. */
+  /** Creates a context that requests no client certificate. */
   public static SslContext context(String certificates, String key, String origin) {
     return context(certificates, key, ClientCertificates.NONE, origin);
   }
 
   /**
-   * Makes a server's context. The key's certificate is sent first, and the others follow as they
-   * are given, without duplicates: clients build the path themselves.
+   * Creates a server context. The key's certificate is sent first, and the others follow in the
+   * given order, without duplicates: clients build the path themselves.
    *
    * @throws PkiException if the certificates or the key cannot be used
    */
@@ -94,7 +94,7 @@ public final class Certificates implements Mapping<String, SslContext> {
     boolean isBoring = OpenSsl.isAvailable();
     SslContextBuilder builder =
         SslContextBuilder.forServer(secret, chain)
-            // The default, PKCS #12, refuses a chain that is not in order.
+            // The default, PKCS #12, rejects a chain that is not in order.
             .keyStoreType("JKS")
             .sslProvider(isBoring ? SslProvider.OPENSSL : SslProvider.JDK)
             .protocols("TLSv1.3", "TLSv1.2")
@@ -149,7 +149,7 @@ public final class Certificates implements Mapping<String, SslContext> {
     return Stream.concat(Stream.of(own), all.stream()).distinct().toList();
   }
 
-  /** The CAs against which a context has verified every client; empty if it verifies none. */
+  /** Returns the CAs against which a context verifies every client; empty if it verifies none. */
   static String clientCas(SslContext context) {
     return Objects.requireNonNullElse(context.attributes().attr(CLIENT_CAS).get(), "");
   }

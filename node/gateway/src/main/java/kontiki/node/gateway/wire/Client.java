@@ -4,11 +4,11 @@ import java.net.InetAddress;
 import java.util.function.Predicate;
 
 /**
- * Who is at the other end of a connection.
+ * The properties of a client connection.
  *
  * @param proxies the addresses whose forwarding headers are trusted
- * @param secure whether it came under TLS
- * @param multiplexed whether it speaks HTTP/2, where each request has a channel of its own
+ * @param secure whether it uses TLS
+ * @param multiplexed whether it uses HTTP/2, where each request has its own channel
  */
 record Client(
     InetAddress address, Predicate<InetAddress> proxies, boolean secure, boolean multiplexed) {

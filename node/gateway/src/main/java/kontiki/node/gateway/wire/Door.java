@@ -32,15 +32,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an accepted connection goes through: the limit of connections, TLS with the certificate of
- * the host that is asked for, then HTTP/2 or HTTP/1.1. Shared by all connections of one kind of
- * port; thread-safe.
+ * Sets up an accepted connection: the connection limit, TLS with the certificate for the SNI name,
+ * then HTTP/2 or HTTP/1.1. Shared by all connections of a listener; thread-safe.
  */
 final class Door extends ChannelInitializer<Channel> {
-  /** Bytes of one request that wait unread... */
+  /** The limit on the unread bytes of one request. */
   private static final int STREAM_WINDOW_BYTES = 256 << 10;
 
-  /** ...and of all requests of a connection. */
+  /** The limit on the unread bytes of all requests of a connection. */
   private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
 
   private static final int CLIENT_HELLO_BYTES = 16 << 10;
@@ -53,7 +52,7 @@ final class Door extends ChannelInitializer<Channel> {
   private final Set<Channel> channels;
 
   /**
-   * @param secure whether the port speaks TLS
+   * @param secure whether the port uses TLS
    * @param channels the open connections, shared with the ports that count towards the same limit
    */
   Door(Plant plant, GatewayServer.Sources sources, boolean secure, Set<Channel> channels) {
@@ -124,7 +123,7 @@ final class Door extends ChannelInitializer<Channel> {
     }
   }
 
-  /** One request of HTTP/2. */
+  /** Sets up one HTTP/2 stream. */
   private final class Stream extends ChannelInitializer<Channel> {
     private final Client client;
     private final Supplier<Router> routers;
@@ -146,7 +145,7 @@ final class Door extends ChannelInitializer<Channel> {
     }
   }
 
-  /** Installs the protocol that the handshake chose. */
+  /** Installs the protocol that ALPN negotiated. */
   private final class Negotiated extends ApplicationProtocolNegotiationHandler {
     private final SniHandler sni;
 
@@ -167,7 +166,10 @@ final class Door extends ChannelInitializer<Channel> {
 
     @Override
     protected void handshakeFailure(ChannelHandlerContext ctx, Throwable cause) {
-      LOG.debug("no handshake client={} cause={}", ctx.channel().remoteAddress(), cause.toString());
+      LOG.debug(
+          "TLS handshake failed client={} cause={}",
+          ctx.channel().remoteAddress(),
+          cause.toString());
       var unused = ctx.close();
     }
 
@@ -177,7 +179,7 @@ final class Door extends ChannelInitializer<Channel> {
     }
   }
 
-  /** Closes a connection on which nothing moves. */
+  /** Closes an idle connection. */
   private static final class Idle extends IdleStateHandler {
     Idle(long millis) {
       super(0, 0, millis, TimeUnit.MILLISECONDS);

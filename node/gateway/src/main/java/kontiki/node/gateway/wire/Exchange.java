@@ -28,16 +28,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request on its way to a backend, and the answer on its way back. Each side is read only as
- * the other one takes what it gets, so a body of any size needs little memory. A request that did
- * not reach its backend, or may be sent twice, goes to another one when the first breaks off.
- * Confined to the event loop of its client.
+ * Proxies one request to a backend and its response to the client. Each side is read only as fast
+ * as the other side accepts data, so a body of any size needs little memory. A request that did not
+ * reach its backend, or is idempotent, is retried on another pod if the connection fails. Confined
+ * to the event loop of its client.
  */
 final class Exchange implements Upstreams.Taker, Back.Listener {
-  /** How often one request is sent at most. */
   static final int TRIES = 3;
 
-  /** Methods that mean the same when they arrive twice (RFC 9110, 9.2.2). */
+  /** See RFC 9110, 9.2.2. */
   private static final Set<String> REPEATABLE =
       Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
 
@@ -75,7 +74,7 @@ final class Exchange implements Upstreams.Taker, Back.Listener {
     Forwarding.countHop(request.headers(), head.headers());
   }
 
-  /** The port of a service that has the request. */
+  /** Returns the Service port that handles the request. */
   String service() {
     return to.backend().name();
   }
@@ -131,12 +130,12 @@ final class Exchange implements Upstreams.Taker, Back.Listener {
   @Override
   public void refused(String why) {
     if (!over) {
-      LOG.info("no backend took a request service={} last=\"{}\"", to.backend().name(), why);
-      fail(502, "no pod of the service took the connection");
+      LOG.info("cannot connect to any backend service={} last=\"{}\"", to.backend().name(), why);
+      fail(502, "cannot connect to any pod of the service");
     }
   }
 
-  /** Ends the exchange with an error, or aborts the response if it has begun. */
+  /** Fails the exchange with an error response, or aborts the response if it has begun. */
   private void fail(int status, String reason) {
     end(false);
     if (answer == null) {
@@ -154,7 +153,7 @@ final class Exchange implements Upstreams.Taker, Back.Listener {
     }
   }
 
-  /** The backend has the whole request. */
+  /** Starts the response timeouts, once the backend has the whole request. */
   private void awaitAnswer() {
     if (answer == null) {
       timers.response.restart();
@@ -180,18 +179,18 @@ final class Exchange implements Upstreams.Taker, Back.Listener {
 
   private void timedOut() {
     LOG.info("a backend timed out service={}", to.backend().name());
-    fail(504, "the service did not answer in time");
+    fail(504, "the service did not respond in time");
   }
 
-  /** A part of the body, or bytes of another protocol; from the client. */
+  /** Forwards a body chunk, or the bytes of an upgraded connection, to the backend. */
   void fromClient(Object message) {
     Channel channel = back;
     bodyBytes += size(message);
     if (over || channel == null || (!isTunnel && refusesBody(bodyBytes))) {
       ReferenceCountUtil.release(message);
       if (!over && bodyBytes > 0) {
-        // It came between two attempts, and the next backend would get the body without it.
-        fail(502, "the service broke off the request");
+        // The chunk arrived between two attempts, so the next backend would get an incomplete body.
+        fail(502, "the service closed the connection prematurely");
       }
       return;
     }
@@ -226,7 +225,7 @@ final class Exchange implements Upstreams.Taker, Back.Listener {
     }
   }
 
-  /** The client takes more than it could before. */
+  /** Resumes reading from the backend. */
   void clientTakesMore() {
     if (!over && back != null) {
       readBackend(back);
@@ -241,7 +240,7 @@ final class Exchange implements Upstreams.Taker, Back.Listener {
     } else if (message instanceof HttpResponse first) {
       receive(channel, first);
     } else if (isBetween) {
-      // The end of an answer that only said: wait.
+      // Skip the end of an interim (1xx) response.
       isBetween = !(message instanceof LastHttpContent);
       ReferenceCountUtil.release(message);
       channel.read();
@@ -261,8 +260,8 @@ final class Exchange implements Upstreams.Taker, Back.Listener {
           to.backend().name(),
           first.decoderResult().isFailure()
               ? first.decoderResult().cause().getMessage()
-              : "it switched protocols unasked");
-      fail(502, "the service's answer is malformed");
+              : "it switched protocols without an upgrade request");
+      fail(502, "the service's response is malformed");
       return;
     }
     if (first.status().codeClass() == HttpStatusClass.INFORMATIONAL && !isTunnelNext) {
@@ -274,13 +273,13 @@ final class Exchange implements Upstreams.Taker, Back.Listener {
     answer = first;
     timers.response.stop();
     front.answers(first.status().code());
-    // Who is answered before all was sent need not send the rest.
+    // A client that gets an early response need not send the rest of its request.
     boolean mayStay = front.keepsAlive() && front.requestEnded();
     HttpResponse passed =
         Heads.forClient(first, request, front.client(), mayStay, responseChanges(channel));
     clientStays = HttpUtil.isKeepAlive(passed);
     if (first instanceof FullHttpResponse whole) {
-      // Of HTTP/2: a head that is the end too, as gRPC refuses calls, stays one.
+      // A headers-only HTTP/2 response, as gRPC uses to reject a call, must stay headers-only.
       whole.release();
       front.write(
           new DefaultFullHttpResponse(
@@ -312,7 +311,7 @@ final class Exchange implements Upstreams.Taker, Back.Listener {
     boolean isBroken = message instanceof HttpContent part && part.decoderResult().isFailure();
     if (isBroken) {
       ReferenceCountUtil.release(message);
-      fail(502, "the service's answer is malformed");
+      fail(502, "the service's response is malformed");
       return;
     }
     front.write(message);
@@ -355,12 +354,12 @@ final class Exchange implements Upstreams.Taker, Back.Listener {
         && REPEATABLE.contains(view.method())) {
       attempt();
     } else {
-      LOG.info("a backend broke off a request service={}", to.backend().name());
-      fail(502, "the service broke off the request");
+      LOG.info("a backend closed the connection prematurely service={}", to.backend().name());
+      fail(502, "the service closed the connection prematurely");
     }
   }
 
-  /** The client has gone: its backend need not go on. */
+  /** Cancels the backend request because the client has disconnected. */
   void clientGone() {
     if (!over) {
       end(false);

@@ -12,7 +12,7 @@ final class ExchangeTimers {
   final Timer request;
   final Timer attempt;
 
-  /** The gateway's default, until the head of the response arrives. */
+  /** The gateway's default timeout, which runs until the response head arrives. */
   final Timer response;
 
   final Timer read;
@@ -21,7 +21,8 @@ final class ExchangeTimers {
   private final Channel client;
 
   /**
-   * @param isGrpc a gRPC call may have nothing to say for a long time
+   * @param isGrpc disables the default response timeout, since a gRPC call may be idle for a long
+   *     time
    */
   ExchangeTimers(
       Channel client, Timeouts timeouts, Limits limits, boolean isGrpc, Runnable expired) {

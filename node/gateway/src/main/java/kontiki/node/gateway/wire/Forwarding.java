@@ -12,7 +12,9 @@ import kontiki.node.gateway.route.HttpSyntax;
 import kontiki.node.gateway.route.Peer;
 import kontiki.orchestrator.api.value.IpAddresses;
 
-/** The headers that tell a backend about the client. Only a trusted proxy may send its own. */
+/**
+ * Handles the headers that describe the client to a backend. Only a trusted proxy may send its own.
+ */
 final class Forwarding {
 
   private static final int MAX_HOPS = 5;
@@ -47,7 +49,9 @@ final class Forwarding {
 
   private Forwarding() {}
 
-  /** The client of a request: the last address in X-Forwarded-For that is no trusted proxy. */
+  /**
+   * Returns the original client: the last address in X-Forwarded-For that is not a trusted proxy.
+   */
   static Peer peer(HttpHeaders headers, Client client, int localPort) {
     if (!client.isProxy()) {
       return new Peer(client.address(), client.secure(), localPort);
@@ -79,7 +83,7 @@ final class Forwarding {
     if (!client.isProxy()) {
       removeInAnySpelling(headers, FROM_PROXIES);
     }
-    // CGI backends would take it for the variable HTTP_PROXY.
+    // CGI backends would interpret this header as the variable HTTP_PROXY.
     headers.remove("proxy");
     String address = IpAddresses.text(client.address());
     String before = String.join(", ", headers.getAll(FOR));
@@ -97,7 +101,7 @@ final class Forwarding {
   }
 
   /**
-   * Many backends do not tell an underscore from a hyphen in header names.
+   * Removes headers, including spellings with underscores, which many backends treat as hyphens.
    *
    * @param names in lower case, with hyphens
    */
@@ -113,7 +117,10 @@ final class Forwarding {
     return name.toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Any backend may lead back to the gateway, because tenants write EndpointSlices. */
+  /**
+   * Increments the hop count. Any backend may loop back to the gateway, because tenants write
+   * EndpointSlices.
+   */
   static void countHop(HttpHeaders received, HttpHeaders sent) {
     sent.setInt(HttpSyntax.HOPS, Math.max(0, received.getInt(HttpSyntax.HOPS, 0)) + 1);
   }

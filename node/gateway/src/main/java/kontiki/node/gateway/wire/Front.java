@@ -33,17 +33,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The side of the client: a connection of HTTP/1.1 with one request after the other, or one stream
- * of HTTP/2. It asks the router about each request and answers by itself what no backend gets.
- * Confined to its event loop.
+ * The Netty handler on the client side: for an HTTP/1.1 connection, which carries one request at a
+ * time, or for one HTTP/2 stream. It routes each request, and responds itself to those that are not
+ * forwarded. Confined to its event loop.
  */
 final class Front extends ChannelInboundHandlerAdapter {
-  /** How much of a body that nobody wants is passed over to keep the connection. */
+  /** How much of an unwanted body is discarded to keep the connection open. */
   static final int DISCARDED_BYTES = 256 << 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(Front.class);
 
-  /** An event that says: after the present request no other. */
+  /** The event that closes the connection after the current request. */
   enum Leave {
     NOW
   }
@@ -126,8 +126,7 @@ final class Front extends ChannelInboundHandlerAdapter {
       if (request == null) {
         begin(head);
       } else {
-        // The next request of a client that does not wait for answers; or the last words of one
-        // that has gone.
+        // A pipelined request, or buffered data of a client that has disconnected.
         ReferenceCountUtil.release(next);
         next = head;
       }
@@ -147,7 +146,7 @@ final class Front extends ChannelInboundHandlerAdapter {
     request = head;
     requestEnded = head instanceof LastHttpContent;
     awaitsContinue = !requestEnded && HttpUtil.is100ContinueExpected(head);
-    // Of a whole request only the head is of use: with a body it would have come in parts.
+    // Only the head of a full request is needed: a request with a body arrives in chunks.
     ReferenceCountUtil.release(head);
     RequestHead view = view(head);
     Optional<Decision.Refuse> invalid = Responses.ofInvalid(head, client);
@@ -180,7 +179,7 @@ final class Front extends ChannelInboundHandlerAdapter {
     return routers.get();
   }
 
-  /** Carries out a decision about the current request. */
+  /** Applies a routing decision to the current request. */
   void apply(HttpRequest head, RequestHead view, Decision decision) {
     authenticator = null;
     switch (decision) {
@@ -196,7 +195,7 @@ final class Front extends ChannelInboundHandlerAdapter {
       case Decision.Preflight preflight -> respond(Responses.of(preflight));
       case Decision.Refuse refuse -> {
         LOG.debug(
-            "refused status={} client={} reason=\"{}\"",
+            "rejected request status={} client={} reason=\"{}\"",
             refuse.status(),
             client.address(),
             refuse.words());
@@ -207,7 +206,7 @@ final class Front extends ChannelInboundHandlerAdapter {
 
   private void receive(HttpContent part) {
     if (next != null) {
-      // Of the next request, which came with the end of its client.
+      // Content of the next request, delivered because the client disconnected.
       part.release();
       return;
     }
@@ -231,12 +230,12 @@ final class Front extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** The answer that begins now. */
+  /** Records the status of the response that is about to be sent. */
   void answers(int code) {
     status = code;
   }
 
-  /** The present request has ended, be it with its answer or not. */
+  /** Records the metrics of the current request, whether or not it got a response. */
   private void count(String service) {
     int code = status == 0 ? Meters.CLIENT_GONE : status;
     plant.meters().ended(service, code, System.nanoTime() - begunNanos);
@@ -246,7 +245,7 @@ final class Front extends ChannelInboundHandlerAdapter {
     return of == null ? "" : of.service();
   }
 
-  /** Asks for the next part of the request; once it has ended, for the client's end. */
+  /** Reads the next chunk of the request or, once it is complete, reads to detect a disconnect. */
   void read() {
     if (next == null) {
       context().read();
@@ -257,7 +256,7 @@ final class Front extends ChannelInboundHandlerAdapter {
     return requestEnded;
   }
 
-  /** Tells a client that waits with its body to send it. */
+  /** Sends 100 Continue if the client is waiting for it. */
   void inviteBody() {
     if (awaitsContinue) {
       awaitsContinue = false;
@@ -269,11 +268,11 @@ final class Front extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Whether the client may send another request after this one, as far as it is known. */
+  /** Returns whether the client may send another request after this one, as far as is known. */
   boolean keepsAlive() {
     HttpRequest present = request;
-    // Without the invitation it may send the body or not: the next request could not be told from
-    // it.
+    // Without 100 Continue the client may or may not send the body, so the start of the next
+    // request is ambiguous.
     return !leaving && !awaitsContinue && present != null && HttpUtil.isKeepAlive(present);
   }
 
@@ -300,13 +299,13 @@ final class Front extends ChannelInboundHandlerAdapter {
     answered(keepsAlive);
   }
 
-  /** The whole answer is written: the next request's turn. */
+  /** Moves on to the next request once the whole response is written. */
   void answered(boolean keepsAlive) {
     count(service(exchange));
     exchange = null;
     if (client.multiplexed()) {
       if (!requestEnded) {
-        // The answer is whole, and the rest of the request is not wanted (RFC 9113, 8.1).
+        // The response is complete, and the rest of the request is not needed (RFC 9113, 8.1).
         write(new DefaultHttp2ResetFrame(Http2Error.NO_ERROR));
         flush();
       }
@@ -320,14 +319,14 @@ final class Front extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** From now on the connection carries bytes of another protocol. */
+  /** Switches the connection to raw bytes after a protocol upgrade. */
   void becomeTunnel() {
-    // Bytes that the codec holds already come again as they are.
+    // The codec passes on its buffered bytes unchanged when it is removed.
     var codec = context().pipeline().remove(HttpServerCodec.class);
     assert codec != null;
   }
 
-  /** Ends the connection or the stream, after what was written. */
+  /** Closes the connection or the stream after the pending writes. */
   void close() {
     cancelAlarm();
     leaving = true;
@@ -339,7 +338,7 @@ final class Front extends ChannelInboundHandlerAdapter {
                 .addListener(ChannelFutureListener.CLOSE);
   }
 
-  /** Ends an answer that is not whole so that the client does not take it for whole. */
+  /** Aborts an incomplete response, so that the client does not mistake it for a complete one. */
   void breakOff() {
     count(service(exchange));
     exchange = null;
@@ -385,7 +384,7 @@ final class Front extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     LOG.debug("connection failed client={} cause={}", client.address(), cause.toString());
-    // What is under way hears of it when the connection is closed.
+    // A request in flight is notified when the connection closes.
     var unused = ctx.close();
   }
 }

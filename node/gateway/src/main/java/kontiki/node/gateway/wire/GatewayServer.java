@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listeners of the gateway. Its clients are strangers, who have no certificates of the cluster,
- * and some of whom speak without TLS: that is why they are not behind the one server of the others
+ * The gateway's HTTP and HTTPS server. Its clients are external, have no cluster certificates and
+ * may use plain HTTP, so it does not use the server that the other components share
  * (docs/decisions/0018-gateway.md). Thread-safe.
  */
 public final class GatewayServer implements AutoCloseable {
@@ -33,9 +33,10 @@ public final class GatewayServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayServer.class);
 
   /**
-   * What is asked at each request and each handshake, so that both may change at any time.
+   * The configuration that is looked up for each request and handshake, so that it can change at
+   * any time.
    *
-   * @param proxies who is trusted to say for whom it asks
+   * @param proxies the addresses whose forwarding headers are trusted
    */
   public record Sources(
       Supplier<Router> routers,
@@ -54,10 +55,10 @@ public final class GatewayServer implements AutoCloseable {
   }
 
   /**
-   * Binds every address, or none; port 0 takes a free one.
+   * Binds all addresses, or none on failure; port 0 picks a free port.
    *
-   * @param registry where it counts
-   * @throws IOException if one cannot be bound; the message says which and why
+   * @param registry where metrics are registered
+   * @throws IOException if an address cannot be bound; the message says which and why
    */
   public static GatewayServer start(
       List<InetSocketAddress> plain,
@@ -82,9 +83,9 @@ public final class GatewayServer implements AutoCloseable {
   }
 
   /**
-   * Binds one more address; port 0 takes a free one.
+   * Binds one more address; port 0 picks a free port.
    *
-   * @return the address with its real port
+   * @return the address with its actual port
    */
   public InetSocketAddress listen(InetSocketAddress address, boolean isSecure, Sources sources)
       throws IOException {
@@ -109,7 +110,7 @@ public final class GatewayServer implements AutoCloseable {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
-  /** Accepts no more connections at an address that {@link #listen} returned. */
+  /** Stops accepting connections on an address that {@link #listen} returned. */
   public void stopListening(InetSocketAddress address) {
     for (Channel listener : listeners) {
       if (address.equals(listener.localAddress())) {
@@ -119,7 +120,7 @@ public final class GatewayServer implements AutoCloseable {
     }
   }
 
-  /** The addresses in the order in which they were given, those without TLS first; real ports. */
+  /** Returns the bound addresses with their actual ports, in the order given, plain HTTP first. */
   public List<InetSocketAddress> addresses() {
     return listeners.stream()
         .map(Channel::localAddress)
@@ -127,7 +128,10 @@ public final class GatewayServer implements AutoCloseable {
         .toList();
   }
 
-  /** Takes no more connections, lets requests under way end, and closes what is left in time. */
+  /**
+   * Stops accepting connections, waits for requests in flight, and closes the rest after the drain
+   * timeout.
+   */
   @Override
   public void close() {
     listeners.forEach(listener -> listener.close().syncUninterruptibly());
@@ -148,7 +152,7 @@ public final class GatewayServer implements AutoCloseable {
         .eventLoop()
         .execute(() -> {
           if (channel.pipeline().get(Http2FrameCodec.class) != null) {
-            // It says GOAWAY and waits for its streams by itself.
+            // The codec sends GOAWAY and waits for its streams.
             var unused = channel.close();
           } else if (channel.pipeline().get(Front.class) != null) {
             channel.pipeline().fireUserEventTriggered(Front.Leave.NOW);

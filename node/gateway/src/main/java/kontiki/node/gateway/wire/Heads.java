@@ -22,14 +22,15 @@ import kontiki.node.gateway.route.Percent;
 import kontiki.node.gateway.route.RequestHead;
 
 /**
- * The heads of requests and answers as the next one on their way gets them: without what is between
- * two neighbours only (RFC 9110, 7.6.1), and with who has asked. Pure; what is given is not
- * changed.
+ * Builds the heads of forwarded requests and responses: removes hop-by-hop headers (RFC 9110,
+ * 7.6.1) and adds the forwarding headers. Pure; the original messages are not modified.
  */
 final class Heads {
   private Heads() {}
 
-  /** The protocol that a client of HTTP/1.1 wants to go on with; HTTP/2 is not asked for so. */
+  /**
+   * Returns the protocol to which an HTTP/1.1 client wants to upgrade. Upgrades to h2c are ignored.
+   */
   static Optional<String> upgrade(HttpRequest request) {
     HttpHeaders headers = request.headers();
     return headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true)
@@ -38,7 +39,7 @@ final class Heads {
         : Optional.empty();
   }
 
-  /** Whether a request is a call of gRPC, which needs HTTP/2 all the way. */
+  /** Returns whether a request is a gRPC call, which needs HTTP/2 end to end. */
   static boolean isGrpc(HttpRequest request) {
     String type = request.headers().get(HttpHeaderNames.CONTENT_TYPE);
     return type != null
@@ -46,7 +47,7 @@ final class Heads {
         && !type.startsWith("application/grpc-web");
   }
 
-  /** A request as its backend gets it. */
+  /** Returns the request head to send to the backend. */
   static HttpRequest forBackend(HttpRequest request, Client client, Peer peer, Changes changes) {
     Optional<String> upgrade = client.multiplexed() ? Optional.empty() : upgrade(request);
     boolean trailers =
@@ -61,7 +62,7 @@ final class Heads {
             .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE)
             .set(HttpHeaderNames.UPGRADE, protocol));
     Forwarding.set(headers, client, peer);
-    // HTTP/1.1 needs the header, which a client of HTTP/1.0 need not send.
+    // HTTP/1.1 requires the Host header, which an HTTP/1.0 client may omit.
     headers.set(HttpHeaderNames.HOST, changes.host().orElse(headers.get(HttpHeaderNames.HOST, "")));
     change(headers, changes.request());
     String target = target(request);
@@ -72,12 +73,15 @@ final class Heads {
         headers);
   }
 
-  /** Path and query. Netty would encode raw non-ASCII bytes a second time, so they are escaped. */
+  /**
+   * Returns the path and query. Netty would encode raw non-ASCII bytes a second time, so they are
+   * escaped.
+   */
   static String target(HttpRequest request) {
     return Percent.encodeRawBytes(RequestHead.originForm(request.uri()));
   }
 
-  /** Another request with the headers of this one, and no body or upgrade. */
+  /** Returns a new request with the headers of this one, and no body or upgrade. */
   static HttpRequest withoutBody(HttpRequest request, HttpMethod method, String target) {
     HttpHeaders headers = withoutHops(request.headers()).remove(HttpHeaderNames.TRANSFER_ENCODING);
     return new DefaultHttpRequest(
@@ -85,7 +89,7 @@ final class Heads {
   }
 
   /**
-   * An answer as its client gets it.
+   * Returns the response head to send to the client.
    *
    * @param request as the client sent it
    * @param keepAlive whether the client may send another request on its connection
@@ -114,7 +118,7 @@ final class Heads {
     return next;
   }
 
-  /** Sees to it that the client finds the end of the body; false if only the connection's is it. */
+  /** Sets the framing of the body. Returns false if only closing the connection can delimit it. */
   private static boolean frame(HttpResponse answer, HttpRequest request) {
     boolean isModern = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
     int status = answer.status().code();
@@ -142,7 +146,7 @@ final class Heads {
     }
   }
 
-  /** A copy without what the neighbour meant for us alone, but for how the body is sent. */
+  /** Returns a copy without hop-by-hop headers, except those that frame the body. */
   private static HttpHeaders withoutHops(HttpHeaders all) {
     HttpHeaders headers = all.copy();
     for (String named : all.getAll(HttpHeaderNames.CONNECTION)) {
@@ -164,7 +168,9 @@ final class Heads {
     return headers;
   }
 
-  /** Those whose loss would let two neighbours see different ends of a message, or other hosts. */
+  /**
+   * Removing these headers would make two hops disagree on where a message ends, or on its host.
+   */
   private static boolean isFrame(String name) {
     return HttpSyntax.isFramingHeader(name) || HttpHeaderNames.HOST.contentEqualsIgnoreCase(name);
   }

@@ -3,16 +3,16 @@ package kontiki.node.gateway.wire;
 import java.time.Duration;
 
 /**
- * What the gateway allows its clients and backends.
+ * The gateway's limits and timeouts for clients and backends.
  *
- * @param connections of clients that are open at once; one more is closed
- * @param headerBytes size of a request's header; beyond, the response is 431
- * @param streams requests at once on one HTTP/2 connection of a client
- * @param header time for a client to begin its next request and end its header
- * @param connect time for a backend to take a connection
- * @param answer time for a backend to begin its answer, once it has the whole request
- * @param idle how long a request, or an upgraded connection, may go on without a byte
- * @param drain time for requests under way when the gateway ends
+ * @param connections concurrent client connections; further ones are closed
+ * @param headerBytes size of a request's headers; larger ones get 431
+ * @param streams concurrent requests on one HTTP/2 client connection
+ * @param header time for a client to send the complete headers of its next request
+ * @param connect time for a backend to accept a connection
+ * @param answer time for a backend to start its response, once it has the whole request
+ * @param idle how long a request or an upgraded connection may be idle
+ * @param drain time for requests in flight to finish at shutdown
  */
 public record Limits(
     int connections,

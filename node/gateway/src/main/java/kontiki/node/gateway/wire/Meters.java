@@ -9,12 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
-/** What a gateway counts. Thread-safe; counting waits for nobody. */
+/** The gateway's Prometheus metrics. Thread-safe and non-blocking. */
 final class Meters {
-  /** Services that are told apart; those beyond are counted together. */
+  /** The limit on distinct service labels; further Services share one label. */
   static final int SERVICES = 1_000;
 
-  /** What nginx writes where a client has gone before its answer began. */
+  /** The status that nginx logs when a client disconnects before the response starts. */
   static final int CLIENT_GONE = 499;
 
   private static final String BEYOND = "others";
@@ -30,26 +30,25 @@ final class Meters {
     requests =
         Counter.builder()
             .name("kontiki_gateway_requests_total")
-            .help(
-                "Requests that have ended, by the port of a service that had them, and the answer.")
+            .help("Completed requests, by Service port and status code.")
             .labelNames("service", "code")
             .register(registry);
     durations =
         Histogram.builder()
             .name("kontiki_gateway_request_duration_seconds")
-            .help("From the head of a request to the end of its answer.")
+            .help("Time from the head of a request to the end of its response.")
             .classicOnly()
             .classicUpperBounds(BOUNDS)
             .labelNames("service")
             .register(registry);
   }
 
-  /** Also shows how many connections of clients are open. */
+  /** Registers the gauge of open client connections. */
   void showConnections(IntSupplier plain, IntSupplier secure) {
     var unused =
         GaugeWithCallback.builder()
             .name("kontiki_gateway_connections")
-            .help("Connections of clients that are open.")
+            .help("Open client connections.")
             .labelNames("tls")
             .callback(gauge -> {
               gauge.call(plain.getAsInt(), "no");
@@ -59,10 +58,10 @@ final class Meters {
   }
 
   /**
-   * A request has ended.
+   * Records a completed request.
    *
-   * @param service empty where no route led to one
-   * @param nanos how long it took; of another protocol on the connection nothing is said
+   * @param service empty if the request was not routed to a Service
+   * @param nanos its duration; not recorded for an upgraded connection
    */
   void ended(String service, int status, long nanos) {
     String known =

@@ -31,7 +31,7 @@ final class NameResolver implements AutoCloseable {
   private final TenantWorkers workers = new TenantWorkers("gateway-dns");
   private final Map<Key, Entry> cache = new ConcurrentHashMap<>();
 
-  /** The result has at least one address, or fails. */
+  /** Resolves a name. The future has at least one address, or fails. */
   CompletableFuture<List<InetSocketAddress>> resolve(
       InetSocketAddress name, Backend.Lookup lookup) {
     if (cache.size() >= MAX_CACHED) {

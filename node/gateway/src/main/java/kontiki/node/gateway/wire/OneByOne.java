@@ -7,10 +7,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Hands on one message for each read, however many a socket gave at once, so that who cannot pass
- * on what it has is not given more. When the connection ends, the rest comes at once, and then its
- * end: Netty keeps no handler of a closed connection. What waits here came with one read of the
- * socket, which bounds it. One connection, its event loop.
+ * Delivers one message per read, however many the socket produced, so that a handler that cannot
+ * keep up gets no more. When the connection closes, the remaining messages are delivered at once,
+ * before the close event, because Netty removes the handlers of a closed channel. The queue is
+ * bounded by one socket read. Serves one connection; confined to its event loop.
  */
 final class OneByOne extends ChannelDuplexHandler {
   private final Deque<Object> waiting = new ArrayDeque<>();
@@ -29,7 +29,10 @@ final class OneByOne extends ChannelDuplexHandler {
     handOn(ctx);
   }
 
-  /** A loop and not a call in a call: who gets a message asks for the next one at once. */
+  /**
+   * Uses a loop to avoid recursion: a handler that receives a message immediately requests the
+   * next.
+   */
   private void handOn(ChannelHandlerContext ctx) {
     if (handing) {
       return;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import kontiki.node.gateway.password.PasswordHash;
 import kontiki.node.gateway.route.Access;
 
-/** Checks the credentials of basic authentication, and remembers right ones. Thread-safe. */
+/** Checks basic authentication credentials, and caches successful checks. Thread-safe. */
 final class PasswordChecker implements AutoCloseable {
   private static final int MAX_CACHED = 10_000;
   private static final Pattern BASIC = Pattern.compile("(?i)basic +([a-z0-9+/]{2,1024})={0,2}");

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * What all connections of a gateway share. Connections to backends belong to an event loop, so that
- * an exchange never leaves its own. Thread-safe.
+ * The state that all connections of a gateway share. Each event loop has its own backend
+ * connections, so that an exchange stays on one event loop. Thread-safe.
  */
 final class Plant {
   private final Limits limits;
@@ -30,12 +30,12 @@ final class Plant {
     return meters;
   }
 
-  /** A number that chooses between backends. */
+  /** Returns a random number for choosing between weighted backends. */
   int lot() {
     return ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
   }
 
-  /** The connections to backends of an event loop. */
+  /** Returns the backend connection pool of an event loop. */
   Upstreams upstreams(EventLoop loop) {
     return upstreams.computeIfAbsent(loop, own -> new Upstreams(own, limits, contexts, resolver));
   }

@@ -17,9 +17,11 @@ import kontiki.node.gateway.route.PodTls.Trust;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 
-/** What connections to pods under TLS need, made once for each way to trust them. Thread-safe. */
+/**
+ * Caches the TLS contexts for backend connections, one per trust setting and protocol. Thread-safe.
+ */
 final class PodContexts {
-  /** Those that are kept; beyond, all are made anew. */
+  /** The cache is cleared when it reaches this size. */
   private static final int KEPT = 1_000;
 
   private record Wish(Trust trust, boolean http2) {}
@@ -27,9 +29,9 @@ final class PodContexts {
   private final Map<Wish, SslContext> contexts = new ConcurrentHashMap<>();
 
   /**
-   * The context for connections.
+   * Returns the context for these settings.
    *
-   * @throws PkiException if the authorities cannot be read
+   * @throws PkiException if the CA certificates cannot be parsed
    */
   SslContext of(PodTls tls, boolean http2) {
     if (contexts.size() >= KEPT) {
@@ -59,13 +61,13 @@ final class PodContexts {
           case Trust.Known known -> builder;
           case Trust.Signed signed ->
               builder.trustManager(
-                  Pem.certificates(signed.authorities(), "the authorities of a BackendTLSPolicy")
+                  Pem.certificates(signed.authorities(), "the CAs of a BackendTLSPolicy")
                       .toArray(X509Certificate[]::new));
         };
     try {
       return trusting.build();
     } catch (SSLException e) {
-      throw new PkiException("cannot speak TLS with pods: " + e.getMessage(), e);
+      throw new PkiException("cannot create the TLS context for backends: " + e.getMessage(), e);
     }
   }
 }

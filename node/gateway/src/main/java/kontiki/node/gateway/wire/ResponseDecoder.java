@@ -26,10 +26,10 @@ import java.util.regex.Pattern;
 import kontiki.node.gateway.route.HttpSyntax;
 
 /**
- * Reads the HTTP/1 responses of a backend as leniently as nginx does; Netty's decoder refuses bare
- * line feeds in chunked bodies and any odd header. Being lenient is safe because each response is
- * encoded again for the client, and bytes beyond a response never become the start of the next one.
- * Confined to its event loop.
+ * Decodes the HTTP/1 responses of a backend as leniently as nginx does; Netty's decoder rejects
+ * bare line feeds in chunked bodies and any malformed header. Being lenient is safe because each
+ * response is encoded again for the client, and bytes beyond a response never become the start of
+ * the next one. Confined to its event loop.
  */
 final class ResponseDecoder extends ByteToMessageDecoder {
   /** The limit on the status line and all headers of a response, and on its trailers. */
@@ -68,13 +68,13 @@ final class ResponseDecoder extends ByteToMessageDecoder {
   private boolean isHead;
   private boolean isReusable = true;
 
-  /** A request with this method is being sent. */
+  /** Prepares for the response to a request with this method. */
   void expect(HttpMethod method) {
     state = State.HEAD;
     isHead = method.equals(HttpMethod.HEAD);
   }
 
-  /** Whether the connection can carry another request. */
+  /** Returns whether the connection can carry another request. */
   boolean isReusable() {
     return isReusable;
   }
@@ -178,7 +178,7 @@ final class ResponseDecoder extends ByteToMessageDecoder {
     }
   }
 
-  /** Lines that are no headers are dropped, and folded lines are joined. */
+  /** Drops lines that are not headers, and joins folded lines. */
   private static void addHeaders(List<String> lines, HttpHeaders headers) {
     int next = 0;
     while (next < lines.size()) {
@@ -225,7 +225,10 @@ final class ResponseDecoder extends ByteToMessageDecoder {
     }
   }
 
-  /** Leaves at most one Content-Length and no Transfer-Encoding, and says how the body ends. */
+  /**
+   * Leaves at most one Content-Length and no Transfer-Encoding, and returns the state for reading
+   * the body.
+   */
   private State framing(HttpHeaders headers) throws ProtocolException {
     List<String> codings = values(headers, HttpHeaderNames.TRANSFER_ENCODING);
     List<String> lengths = values(headers, HttpHeaderNames.CONTENT_LENGTH);

@@ -18,14 +18,17 @@ import kontiki.node.gateway.route.Changes.HeaderChange;
 import kontiki.node.gateway.route.Decision;
 import kontiki.node.gateway.route.RequestHead;
 
-/** The responses that the gateway makes itself. */
+/** Builds the responses that the gateway generates itself. */
 final class Responses {
   private static final Pattern AUTHORITY =
       Pattern.compile("([\\w.~-]*|\\[[0-9a-fA-F:.]+])(:[0-9]{0,5})?");
 
   private Responses() {}
 
-  /** The refusal of a request that must not be routed. Its connection is closed after it. */
+  /**
+   * Returns the rejection for an invalid request, which must not be routed. Its connection is then
+   * closed.
+   */
   static Optional<Decision.Refuse> ofInvalid(HttpRequest request, Client client) {
     if (request.decoderResult().isFailure()) {
       int status =
@@ -45,8 +48,8 @@ final class Responses {
             && !client.multiplexed()
             && request.protocolVersion().equals(HttpVersion.HTTP_1_1);
     if (isAmbiguous || isMissing) {
-      // The gateway and the backend could each take another one for the host (RFC 9112, 3.2).
-      return Optional.of(new Decision.Refuse(400, "a request needs one header Host"));
+      // The gateway and the backend could disagree on the host (RFC 9112, 3.2).
+      return Optional.of(new Decision.Refuse(400, "a request needs exactly one Host header"));
     }
     List<String> codings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
     if (codings.size() > 1 || !codings.stream().allMatch("chunked"::equalsIgnoreCase)) {

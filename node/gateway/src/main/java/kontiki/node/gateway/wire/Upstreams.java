@@ -31,45 +31,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections of one event loop to backends. Pods take turns; one that does not take a
- * connection is passed over for the next one, and comes last for {@link #SHUNNED}. Connections of
- * HTTP/1.1 are kept for the next request, those of HTTP/2 carry many at once. Confined to its event
- * loop.
+ * The backend connection pool of one event loop. Pods are chosen round-robin; a pod that does not
+ * accept a connection is skipped, and tried last for {@link #SHUNNED}. HTTP/1.1 connections are
+ * reused, and HTTP/2 connections are multiplexed. Confined to its event loop.
  */
 final class Upstreams {
-  /** Pods that are asked for one request at most. */
+  /** The most pods that are tried to get one connection. */
   static final int PODS = 3;
 
-  /** Unused connections that are kept to one pod. */
   static final int KEPT = 32;
 
-  /** How long an unused connection is kept. */
+  /** How long an idle connection is kept. */
   static final Duration UNUSED = Duration.ofSeconds(30);
 
   /**
-   * A server may end an unused connection at any time. A request that must not be sent twice gets
-   * one that was in use so lately, or a new one.
+   * A server may close an idle connection at any time. A non-idempotent request therefore gets a
+   * connection that has been idle for at most this long, or a new one.
    */
   static final Duration LATELY = Duration.ofSeconds(1);
 
-  /** How long a pod that took no connection comes last. */
+  /** How long a pod is tried last after a failed connection. */
   static final Duration SHUNNED = Duration.ofSeconds(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(Upstreams.class);
 
-  /** Gets a connection; on the event loop, maybe before the call returns. */
+  /**
+   * Receives a connection. Called on the event loop, possibly before {@link Upstreams#open}
+   * returns.
+   */
   interface Taker {
-    /** A channel that takes the parts of a request and gives those of its answer. */
+    /** Receives a channel for writing the request and reading its response. */
     void taken(Channel channel);
 
-    /** No pod took a connection. */
+    /** Called if no pod accepted a connection. */
     void refused(String why);
   }
 
   /**
-   * What a request needs of its connection.
+   * The connection requirements of a request.
    *
-   * @param repeatable whether the request may arrive twice
+   * @param repeatable whether the request is idempotent
    * @param connectTimeout empty for the gateway's default
    * @param preferred the pod to try first
    */
@@ -81,7 +82,7 @@ final class Upstreams {
 
   private record Wish(Needs needs, Optional<PodTls> tls, Taker taker) {}
 
-  /** Connections to one pod that differ in TLS are not the same. */
+  /** Connections to one pod are pooled separately for each TLS setting. */
   private record Place(InetSocketAddress pod, Optional<PodTls> tls) {}
 
   private static final AttributeKey<Place> PLACE = AttributeKey.valueOf(Upstreams.class, "place");
@@ -107,7 +108,7 @@ final class Upstreams {
     sweeping = loop.scheduleAtFixedRate(this::sweep, period, period, TimeUnit.MILLISECONDS);
   }
 
-  /** Finds a pod that takes a request. */
+  /** Gets a connection to one of the backend's pods. */
   void open(Backend backend, Needs needs, Taker taker) {
     Wish wish = new Wish(needs, backend.tls(), taker);
     if (backend.lookup().isEmpty()) {
@@ -128,15 +129,13 @@ final class Upstreams {
                 loop);
   }
 
-  /** The pod that a connection leads to. */
+  /** Returns the pod of a connection. */
   static InetSocketAddress pod(Channel channel) {
     Channel connection = channel instanceof Http2StreamChannel ? channel.parent() : channel;
     return Objects.requireNonNull(connection.attr(PLACE).get()).pod;
   }
 
-  /**
-   * Those to ask, in this order: each time another one first, and those that failed lately last.
-   */
+  /** Returns the pods to try, in round-robin order, with recently failed pods last. */
   private List<InetSocketAddress> order(List<InetSocketAddress> pods, Wish wish) {
     int first =
         wish.needs
@@ -180,7 +179,7 @@ final class Upstreams {
           } else if (tls == null) {
             use(connection.channel(), pods, wish);
           } else {
-            // Nobody else reads before the handshake has ended.
+            // No other handler reads before the handshake completes.
             connection.channel().pipeline().context(tls).read();
             var unusedToo =
                 tls.handshakeFuture()
@@ -198,7 +197,7 @@ final class Upstreams {
   private void passOver(
       InetSocketAddress pod, Throwable cause, Iterator<InetSocketAddress> pods, Wish wish) {
     String why = String.valueOf(cause.getMessage());
-    LOG.debug("a pod takes no connection address={} cause={}", pod, why);
+    LOG.debug("cannot connect to a pod address={} cause={}", pod, why);
     shunned.put(new Place(pod, wish.tls), System.nanoTime());
     attempt(pods, wish, why);
   }
@@ -215,7 +214,7 @@ final class Upstreams {
     Deque<Idle> some = idle.get(place);
     long now = System.nanoTime();
     while (some != null && !some.isEmpty()) {
-      // The one that was in use last.
+      // The most recently used connection.
       Idle one = some.getLast();
       if (!repeatable && now - one.sinceNanos > LATELY.toNanos()) {
         return null;
@@ -244,7 +243,7 @@ final class Upstreams {
         .connect(place.pod);
   }
 
-  /** A connection of HTTP/2 that has room for another request, or will have. */
+  /** Returns an HTTP/2 connection, possibly still connecting, that can carry another stream. */
   private ChannelFuture shared(Place place, Needs needs) {
     List<ChannelFuture> some = shared.computeIfAbsent(place, absent -> new ArrayList<>());
     some.removeIf(one -> one.isDone() && !one.channel().isActive());
@@ -279,9 +278,9 @@ final class Upstreams {
   }
 
   /**
-   * Takes back a connection from a request.
+   * Releases a connection after a request.
    *
-   * @param isClean whether the request and the response are complete, and keep the connection
+   * @param isClean whether the request and the response are complete and allow keep-alive
    */
   void release(Channel channel, boolean isClean) {
     // A closed channel has lost its handlers.
@@ -299,7 +298,7 @@ final class Upstreams {
 
   private void giveBack(Channel channel) {
     if (channel instanceof Http2StreamChannel) {
-      return; // it ends with its answer
+      return; // a stream closes with its response
     }
     Place place = channel.attr(PLACE).get();
     if (!channel.isActive() || place == null) {
@@ -312,7 +311,7 @@ final class Upstreams {
       return;
     }
     some.addLast(new Idle(channel, System.nanoTime()));
-    // So that its end is noticed.
+    // Read, so that a close by the backend is detected.
     channel.read();
   }
 
@@ -334,7 +333,7 @@ final class Upstreams {
     shunned.values().removeIf(since -> now - since > SHUNNED.toNanos());
   }
 
-  /** One that carried nothing when it was looked at; it is closed. */
+  /** Closes an HTTP/2 connection that has no active streams, and returns whether it did. */
   private boolean isUnneeded(ChannelFuture connection) {
     if (!connection.isDone()) {
       return false;
@@ -348,7 +347,7 @@ final class Upstreams {
     return true;
   }
 
-  /** Ends all that is unused. */
+  /** Closes the idle HTTP/1.1 connections. */
   void close() {
     var cancelled = sweeping.cancel(false);
     assert cancelled || sweeping.isDone();

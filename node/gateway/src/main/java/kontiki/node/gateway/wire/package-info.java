@@ -1,2 +1,2 @@
-/** Connections of clients and to backends. Each exchange lives on one event loop. */
+/** The Netty data path for client and backend connections. Each exchange runs on one event loop. */
 package kontiki.node.gateway.wire;

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * ingress-nginx wrote the text of Ingresses into nginx's configuration. The gateway has no such
- * file; what text could break out of here is an HTTP header.
+ * file; here the only injection target is an HTTP header.
  */
 class IngressInjectionTest {
   private final Cluster cluster = new Cluster();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who gets the requests and the handshakes for a host. */
+/** Tests which listener or Ingress gets the requests and the handshakes for a host. */
 class ListenerHostsTest {
   private static final String ALL_PATHS = "'rules': [{" + TO_WEB + "}]";
   private static final String ADMIN_PATH =

@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What exceeds a namespace's limit gets a condition. Older objects and other namespaces are served.
+ * An object that exceeds its namespace's quota gets a condition. Older objects and other namespaces
+ * are served.
  */
 class QuotasTest {
   private final TestCluster cluster = new TestCluster();

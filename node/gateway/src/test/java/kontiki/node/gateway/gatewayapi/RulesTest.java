@@ -20,7 +20,7 @@ class RulesTest {
 
   private final TestCluster cluster = new TestCluster();
 
-  /** A route with a rule for all paths, and then this rule. */
+  /** Uses a route with a catch-all rule followed by this rule. */
   private TestCluster.Result with(String rule) {
     cluster.gateway("default/g", HTTP);
     cluster.route("default/r", "default/g", "'rules': [{%s}, {%s}]".formatted(TO_WEB, rule));

@@ -23,12 +23,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Walks the published schemas, as the model classes have them, with the experimental fields.
- * Changing a field of the examples must change the translation. Adding any other must give a
- * condition that names it.
+ * Walks the published schemas, as defined by the model classes, including experimental fields.
+ * Changing a field of the examples must change the translation. Adding any other field must produce
+ * a condition that names it.
  */
 class SchemaCoverageTest {
-  /** By the API, this only identifies a rule. */
+  /** The API defines this field only as the identifier of a rule. */
   private static final Set<String> WITHOUT_EFFECT = Set.of("rules.name");
 
   private static final String CA =
@@ -113,7 +113,7 @@ class SchemaCoverageTest {
         .isSubsetOf(WITHOUT_EFFECT);
   }
 
-  /** The path to each field that has no fields of its own. */
+  /** Finds the path to each leaf field. */
   private static List<List<Field>> leaves(Class<?> type, List<Field> path) {
     List<List<Field>> leaves = new ArrayList<>();
     for (Field field : type.getDeclaredFields()) {
@@ -163,7 +163,7 @@ class SchemaCoverageTest {
     }
   }
 
-  /** A value for the first field of a path that sets its last one. */
+  /** Returns a value for the first field of a path that sets its last field. */
   private static Object otherValue(List<Field> path) {
     Field field = path.getFirst();
     Object value =
@@ -183,7 +183,7 @@ class SchemaCoverageTest {
         ("{" + EXAMPLES.get(kind) + "}").replace('\'', '"').getBytes(StandardCharsets.UTF_8));
   }
 
-  /** All that the gateway makes of the examples, with this spec for one of them. */
+  /** Returns the complete translation of the examples, with this spec for one of them. */
   private static String translate(Class<? extends HasMetadata> kind, JsonNode spec) {
     TestCluster cluster = new TestCluster();
     cluster.assignsAddresses = true;

@@ -33,7 +33,7 @@ class StatusWriterTest {
 
   private void work() throws InterruptedException {
     while (writer.step()) {
-      // Until nothing is due.
+      // Runs until no work is due.
     }
   }
 

@@ -37,9 +37,7 @@ import kontiki.node.gateway.route.Router;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Store;
 
-/**
- * Objects, each younger than the one before, and what the gateway makes of them. JSON uses ' for ".
- */
+/** Holds Gateway API objects in creation order and translates them. JSON uses ' for ". */
 final class TestCluster {
   static final String HTTP = "{'name': 'http', 'port': 80, 'protocol': 'HTTP'}";
   static final String TO_WEB = "'backendRefs': [{'name': 'web', 'port': 80}]";
@@ -104,7 +102,7 @@ final class TestCluster {
             .formatted(Store.namespaceOf(gateway), Store.nameOf(gateway), spec));
   }
 
-  /** An Ingress to the Service web, with the Secret ingress. */
+  /** Adds an Ingress for the Service {@code web}, with the Secret {@code ingress}. */
   Ingress ingress(String key, String host, String path) {
     return add(
         Ingress.class,
@@ -164,7 +162,7 @@ final class TestCluster {
         RequestHead.of(secure, method, host, target, name -> Optional.empty()), target, 0);
   }
 
-  /** The backend, the location or the status. */
+  /** Returns the backend, the location or the status. */
   static String outcome(Decision decision) {
     return switch (decision) {
       case Decision.Forward forward -> forward.backend().name();
@@ -174,7 +172,7 @@ final class TestCluster {
     };
   }
 
-  /** Each as {@code Accepted=True/Accepted}, and its message if it has one. */
+  /** Formats each condition as {@code Accepted=True/Accepted}, with its message if it has one. */
   private static String text(List<Condition> conditions) {
     return conditions.stream()
         .map(one ->
@@ -192,7 +190,7 @@ final class TestCluster {
       return outcome(decide(host, target));
     }
 
-    /** What a client gets that passes the handshake for {@code serverName}. */
+    /** Returns the outcome for a client that completed the handshake for {@code serverName}. */
     String getSecure(String serverName, String host, String target) {
       String cas =
           translation
@@ -209,7 +207,9 @@ final class TestCluster {
       return translation.shared().ingressSecret(serverName, ingressSecrets).orElse("none");
     }
 
-    /** The Secret and the client CAs of the listener that decides the handshake, or "none". */
+    /**
+     * Returns the Secret and the client CAs of the listener that controls the handshake, or "none".
+     */
     String handshake(String serverName) {
       return translation
           .shared()

@@ -7,7 +7,10 @@ import io.fabric8.kubernetes.api.model.networking.v1.IngressTLS;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A wildcard under an Ingress's {@code tls}, and the hosts of other namespaces below it. */
+/**
+ * Tests a wildcard under an Ingress's {@code tls} against the hosts of other namespaces that it
+ * covers.
+ */
 class WildcardCertificatesTest {
   private final TestCluster cluster = new TestCluster();
 

@@ -24,7 +24,8 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Objects in the order of their age, and what the gateway makes of them. Names are namespace/name.
+ * Holds Ingresses and related objects in creation order and translates them. Names are
+ * namespace/name.
  */
 public final class Cluster {
   private final List<HasMetadata> objects = new ArrayList<>();
@@ -39,7 +40,7 @@ public final class Cluster {
 
   /**
    * @param fields JSON members, with single quotes
-   * @param annotations {@code key=value}; a key without a slash is one of ingress-nginx
+   * @param annotations {@code key=value}; a key without a slash gets the ingress-nginx prefix
    */
   <T extends HasMetadata> T add(Class<T> type, String key, String fields, String... annotations) {
     String json =
@@ -56,7 +57,7 @@ public final class Cluster {
     return object;
   }
 
-  /** A Service with port 80 and one endpoint. */
+  /** Adds a Service with port 80 and one endpoint. */
   Cluster service(String key, String address, String... annotations) {
     add(Service.class, key, "'spec': {'ports': [{'port': 80}]}", annotations);
     add(
@@ -80,7 +81,7 @@ public final class Cluster {
   }
 
   /**
-   * An Ingress with one path, which leads to the Service of its own name.
+   * Adds an Ingress with one path, routed to the Service of the same name.
    *
    * @param rule host and path; a path that ends with {@code *} after a letter or digit is a prefix
    */
@@ -134,7 +135,7 @@ public final class Cluster {
                         .findFirst())));
   }
 
-  /** The events of an Ingress, one per line. */
+  /** Returns the events of an Ingress, one per line. */
   String events(String key) {
     return plan().problems().getOrDefault(key, List.of()).stream()
         .map(problem -> problem.reason() + ": " + problem.message())
@@ -156,7 +157,7 @@ public final class Cluster {
     return RouteTable.of(plan().routes(), owners()).decide(request, target, 0);
   }
 
-  /** The Service and the target that it gets, or the status and the location. */
+  /** Returns the Service and the forwarded target, or the status and the location. */
   public String get(String url) {
     return get(url, "192.0.2.1");
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The annotations of ingress-nginx and of other controllers. */
+/** Tests the annotations of ingress-nginx and of other controllers. */
 class IngressAnnotationsTest {
   private final Cluster cluster = new Cluster();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the Ingresses of one namespace can do to those of another, and to the node. */
+/** Tests that the Ingresses of one namespace cannot affect other namespaces or reach the node. */
 class IngressIsolationTest {
   private final Cluster cluster = new Cluster();
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The hashes were made with {@code openssl passwd}, {@code openssl sha1} and crypt(3). */
+/** The hashes were generated with {@code openssl passwd}, {@code openssl sha1} and crypt(3). */
 class PasswordHashTest {
   private static boolean matches(String hash, String password) {
     return PasswordHash.parse(hash)

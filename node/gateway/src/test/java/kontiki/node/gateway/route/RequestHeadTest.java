@@ -25,7 +25,7 @@ class RequestHeadTest {
     assertThat(of("a", "/?x&y=1").parameter("z")).isEmpty();
   }
 
-  /** Any text is read; what has no element to climb by never leads out of the first element. */
+  /** Any text can be parsed, and a path without a dot segment never escapes its first segment. */
   @Test
   void neverLetsAPathClimbUnseen() {
     long seed = Long.getLong("seed", 1);

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 
 class RouteTableTest {
 
-  /** Routes as {@code HOST PATH}, where a path that ends with {@code $} is exact. */
+  /**
+   * Builds a table from routes written as {@code HOST PATH}, where a path that ends with {@code $}
+   * is exact.
+   */
   private static RouteTable table(String... routes) {
     return RouteTable.of(Arrays.stream(routes).map(RouteTableTest::route).toList());
   }
@@ -47,7 +50,7 @@ class RouteTableTest {
     return table.find(get(host, path)).map(Route::origin).orElse("none");
   }
 
-  /** The table of examples in the documentation of Ingress. */
+  /** The table of examples in the Ingress documentation. */
   @Test
   void comparesPathsAsIngressSays() {
     String[][] examples = {
@@ -161,7 +164,9 @@ class RouteTableTest {
         .isEqualTo(new Decision.Refuse(503, "no ready pod"));
   }
 
-  /** A backend that resolved such a path itself would serve what the route does not allow. */
+  /**
+   * A backend that resolved such a path itself would serve a path that the route does not allow.
+   */
   @Test
   void refusesPathsThatClimb() {
     RouteTable table = table("a.example /public");

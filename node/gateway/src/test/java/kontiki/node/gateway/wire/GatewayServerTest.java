@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** HTTP/1.1 through the gateway, over real sockets to real servers. */
+/** Tests HTTP/1.1 through the gateway, over real sockets to real servers. */
 @Timeout(60)
 class GatewayServerTest {
   private TestGateway gateway;
@@ -173,7 +173,7 @@ class GatewayServerTest {
 
   @Test
   void countsRequestsByServiceAndAnswer() throws Exception {
-    // The end of a connection comes after the count.
+    // The request is counted before the connection closes.
     String request = "GET / HTTP/1.1\nHost: a\nConnection: close\n\n";
     try (Pod pod = Pod.of(exchange -> exchange.respond(201, "here"))) {
       assertThat(gateway.say(request)).contains(" 404 ");
@@ -189,7 +189,7 @@ class GatewayServerTest {
             "kontiki_gateway_connections{tls=\"no\"}");
   }
 
-  /** An address of this machine at which nobody listens. */
+  /** Returns a local address on which nothing listens. */
   private static InetSocketAddress unused() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
@@ -206,7 +206,7 @@ class GatewayServerTest {
     }
   }
 
-  /** A pod that ends its connection instead of answering costs nobody a request that may repeat. */
+  /** An idempotent request succeeds even if a pod closes its connection instead of responding. */
   @Test
   void repeatsARequestWhosePodHasGone() throws Exception {
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -282,7 +282,10 @@ class GatewayServerTest {
     }
   }
 
-  /** Much goes both ways; a client that is not read stops before the gateway holds much of it. */
+  /**
+   * Sends much data both ways. If it is not read, the client stalls before the gateway buffers much
+   * of it.
+   */
   @Test
   void holdsBackWhoIsNotRead() throws Exception {
     int size = 64 << 20;
@@ -318,7 +321,7 @@ class GatewayServerTest {
         go.countDown();
         String head = TestGateway.until(socket.getInputStream(), "\r\n\r\n");
         assertThat(head).startsWith("HTTP/1.1 200 ");
-        // In chunks: their sizes are counted too.
+        // The body is chunked, so the chunk sizes are counted too.
         assertThat(socket.getInputStream().transferTo(OutputStream.nullOutputStream()))
             .isGreaterThan(size);
         sending.get();
@@ -327,7 +330,7 @@ class GatewayServerTest {
     assertThat(sizes).containsExactly(size);
   }
 
-  /** Waits until a number has not grown for a while. */
+  /** Waits until a counter has stopped growing. */
   private static void awaitStall(AtomicInteger number) throws InterruptedException {
     CountDownLatch never = new CountDownLatch(1);
     int before = -1;

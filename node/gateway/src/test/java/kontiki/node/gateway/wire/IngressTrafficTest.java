@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Authentication, affinity, limits and external names, over real sockets. */
+/** Tests authentication, affinity, limits and external names, over real sockets. */
 @Timeout(60)
 class IngressTrafficTest {
   private final Cluster cluster = new Cluster();
@@ -47,7 +47,7 @@ class IngressTrafficTest {
     gateway.close();
   }
 
-  /** Serves the cluster's Ingresses, with these servers in the place of their pods. */
+  /** Serves the cluster's Ingresses, with these servers as their pods. */
   private void serve(InetSocketAddress... pods) {
     gateway.route(
         RouteTable.of(

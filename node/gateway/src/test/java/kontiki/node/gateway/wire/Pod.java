@@ -10,7 +10,7 @@ import kontiki.node.gateway.route.Backend;
 import kontiki.pki.transport.HttpHandler;
 import kontiki.pki.transport.TlsServer;
 
-/** What runs in a pod: a server of HTTP/1.1, HTTP/2 and gRPC without TLS. */
+/** Stands in for a pod: a plaintext HTTP/1.1, HTTP/2 and gRPC server. */
 record Pod(TlsServer server) implements AutoCloseable {
   static Pod of(HttpHandler handler) throws IOException {
     return new Pod(TlsServer.builder().listenPlain(anyPort()).http(handler).start());
@@ -28,7 +28,7 @@ record Pod(TlsServer server) implements AutoCloseable {
     return server.addresses().getFirst();
   }
 
-  /** The service that these pods are behind. */
+  /** Returns a backend with these pods as its endpoints. */
   static Backend service(InetSocketAddress... pods) {
     return new Backend("default/web:80", false, Optional.empty(), List.of(pods), 503, "");
   }

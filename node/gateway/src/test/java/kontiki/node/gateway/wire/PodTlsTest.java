@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Pods that speak TLS, on real connections. */
+/** Tests TLS to backends, over real connections. */
 @Timeout(60)
 class PodTlsTest {
   private static final String HOST = "web.example";
@@ -50,7 +50,7 @@ class PodTlsTest {
     pod.close();
   }
 
-  /** The answer to a request with a body. */
+  /** Sends a request with a body and returns the response. */
   private String ask(PodTls tls, boolean http2) throws IOException {
     gateway.serve(
         new Backend(

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** HTTP/2, TLS, gRPC and WebSockets through the gateway. */
+/** Tests HTTP/2, TLS, gRPC and WebSockets through the gateway. */
 @Timeout(60)
 class ProtocolsTest {
   private TestGateway gateway;
@@ -129,7 +129,7 @@ class ProtocolsTest {
     }
   }
 
-  /** Wants to see a certificate, whoever's it is. */
+  /** Accepts any certificate, so that the test can inspect it. */
   private static final class Believing extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {}
@@ -160,7 +160,7 @@ class ProtocolsTest {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     try (Pod pod =
             Pod.of(exchange -> {
-              // Says back the frames as they are, but for their masks, which only clients have.
+              // Echoes the frames without their masks, which only clients use.
               Duplex socket = exchange.upgrade(accept(exchange.header("sec-websocket-key")));
               byte[] head = socket.in().readNBytes(6);
               byte[] text = socket.in().readNBytes(head[1] & 0x7f);

@@ -12,9 +12,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
 
-/** A server on loopback that responds to each request head with exactly the bytes of a test. */
+/**
+ * A server on loopback that responds to each request head with exactly the bytes that a test
+ * supplies.
+ */
 final class RawBackend implements AutoCloseable {
-  /** At the end of a response: close the connection after it. */
+  /** Appended to a response to close the connection after it. */
   static final String CLOSE = "<close>";
 
   final List<String> heads = new CopyOnWriteArrayList<>();

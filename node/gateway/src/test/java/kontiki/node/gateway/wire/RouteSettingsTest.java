@@ -15,7 +15,7 @@ import kontiki.pki.transport.Headers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Timeouts, CORS and header changes of a route, over real sockets. */
+/** Tests the timeouts, CORS and header changes of a route, over real sockets. */
 @Timeout(60)
 class RouteSettingsTest {
   private static final String GET = "GET / HTTP/1.1\nHost: a\nConnection: close\n\n";

@@ -26,7 +26,7 @@ import kontiki.node.gateway.route.Router;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfMade;
 
-/** A gateway on loopback whose routes and certificates a test changes as it likes. */
+/** A gateway on loopback whose routes and certificates a test can change at any time. */
 final class TestGateway implements AutoCloseable {
   private volatile Router router = RouteTable.EMPTY;
   private volatile Certificates certificates;
@@ -60,7 +60,7 @@ final class TestGateway implements AutoCloseable {
     return Certificates.context(pair.certificates(), pair.key(), "test");
   }
 
-  /** Shows a certificate for a host from now on. */
+  /** Starts serving a certificate for a host. */
   void certify(String host, SelfMade.Pair pair) {
     certificates =
         new Certificates(
@@ -68,7 +68,7 @@ final class TestGateway implements AutoCloseable {
             context(pair("nobody.example")));
   }
 
-  /** Sends everything to these pods from now on. */
+  /** Routes all requests to these pods. */
   void serve(InetSocketAddress... pods) {
     serve(Pod.service(pods));
   }
@@ -86,7 +86,7 @@ final class TestGateway implements AutoCloseable {
                 .toList());
   }
 
-  /** Applies one action and policy to every request from now on. */
+  /** Applies one action and policy to every request. */
   void serve(Action action, Policy policy) {
     route(
         RouteTable.of(
@@ -103,7 +103,7 @@ final class TestGateway implements AutoCloseable {
     router = next;
   }
 
-  /** What it has counted, as Prometheus reads it. */
+  /** Returns the metrics in the Prometheus text format. */
   String metrics() throws IOException {
     ByteArrayOutputStream page = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(page, registry.scrape());
@@ -122,7 +122,7 @@ final class TestGateway implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + plainPort() + path);
   }
 
-  /** Sends text over a connection and reads until the gateway ends it. */
+  /** Sends text over a connection and reads until the gateway closes it. */
   String say(String text) throws IOException {
     try (Socket socket = connect()) {
       socket.getOutputStream().write(text.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8));
@@ -136,7 +136,7 @@ final class TestGateway implements AutoCloseable {
     return socket;
   }
 
-  /** Reads until the text has come. */
+  /** Reads until the text has arrived. */
   static String until(InputStream in, String end) throws IOException {
     StringBuilder read = new StringBuilder();
     while (read.indexOf(end) < 0) {
