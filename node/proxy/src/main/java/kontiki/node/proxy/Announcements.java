@@ -20,13 +20,14 @@ import kontiki.orchestrator.api.value.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node answers for the address of a service of type LoadBalancer on the network of the nodes.
- * Every proxy computes it for itself, and all find the same: a ready node, one with a ready pod
- * where traffic from outside stays on its node. Pure.
+ * Elects the node that announces each LoadBalancer Service IP on the node network. Every proxy
+ * computes the same result independently: a ready node, and with externalTrafficPolicy Local one
+ * that has a ready endpoint. Pure.
  */
 final class Announcements {
   /**
-   * The condition of services whose address is from the controllers' pool; others announce theirs.
+   * Marks Services whose IP comes from the built-in pool. Other load balancers announce their own
+   * IPs.
    */
   private static final String FROM_POOL = "kontiki.io/AddressFromPool";
 
@@ -35,7 +36,7 @@ final class Announcements {
 
   private Announcements() {}
 
-  /** The addresses that {@code node} answers for. */
+  /** Returns the IPs that {@code node} announces. */
   static SortedSet<String> of(
       Collection<Service> services,
       Collection<EndpointSlice> slices,
@@ -76,7 +77,7 @@ final class Announcements {
     return "Ready".equals(condition.getType()) && "True".equals(condition.getStatus());
   }
 
-  /** The addresses that the load balancer controller has given a Service. */
+  /** Returns the IPs that the load balancer controller has assigned to a Service. */
   static List<String> fromPool(Service service) {
     if (service.getStatus() == null
         || service.getStatus().getLoadBalancer() == null
@@ -108,7 +109,7 @@ final class Announcements {
         .collect(Collectors.toSet());
   }
 
-  /** The one with the highest hash: when a node goes, only what it had moves. */
+  /** Picks the node with the highest hash, so that removing a node moves only that node's IPs. */
   private static Optional<String> chosen(String address, Set<String> candidates) {
     return candidates.stream()
         .max(Comparator.comparing((String node) -> Sha256.hex(address + "/" + node)));

@@ -12,14 +12,20 @@ import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePort;
 import org.jspecify.annotations.Nullable;
 
-/** Reads single facts from the API's objects. Pure; objects are never changed. */
+/**
+ * Extracts the values that the proxy needs from Services, EndpointSlices and Nodes. Pure; never
+ * modifies an object.
+ */
 final class ClusterView {
 
   private static final String SERVICE_NAME = "kubernetes.io/service-name";
 
   private ClusterView() {}
 
-  /** Every service port that this proxy serves, with its endpoints as seen from {@code node}. */
+  /**
+   * Returns every Service port that this proxy handles, with its endpoints as seen from {@code
+   * node}.
+   */
   static List<ServicePort> servicePorts(
       Collection<Service> services, Collection<EndpointSlice> slices, String node) {
     Viewpoint viewpoint = new Viewpoint(node, "");
@@ -30,7 +36,7 @@ final class ClusterView {
             .toList();
   }
 
-  /** The key of the service that a slice has addresses for, if there is one. */
+  /** Returns the key of the Service that a slice holds IPs for, or an empty list. */
   static List<String> serviceOf(EndpointSlice slice) {
     String service = labels(slice.getMetadata().getLabels()).get(SERVICE_NAME);
     return service == null || "FQDN".equals(slice.getAddressType())
@@ -42,7 +48,7 @@ final class ClusterView {
     return labels == null ? Map.of() : labels;
   }
 
-  /** The nodes as they find each other: those that have an address yet. */
+  /** Returns a peer for each node that already has an address. */
   static List<Peer> peers(List<NodeNetwork> nodes) {
     return nodes.stream()
         .flatMap(node ->
@@ -50,7 +56,7 @@ final class ClusterView {
         .toList();
   }
 
-  /** The zone of a node; empty if it is in none. */
+  /** Returns a node's zone, or an empty string if it has none. */
   static String zone(Node node) {
     return labels(node.getMetadata().getLabels()).getOrDefault("topology.kubernetes.io/zone", "");
   }

@@ -16,8 +16,8 @@ import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Follows services, slices and nodes, and tells the loop which parts a change concerns: most
- * changes of a node concern none. Any thread.
+ * Watches Services, EndpointSlices and Nodes, and tells the sync loop which stages a change
+ * affects. Most Node updates affect none. Thread-safe.
  */
 final class ClusterWatch implements AutoCloseable {
   private static final String BY_SERVICE = "service";
@@ -48,7 +48,10 @@ final class ClusterWatch implements AutoCloseable {
         .start();
   }
 
-  /** Tells of objects that come or go, and of both states of one in which this has changed. */
+  /**
+   * Reports added and deleted objects, and both versions of an object whose extracted field has
+   * changed.
+   */
   private record Aspect<T>(Function<T, Object> of, Consumer<T> changed)
       implements ResourceHandler<T> {
     @Override
@@ -73,7 +76,7 @@ final class ClusterWatch implements AutoCloseable {
   private void serviceChanged(Service service) {
     serviceChanged(isBalanced(service));
     if (isBalanced(service)) {
-      // Its address may be one that a node claims.
+      // A node may claim the same IP as the load balancer.
       hasOtherNetworks.set(true);
       loop.changed(Part.NETWORK);
     }
@@ -137,7 +140,7 @@ final class ClusterWatch implements AutoCloseable {
     return nodes.store().get(name);
   }
 
-  /** Whether the addresses of nodes must be checked again since the last call. */
+  /** Returns whether node addresses must be validated again, and clears the flag. */
   boolean takeNetworkChange() {
     return hasOtherNetworks.getAndSet(false);
   }

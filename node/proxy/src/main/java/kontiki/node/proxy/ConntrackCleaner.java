@@ -24,7 +24,7 @@ final class ConntrackCleaner {
     this.node = node;
   }
 
-  /** Adds calls and runs some. Returns whether none is left. */
+  /** Queues the calls and runs one batch. Returns whether the queue is empty. */
   boolean run(List<List<String>> calls) throws IOException {
     calls.reversed().forEach(pending::addFirst);
     while (pending.size() > MAX_PENDING_CALLS) {
@@ -33,7 +33,7 @@ final class ConntrackCleaner {
     for (int i = 0; i < MAX_CALLS_PER_ROUND && !pending.isEmpty(); i++) {
       List<String> command = node.command("conntrack");
       command.addAll(pending.removeFirst());
-      // It fails when there was nothing to delete, which is as good.
+      // conntrack fails if there was nothing to delete, so the exit code is ignored.
       Program.attempt("", command);
     }
     return pending.isEmpty();

@@ -23,27 +23,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells load balancers outside of the cluster whether this node has ready pods of a service whose
- * traffic stays on the node that it comes to: 200 or 503 at the service's {@code
- * healthCheckNodePort}, as kube-proxy answers. They ask without TLS. {@link #apply} is for one
- * thread.
+ * Serves the {@code healthCheckNodePort} of Services with externalTrafficPolicy Local over plain
+ * HTTP. Like kube-proxy, it returns 200 to external load balancers if this node has ready
+ * endpoints, and 503 otherwise. {@link #apply} is not thread-safe.
  */
 final class HealthCheckPorts {
   private static final Logger LOG = LoggerFactory.getLogger(HealthCheckPorts.class);
 
-  /** A service, and how many of its ready pods are here. */
+  /** A Service and the number of its ready endpoints on this node. */
   record Local(String namespace, String name, long endpoints) {}
 
   private final Map<Integer, TlsServer> servers = new HashMap<>();
   private volatile Map<Integer, Local> locals = Map.of();
   private final BooleanSupplier isHealthy;
 
-  /** Ports that answer 503 whatever pods there are while the proxy is not healthy. */
+  /** Creates a server that returns 503 while the proxy is unhealthy, regardless of endpoints. */
   HealthCheckPorts(BooleanSupplier isHealthy) {
     this.isHealthy = isHealthy;
   }
 
-  /** What is answered at which port of {@code node}. */
+  /** Returns the health of each Service on {@code node}, by health check port. */
   static SortedMap<Integer, Local> of(
       Collection<Service> services, Collection<EndpointSlice> slices, String node) {
     SortedMap<Integer, Local> locals = new TreeMap<>();
@@ -67,7 +66,7 @@ final class HealthCheckPorts {
     return locals;
   }
 
-  /** Answers this from now on, and at no other port. One that is taken holds back no other. */
+  /** Serves exactly these ports. A port that is in use does not block the others. */
   void apply(SortedMap<Integer, Local> wanted) throws IOException {
     locals = Map.copyOf(wanted);
     for (int gone :
@@ -92,7 +91,9 @@ final class HealthCheckPorts {
     });
     if (!failed.isEmpty()) {
       throw new IOException(
-          "cannot show the health of " + String.join(", ", failed) + ": end what has the port");
+          "cannot serve the health check of "
+              + String.join(", ", failed)
+              + ": stop the process that uses the port");
     }
   }
 
@@ -103,7 +104,7 @@ final class HealthCheckPorts {
             .listenPlain(new InetSocketAddress(port))
             .http(exchange -> answer(exchange, port))
             .start());
-    LOG.info("health of a service is shown: port={}", port);
+    LOG.info("serving Service health check: port={}", port);
   }
 
   private void answer(HttpExchange exchange, int port) {

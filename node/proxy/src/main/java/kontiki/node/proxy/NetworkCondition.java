@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says in the node's condition {@code NetworkUnavailable} that network policies do not count on it:
- * the scheduler then passes the node over, and its kubelet gives no pod a network. What others say
- * there, as a CNI plugin may, is left as it is. For one thread.
+ * Sets the Node condition {@code NetworkUnavailable} while network policies are not enforced. The
+ * scheduler then skips the node, and its kubelet sets up no pod networks. A condition set by
+ * another component, such as a CNI plugin, is left unchanged. Not thread-safe.
  */
 public final class NetworkCondition {
   private static final String TYPE = "NetworkUnavailable";
   private static final String FAILED = "NetworkPoliciesFailed";
   private static final Logger LOG = LoggerFactory.getLogger(NetworkCondition.class);
 
-  /** Lends a client with the rights of the node itself. */
+  /** Provides a client with the node's own credentials for one call. */
   @FunctionalInterface
   public interface AsNode {
     void with(Consumer<Resource<Node>> call) throws IOException;
@@ -36,7 +36,7 @@ public final class NetworkCondition {
   private final AsNode asNode;
   private final InstantSource clock;
 
-  /** The node as it is seen may be older than what was written. */
+  /** Tracked here because the cached Node may not show the last write yet. */
   private boolean isWritten;
 
   public NetworkCondition(AsNode asNode, InstantSource clock) {
@@ -44,22 +44,25 @@ public final class NetworkCondition {
     this.clock = clock;
   }
 
-  /** Policies do not count. Where that cannot be said, it is at their next failure. */
+  /**
+   * Reports that policies are not enforced. If the update fails, the next policy failure retries
+   * it.
+   */
   void failed(Node node, String why) {
     if (unavailable(node).isEmpty()) {
       try {
         isWritten = true;
-        write(node, "True", FAILED, "network policies do not count on this node: " + why);
+        write(node, "True", FAILED, "network policies are not enforced on this node: " + why);
       } catch (IOException | ApiException unsaid) {
-        LOG.warn("the node cannot say that its policies have failed: {}", unsaid.getMessage());
+        LOG.warn("cannot set the NetworkUnavailable condition: {}", unsaid.getMessage());
       }
     }
   }
 
-  /** They count. */
+  /** Reports that policies are enforced. */
   void mended(Node node) throws IOException {
     if (unavailable(node).map(one -> FAILED.equals(one.getReason())).orElse(isWritten)) {
-      write(node, "False", "NetworkPoliciesApplied", "network policies count on this node");
+      write(node, "False", "NetworkPoliciesApplied", "network policies are enforced on this node");
     }
     isWritten = false;
   }

@@ -28,21 +28,21 @@ import kontiki.orchestrator.api.value.IpFamily;
 
 /**
  * Decides which of the pod CIDRs, addresses and WireGuard keys that Nodes claim are accepted. A
- * claim that is malformed or belongs to something else is skipped alone.
+ * malformed or conflicting claim is skipped without affecting the Node's other claims.
  *
  * <p>The oldest Node keeps a pod CIDR. A kubelet can change its addresses and key at any time, so
- * these stay with the Node that had them in the last call, and only then go to the oldest. A Node
- * that has stopped reporting comes last: its host may have joined again under a new name. For one
- * thread.
+ * these stay with the Node that had them in the last call, and only otherwise go to the oldest. A
+ * Node that has stopped reporting comes last: its host may have rejoined under a new name. Not
+ * thread-safe.
  */
 public final class NodeNetworks {
-  /** Addresses of one Node that are read. */
+  /** The maximum number of addresses read from one Node. */
   private static final int MAX_ADDRESSES = 32;
 
   /** A pod CIDR holds at least the node's two addresses, a pod and the broadcast address. */
   private static final int MIN_HOST_BITS = 2;
 
-  /** The unchecked part of a Node that the pod network depends on. */
+  /** The unvalidated Node fields that the pod network depends on. */
   record Claims(List<String> podCidrs, List<NodeAddress> addresses, String key, boolean isLost) {}
 
   private final String own;
@@ -53,9 +53,9 @@ public final class NodeNetworks {
   private Map<String, String> owners = new HashMap<>();
 
   /**
-   * Checks Nodes for the proxy of one of them.
+   * Creates a validator for one node's proxy.
    *
-   * @param own its name
+   * @param own the name of that node
    */
   public NodeNetworks(String own, List<Ranges> ranges) {
     this.own = own;
@@ -89,7 +89,7 @@ public final class NodeNetworks {
     return new Claims(cidrs, addresses, key, isLost);
   }
 
-  /** The accepted part of each Node, oldest first. */
+  /** Returns the accepted claims of each Node, oldest first. */
   public Translation<List<NodeNetwork>> accept(
       Collection<Node> nodes, Collection<Service> services) {
     List<Node> byAge = nodes.stream().sorted(Age.OLDEST_FIRST).toList();
@@ -135,7 +135,7 @@ public final class NodeNetworks {
       if (address.isEmpty()) {
         problems.add(skipped(node, what, "it is not a unicast IP address"));
       } else if (reserved.stream().anyMatch(cidr -> cidr.contains(address))) {
-        problems.add(skipped(node, what, "it is in the CIDR of pods or Services"));
+        problems.add(skipped(node, what, "it is in the pod or Service CIDR"));
       } else if (service != null && Age.OLDEST_FIRST.compare(service, node) < 0) {
         problems.add(skipped(node, what, "it is the address of a load balancer"));
       } else if (!addresses.contains(address)) {

@@ -51,19 +51,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the kernel of one node equal to the cluster, on the thread that calls {@link #run}. */
+/**
+ * Syncs one node's Service rules, DNS, network policies and routes with the cluster state, on the
+ * thread that calls {@link #run}.
+ */
 public final class NodeProxy implements AutoCloseable {
   private static final Duration SYNC_REPORT = Duration.ofSeconds(10);
   private static final Logger LOG = LoggerFactory.getLogger(NodeProxy.class);
 
   /**
-   * What carries decisions out.
+   * The components that apply changes to the node.
    *
-   * @param node where programs run
-   * @param ranges those of the cluster, one of each family
-   * @param mode that of the proxy
-   * @param plugins finds who makes the network instead, where anybody may
-   * @param condition tells the cluster when policies fail
+   * @param node the network namespace in which commands run
+   * @param ranges the cluster's CIDRs, one entry per IP family
+   * @param mode the proxy mode
+   * @param plugins detects a third-party CNI plugin; empty if none is allowed
+   * @param condition reports policy failures on the Node
    */
   public record Executors(
       Surroundings node,
@@ -101,13 +104,13 @@ public final class NodeProxy implements AutoCloseable {
   /** The load balancer addresses that the rules accept, and this node may announce. */
   private Set<String> acceptedAddresses = Set.of();
 
-  /** For which pods policies count. */
+  /** Determines which pods network policies are enforced for. */
   private record Policed(List<String> ranges, Optional<OtherPlugin> plugin) {}
 
   /**
-   * Begins to follow the cluster.
+   * Creates the proxy and starts its informers.
    *
-   * @param fixed the mode of the pod network, if it is not to be the cluster's
+   * @param fixed overrides the cluster's pod network mode
    */
   public NodeProxy(ApiClient api, Own own, Optional<PodNetworkMode> fixed, Executors executors) {
     this.own = own;
@@ -132,7 +135,7 @@ public final class NodeProxy implements AutoCloseable {
             () -> loop.changed(Part.POLICIES));
   }
 
-  /** Waits until services, slices and nodes are known. */
+  /** Waits until the Service, EndpointSlice and Node caches have synced. */
   public void awaitSync() throws InterruptedException {
     for (Informer<?> informer : cluster.informers()) {
       while (!informer.awaitSync(SYNC_REPORT)) {
@@ -148,7 +151,9 @@ public final class NodeProxy implements AutoCloseable {
     loop.run();
   }
 
-  /** Why the kernel is not as the cluster wants it; empty if it is. Any thread. */
+  /**
+   * Returns why the node is out of sync with the cluster, or empty if it is in sync. Thread-safe.
+   */
   public Optional<String> behind() {
     return loop.behind();
   }
@@ -206,7 +211,8 @@ public final class NodeProxy implements AutoCloseable {
         view.apply(cluster.services(), cluster.slices(), cluster.nodes(), executors.proxy());
     report(Part.RULES, applied.problems());
     if (!view.poolAddresses().equals(acceptedAddresses)) {
-      // A Service may have changed in the middle of a round, after this part and before that one.
+      // A Service may have changed in the middle of a round, between this stage and the load
+      // balancer stage.
       acceptedAddresses = view.poolAddresses();
       loop.changed(Part.BALANCERS);
     }
@@ -261,7 +267,7 @@ public final class NodeProxy implements AutoCloseable {
 
   private void fitServicesToPolicies() {
     if (executors.proxy().showClients(policies.mayExist())) {
-      // No flow is to keep the way that it had.
+      // Forces existing flows to be deleted, so that none keeps its old path.
       led = List.of();
       loop.changed(Part.RULES);
     }
@@ -277,7 +283,7 @@ public final class NodeProxy implements AutoCloseable {
       next.plugin()
           .ifPresent(one ->
               LOG.warn(
-                  "another CNI plugin makes the network of new pods, and network policies {}:"
+                  "another CNI plugin sets up the network of new pods, and network policies {}:"
                       + " plugin={}",
                   scope.words(),
                   one.type()));
@@ -292,7 +298,10 @@ public final class NodeProxy implements AutoCloseable {
         : executors.plugins().get().find(setting);
   }
 
-  /** Pods that run keep their routes whatever becomes of policies; the first ones wait for them. */
+  /**
+   * Running pods keep their routes even if policies fail. The first pods wait until policies are
+   * applied.
+   */
   private void applyNetwork() throws IOException {
     PodNetworkMode mode = setting.mode();
     if (network == null || network.mode() != mode) {

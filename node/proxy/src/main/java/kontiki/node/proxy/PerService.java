@@ -16,8 +16,8 @@ import kontiki.node.proxy.rules.Difference;
 import kontiki.orchestrator.client.Store;
 
 /**
- * What is computed from each service and its slices. Objects of the API are never changed, so it is
- * computed again only for a service that has other ones. For one thread.
+ * Caches a value computed from each Service and its slices. API objects are never modified, so a
+ * value is recomputed only when the Service or a slice is a different instance. Not thread-safe.
  */
 final class PerService<T> {
   private record Seen<T>(String key, T result) {}
@@ -31,7 +31,7 @@ final class PerService<T> {
     this.compute = compute;
   }
 
-  /** The results, in the order of the services. */
+  /** Returns the results in the order of the Services. */
   List<T> of(Collection<Service> services, Collection<EndpointSlice> slices) {
     Set<String> touched = sort(List.copyOf(slices));
     IdentityHashMap<Service, Seen<T>> before = seen;
@@ -49,7 +49,7 @@ final class PerService<T> {
     return all;
   }
 
-  /** Puts slices with their services; the keys of those that have other ones now. */
+  /** Groups slices by Service, and returns the keys of the Services whose slices have changed. */
   private Set<String> sort(List<EndpointSlice> slices) {
     Difference<EndpointSlice> difference = Difference.between(known, slices);
     known = slices;

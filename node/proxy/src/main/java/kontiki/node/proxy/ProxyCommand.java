@@ -41,16 +41,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs the proxy of a node in the network namespace that it was started in. */
+/** The {@code proxy} command: runs a node's proxy in the current network namespace. */
 @Command(
     name = "proxy",
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
     description = {
-      "Service rules, pod network and DNS of one node.",
-      "Writes nftables rules for services and network policies, routes to the other",
+      "Run the Service proxy, pod network and DNS of one node.",
+      "Writes nftables rules for Services and network policies, routes to the other",
       "nodes' pods, and the CNI configuration.",
-      "Answers the node's pods for the names of services and pods."
+      "Serves cluster DNS to the node's pods."
     },
     footer = {
       "",
@@ -71,37 +71,36 @@ public final class ProxyCommand implements Callable<Integer> {
       names = "--kubeconfig",
       required = true,
       paramLabel = "FILE",
-      description = "How to reach the API server.")
+      description = "Kubeconfig for connecting to the API server.")
   private Path kubeconfig = Path.of("");
 
   @Option(
       names = "--node-name",
       required = true,
       paramLabel = "NAME",
-      description = "The node's name in the API.")
+      description = "Name of the Node object.")
   private String nodeName = "";
 
   @Option(
       names = "--node-ip",
       required = true,
       paramLabel = "ADDRESS",
-      description = "The node's own address.")
+      description = "IP address of the node.")
   private String nodeIp = "";
 
   @Option(
       names = "--proxy-mode",
       defaultValue = "nftables",
       paramLabel = "MODE",
-      description =
-          "How connections are led: nftables, iptables, ipvs, userspace (default: nftables).")
+      description = "Proxy mode: nftables, iptables, ipvs, userspace (default: nftables).")
   private String mode = "";
 
   @Option(
       names = "--pod-network",
       paramLabel = "MODE",
       description = {
-        "How pods reach those of other nodes: routes, vxlan, encrypted (default: what the",
-        "cluster's settings say, and routes without any)."
+        "Pod network between nodes: routes, vxlan, encrypted (default: the cluster's",
+        "setting, or routes if it has none)."
       })
   private @Nullable String podNetwork;
 
@@ -109,36 +108,37 @@ public final class ProxyCommand implements Callable<Integer> {
       names = "--cluster-cidr",
       defaultValue = "10.244.0.0/16",
       paramLabel = "CIDR",
-      description = "The range of all pods; of both families with a comma.")
+      description = "Pod CIDR of the cluster; comma-separated for dual-stack.")
   private String clusterCidr = "";
 
   @Option(
       names = "--service-cluster-ip-range",
       defaultValue = "10.96.0.0/16",
       paramLabel = "CIDR",
-      description = "The range of services' addresses; of both families with a comma.")
+      description = "Service CIDR of the cluster; comma-separated for dual-stack.")
   private String serviceRange = "";
 
   @Option(
       names = "--cni-conf-dir",
       defaultValue = "/etc/cni/net.d",
       paramLabel = "DIR",
-      description = "Where the container engine reads CNI configurations.")
+      description = "CNI configuration directory of the container runtime.")
   private Path cniConfiguration = Path.of("");
 
   @Option(
       names = "--cni-data-dir",
       defaultValue = "/var/lib/cni/networks",
       paramLabel = "DIR",
-      description = "Where host-local keeps its addresses.")
+      description = "Directory in which host-local stores its IP allocations.")
   private Path cniData = Path.of("");
 
   @Option(
       names = "--cni-bin-dir",
       paramLabel = "DIR",
       description = {
-        "The engine's folder of CNI programs, as 'init' and 'join' make it. With it, a plugin that",
-        "is installed in /etc/cni/net.d and /opt/cni/bin takes over the pod network."
+        "The container runtime's CNI binary directory, as created by 'init' and 'join'. If set, a"
+            + " plugin",
+        "installed in /etc/cni/net.d and /opt/cni/bin takes over the pod network."
       })
   private @Nullable Path cniPrograms;
 
@@ -154,10 +154,10 @@ public final class ProxyCommand implements Callable<Integer> {
   @Mixin private TunnelFlags tunnelFlags = new TunnelFlags();
   @Mixin private HealthFlags healthFlags = new HealthFlags();
 
-  @Option(names = "--cleanup", description = "Remove the rules that an earlier run left, and end.")
+  @Option(names = "--cleanup", description = "Remove the rules of an earlier run, and exit.")
   private boolean cleanup;
 
-  /** Removes the rules, and the addresses of services, that proxies left in this namespace. */
+  /** Removes the rules and load balancer IPs that any proxy left in this network namespace. */
   public static void removeRules() throws IOException {
     ProxyMode.removeAll(Surroundings.HERE);
     Policies.removeRules(NFT);
@@ -183,7 +183,8 @@ public final class ProxyCommand implements Callable<Integer> {
       Health health =
           new Health().ready("informer-sync", () -> Optional.of("waiting for the API server"));
       Map<String, HttpHandler> pages = new ConcurrentHashMap<>();
-      // It runs as long as the process; the proxy adds its checks and pages when it exists.
+      // The server runs until the process exits. The proxy adds its checks and handlers once it is
+      // created.
       healthFlags.serve(health, pages);
       api.awaitServer();
       List<Ranges> ranges = Ranges.all(clusterCidr, serviceRange, dnsFlags.address());
@@ -224,7 +225,7 @@ public final class ProxyCommand implements Callable<Integer> {
     }
   }
 
-  /** The rules belong where the node's address is; anywhere else they would do harm. */
+  /** Checks that this network namespace has the node's IP. The rules would do harm in any other. */
   private void checkAddress() throws IOException {
     if (Program.run("ip", "-o", "addr", "show", "to", nodeIp).isBlank()) {
       throw new IOException(
@@ -250,7 +251,7 @@ public final class ProxyCommand implements Callable<Integer> {
     if (healthFlags.port() > 0) {
       peers.start();
     }
-    LOG.info("proxy runs: node={} mode={}", nodeName, mode);
+    LOG.info("proxy started: node={} mode={}", nodeName, mode);
     proxy.run();
   }
 }

@@ -18,29 +18,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the parts of the proxy, each when what it follows from has changed, when it has failed, and
- * from time to time. One that fails never holds back the others. They run on the thread that calls
- * {@link #run}; any thread may tell of changes, and ask how it goes.
+ * Runs each stage of the proxy when its inputs change, after a failure, and periodically. A failing
+ * stage never blocks the others. Stages run on the thread that calls {@link #run}; any thread may
+ * report changes and read the status.
  */
 final class ProxyLoop {
-  /** After a burst, changes start a round at most this often: many are one round then. */
+  /**
+   * The minimum interval between rounds once the burst is used up. Changes in between are batched.
+   */
   private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
 
   private static final Duration BURST = SHORTEST_INTERVAL.multipliedBy(10);
 
-  /** So often it is looked whether a part's time has come. */
+  /** How often to check whether a stage is due. */
   private static final Duration TICK = Duration.ofMillis(500);
 
-  /** So often the kernel is compared with what was written, even if nothing has changed. */
+  /** How often to verify the kernel's state, even if nothing has changed. */
   private static final Duration VERIFY_INTERVAL = Duration.ofSeconds(60);
 
-  /** A round takes seconds at most, because every program has a deadline: after this it hangs. */
+  /**
+   * Every command has a timeout, so a round takes seconds at most. After this long the loop counts
+   * as hung.
+   */
   static final Duration HANGS_AFTER = VERIFY_INTERVAL.multipliedBy(5);
 
   private static final Duration LONGEST_RETRY = Duration.ofSeconds(30);
   private static final Logger LOG = LoggerFactory.getLogger(ProxyLoop.class);
 
-  /** In the order in which they run: pods start with the network, and packets come last. */
+  /**
+   * The stages in execution order. Pods can start after the network stage, and external traffic is
+   * attracted last.
+   */
   enum Part {
     RULES,
     DNS,
@@ -49,9 +57,12 @@ final class ProxyLoop {
     BALANCERS
   }
 
-  /** What carries a part out. */
+  /** Runs one stage. */
   interface Step {
-    /** Makes the kernel what the cluster wants; with {@code verifies}, trusts nothing in it. */
+    /**
+     * Applies the desired state. With {@code verify}, also checks and repairs the kernel's current
+     * state.
+     */
     void run(Part part, boolean verifies) throws IOException;
   }
 
@@ -70,11 +81,11 @@ final class ProxyLoop {
     this.nanos = nanos;
     for (Part part : Part.values()) {
       changed.add(part);
-      failures.put(part, new Failure("nothing was applied yet", nanos.getAsLong()));
+      failures.put(part, new Failure("the first sync has not completed", nanos.getAsLong()));
     }
   }
 
-  /** Says that these have something to do; never blocks, and many calls are one. */
+  /** Schedules these stages. Never blocks; repeated calls are coalesced. */
   void changed(Part... parts) {
     if (changed.addAll(List.of(parts))) {
       wake.release();
@@ -96,7 +107,7 @@ final class ProxyLoop {
     }
   }
 
-  /** Runs the parts that have something to do. */
+  /** Runs the stages that are dirty or due. */
   void round() {
     turnedNanos = nanos.getAsLong();
     for (Part part : Part.values()) {
@@ -112,13 +123,14 @@ final class ProxyLoop {
     try {
       step.run(part, isDue);
       if (failures.remove(part) != null || isDue) {
-        // Nobody tells when the certificate of the tunnel is renewed, or a plugin installed.
+        // No event signals a renewed tunnel certificate or a newly installed plugin, so the network
+        // stage polls.
         Duration rest = part == Part.NETWORK ? TICK : VERIFY_INTERVAL;
         dueNanos.put(part, nanos.getAsLong() + rest.toNanos());
       }
     } catch (IOException | RuntimeException failure) {
       String what = part.name().toLowerCase(Locale.ROOT);
-      LOG.error("{} failed, will be tried again: {}", what, failure.getMessage());
+      LOG.error("{} failed, will retry: {}", what, failure.getMessage());
       long now = nanos.getAsLong();
       Failure before = failures.get(part);
       long since = before == null || !dueNanos.containsKey(part) ? now : before.sinceNanos();
@@ -128,7 +140,7 @@ final class ProxyLoop {
     }
   }
 
-  /** Why the loop will not go on by itself; empty if it will. */
+  /** Returns an error if the loop is hung. */
   Optional<String> stuck() {
     Long turned = turnedNanos;
     if (turned == null) {
@@ -136,16 +148,19 @@ final class ProxyLoop {
     }
     Duration since = Duration.ofNanos(nanos.getAsLong() - turned);
     return since.compareTo(HANGS_AFTER) > 0
-        ? Optional.of("no round for " + since.toSeconds() + " s")
+        ? Optional.of("no sync for " + since.toSeconds() + " s")
         : Optional.empty();
   }
 
-  /** Why the kernel is not as the cluster wants it; empty if it is. */
+  /** Returns why the node is out of sync with the cluster, or empty if it is in sync. */
   Optional<String> behind() {
     return failures.values().stream().findFirst().map(Failure::reason);
   }
 
-  /** Whether the rules of services follow the cluster, but for a failure that may yet pass. */
+  /**
+   * Returns whether the Service rules are in sync. A recent failure is tolerated, since it may be
+   * transient.
+   */
   boolean leadsServices() {
     Failure failure = failures.get(Part.RULES);
     return stuck().isEmpty()

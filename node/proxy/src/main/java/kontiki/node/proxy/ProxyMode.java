@@ -16,7 +16,7 @@ import kontiki.node.proxy.rules.Ranges;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServiceProxy;
 
-/** The modes of the proxy, by the names that kube-proxy gives them. */
+/** The proxy modes, named as in kube-proxy. */
 public enum ProxyMode {
   NFTABLES,
   IPTABLES,
@@ -26,9 +26,9 @@ public enum ProxyMode {
   private static final Ranges NONE = new Ranges("0.0.0.0/32", "0.0.0.0/32", "");
 
   /**
-   * The mode of this name.
+   * Parses a mode name.
    *
-   * @throws IllegalArgumentException if there is none here, with what to use instead
+   * @throws IllegalArgumentException if the mode is not supported; the message lists alternatives
    */
   public static ProxyMode of(String word) {
     return switch (word) {
@@ -41,14 +41,14 @@ public enum ProxyMode {
               "--proxy-mode=kernelspace is for Windows; use --proxy-mode=nftables");
       default ->
           throw new IllegalArgumentException(
-              "there is no proxy mode '" + word + "'; use nftables, iptables, ipvs or userspace");
+              "unknown proxy mode '" + word + "'; use nftables, iptables, ipvs or userspace");
     };
   }
 
   /**
-   * Sees to it that this machine can do it.
+   * Checks that this host supports the mode.
    *
-   * @throws IllegalArgumentException if it cannot, with what to use instead
+   * @throws IllegalArgumentException if it does not; the message suggests an alternative
    */
   public void check() {
     if (this == IPVS) {
@@ -57,28 +57,29 @@ public enum ProxyMode {
             throw new IllegalArgumentException(
                 "--proxy-mode=ipvs: "
                     + why
-                    + "; or use --proxy-mode=nftables, which finds an endpoint as fast among"
-                    + " many services");
+                    + "; or use --proxy-mode=nftables, which scales to many Services equally well");
           });
     }
   }
 
-  /** Where network policies look at packets. */
+  /** Returns the hook at which network policies filter packets. */
   PolicyRules.Where policies() {
     return this == IPVS ? PolicyRules.Where.LEAVING : PolicyRules.Where.FORWARDED;
   }
 
-  /** The name in flags. */
+  /** Returns the name used in flags. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Its proxy, which removes what other modes have left as soon as its own rules are there. */
+  /**
+   * Creates the proxy for this mode. It removes the rules of other modes once its own are applied.
+   */
   public ServiceProxy proxy(Surroundings node, List<Ranges> ranges, SelectorProvider sockets) {
     Optional<Ranges> other = ranges.stream().filter(one -> one.cluster().contains(":")).findAny();
     if (this != NFTABLES && other.isPresent()) {
       throw new IllegalArgumentException(
-          "--proxy-mode=%s leads no IPv6, and the cluster has pods at %s; use --proxy-mode=nftables"
+          "--proxy-mode=%s does not support IPv6, but the cluster has the pod CIDR %s; use --proxy-mode=nftables"
               .formatted(word(), other.get().cluster()));
     }
     ServiceProxy nftables = new NftablesProxy(node, ranges);
@@ -93,19 +94,19 @@ public enum ProxyMode {
     };
   }
 
-  /** Removes what any mode has left on a node. */
+  /** Removes the rules of every mode from a node. */
   static void removeAll(Surroundings node) throws IOException {
     new NftablesProxy(node, List.of()).remove();
     new IptablesProxy(node, NONE).remove();
     new IpvsServers(node).remove();
   }
 
-  /** Removes what another mode has left. */
+  /** Removes the rules of another mode. */
   private interface Removal {
     void remove() throws IOException;
   }
 
-  /** A proxy that has seen to it that no other one is there. */
+  /** Wraps a proxy and removes the rules of other modes after its first successful apply. */
   private static final class Alone implements ServiceProxy {
     private final ServiceProxy chosen;
     private final List<Removal> others;

@@ -25,8 +25,8 @@ public final class SampleRules {
   private SampleRules() {}
 
   /**
-   * A script for {@code nft -f} with IPv4 Services of each type and a NetworkPolicy. It replaces
-   * the proxy's tables: load it only in a scratch network namespace.
+   * Returns a script for {@code nft -f} with IPv4 Services of each type and a NetworkPolicy. It
+   * replaces the proxy's tables, so load it only in a scratch network namespace.
    */
   public static String nftScript() {
     List<ServicePlan> services =

@@ -25,12 +25,12 @@ import kontiki.node.proxy.rules.ServicePort;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Decides which externalIPs and load balancer addresses Services may use, for every proxy mode.
+ * Decides which externalIPs and load balancer IPs Services may use, in every proxy mode.
  *
  * <p>No Service gets the address of a pod, a ClusterIP, DNS or the API server, or a system port of
- * a node. An address that a namespace holds by a better {@link Source} is closed to other
- * namespaces. Otherwise the oldest Service gets each port of an address. Pure; one instance makes
- * one decision.
+ * a node. An address that one namespace holds through a more trusted {@link Source} is denied to
+ * other namespaces. Otherwise the oldest Service gets each port of an address. Pure; each instance
+ * is used once.
  */
 final class ServiceAddresses {
   /** The Node annotation that lists the namespaces whose Services may use the node's addresses. */
@@ -65,7 +65,7 @@ final class ServiceAddresses {
 
   private record Frontend(String address, Protocol protocol, int port) {}
 
-  /** The namespaces that claim an address by its best source. */
+  /** The namespaces that claim an address through its most trusted source. */
   private record Holders(Source source, Set<String> namespaces) {}
 
   private final List<Cidr> reserved;
@@ -79,7 +79,7 @@ final class ServiceAddresses {
   private final Set<Key> lost = new HashSet<>();
   private final Set<String> poolAddresses = new HashSet<>();
 
-  /** Decides for all Services, and adds a problem for each that loses an address. */
+  /** Validates all Services, and adds a problem for each one that loses an address. */
   ServiceAddresses(
       List<TranslatedService> services,
       Collection<Node> allNodes,
@@ -100,7 +100,7 @@ final class ServiceAddresses {
     }
   }
 
-  /** The plan without the addresses that it lost. */
+  /** Returns the plan without its rejected addresses. */
   ServicePlan allowed(ServicePlan plan) {
     if (lost.isEmpty()) {
       return plan;
@@ -114,7 +114,7 @@ final class ServiceAddresses {
         : ServicePlan.of(port.keeping(external, balanced));
   }
 
-  /** The addresses from the load balancer pool that a node may announce. */
+  /** Returns the IPs from the load balancer pool that a node may announce. */
   Set<String> poolAddresses() {
     return poolAddresses;
   }
@@ -181,7 +181,7 @@ final class ServiceAddresses {
     lost.add(claim.key());
     // A Service may list its own load balancer address among its externalIPs.
     if (owner == null || !Store.key(owner).equals(Store.key(claim.service()))) {
-      String why = conflict.orElse("another Service has port " + frontend.port() + " there");
+      String why = conflict.orElse("another Service uses port " + frontend.port() + " on it");
       problems.add(rejected(claim.service(), "address " + claim.address(), why));
     }
   }
@@ -194,7 +194,7 @@ final class ServiceAddresses {
     List<Node> hosts = nodes.getOrDefault(address, List.of());
     if (hosts.isEmpty()) {
       return apiServerPorts.containsKey(address)
-          ? Optional.of("it is the API server's")
+          ? Optional.of("it belongs to the API server")
           : Optional.empty();
     }
     String namespace = service.getMetadata().getNamespace();
@@ -203,11 +203,11 @@ final class ServiceAddresses {
             : hosts.stream().allMatch(node -> consents(node, namespace, port)))
         ? Optional.empty()
         : Optional.of(
-            "it is a node's; an administrator can list this namespace in the Node annotation "
+            "it belongs to a node; an administrator can list this namespace in the Node annotation "
                 + NODE_CONSENT);
   }
 
-  /** Then the node's claim is the one that {@link NodeNetworks} rejects. */
+  /** If the Service is older, {@link NodeNetworks} rejects the node's claim instead. */
   private boolean isOlderThanNodes(Service service, String address) {
     return nodes.getOrDefault(address, List.of()).stream()
         .allMatch(node -> Age.OLDEST_FIRST.compare(service, node) < 0);
@@ -222,18 +222,18 @@ final class ServiceAddresses {
     }
     ServicePort port = claim.port();
     if (apiServerPorts.getOrDefault(claim.address(), 0) == port.port()) {
-      return Optional.of("port " + port.port() + " is the API server's there");
+      return Optional.of("the API server uses port " + port.port() + " on it");
     }
     boolean isNodePort =
         nodes.containsKey(claim.address())
             && port.port() != port.nodePort()
             && nodePorts.contains(new Frontend("", port.protocol(), port.port()));
     return isNodePort
-        ? Optional.of("port " + port.port() + " is a node port there")
+        ? Optional.of("port " + port.port() + " is a node port on it")
         : Optional.empty();
   }
 
-  /** The text of a Node's {@link #NODE_CONSENT}. */
+  /** Returns the value of a Node's {@link #NODE_CONSENT}. */
   static String consent(Node node) {
     return node.getMetadata().getAnnotations().getOrDefault(NODE_CONSENT, "");
   }

@@ -21,14 +21,19 @@ import kontiki.node.proxy.rules.Protocol;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 
-/** The parsed endpoints of one Service in one IP family. Each slice is parsed by itself. Pure. */
+/**
+ * The parsed endpoints of one Service in one IP family. An invalid slice does not affect the
+ * others. Pure.
+ */
 final class ServiceEndpoints {
   private record PortKey(String name, Protocol protocol) {}
 
-  /** An endpoint whose port is still to be chosen from those of its slice. */
+  /** An endpoint with the ports of its slice, before one of them is selected. */
   private record Backend(Endpoint endpoint, EndpointHints hints, Map<PortKey, Integer> ports) {}
 
-  /** Who stays when there are too many, or when two have the same address. */
+  /**
+   * Decides which endpoints are kept when there are too many, or when two have the same address.
+   */
   private static final Comparator<Backend> PREFERRED_FIRST =
       Comparator.comparing((Backend one) -> !one.endpoint().ready())
           .thenComparing(one -> !one.endpoint().local());
@@ -36,7 +41,7 @@ final class ServiceEndpoints {
   private final List<Backend> backends = new ArrayList<>();
   private final Viewpoint node;
 
-  /** Parses the slices of one family, and adds what it skips to the problems. */
+  /** Parses the slices of one family, and adds a problem for anything that is skipped. */
   ServiceEndpoints(
       List<EndpointSlice> slices, IpFamily family, Viewpoint node, List<Problem> problems) {
     this.node = node;
@@ -56,7 +61,7 @@ final class ServiceEndpoints {
     return backends.size();
   }
 
-  /** At most {@code limit} endpoints of a Service port, each address and port once. */
+  /** Returns at most {@code limit} endpoints of a Service port, without duplicates. */
   List<Endpoint> of(String portName, Protocol protocol, int limit) {
     PortKey key = new PortKey(portName, protocol);
     Map<Endpoint, EndpointHints> endpoints = new LinkedHashMap<>();
@@ -107,7 +112,7 @@ final class ServiceEndpoints {
     return parsed;
   }
 
-  /** Absent conditions mean what discovery.k8s.io/v1 says: ready, serving as ready, not ending. */
+  /** Applies the discovery.k8s.io/v1 defaults: ready, serving if ready, not terminating. */
   private static Endpoint endpoint(
       String address, boolean local, @Nullable EndpointConditions conditions) {
     EndpointConditions known = Objects.requireNonNullElseGet(conditions, EndpointConditions::new);

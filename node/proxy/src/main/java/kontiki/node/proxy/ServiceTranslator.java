@@ -21,34 +21,37 @@ import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates one Service and its slices into plans. It never throws: what is not valid or too large
- * is left out, and becomes a problem. Pure; one instance translates one Service.
+ * Translates one Service and its slices into plans. Never throws: anything invalid or too large is
+ * skipped and reported as a problem. Pure; each instance translates one Service.
  */
 final class ServiceTranslator {
-  /** Ports times addresses in one IP family. A node port counts as an address. */
+  /** The limit on ports times addresses in one IP family. A node port counts as an address. */
   static final int MAX_FRONTENDS = 5_000;
 
-  /** Ports times addresses times endpoints. Further endpoints get no traffic from this node. */
+  /**
+   * The limit on ports times addresses times endpoints. Further endpoints get no traffic from this
+   * node.
+   */
   static final int MAX_RULES = 50_000;
 
   /**
    * With source ranges or externalTrafficPolicy Local, each endpoint needs a chain and each port a
-   * set, and the kernel's time to load sets grows with their square. That counts as this many more
-   * addresses.
+   * set, and the kernel's load time is quadratic in the number of sets. This cost is counted as
+   * that many extra addresses.
    */
   private static final int CHAIN_WEIGHT = 25;
 
-  /** The same for session affinity, where each endpoint needs a set as well. */
+  /** The weight for session affinity, where each endpoint also needs a set. */
   private static final int AFFINITY_WEIGHT = 100;
 
-  /** Ports times source ranges. */
+  /** The limit on ports times source ranges. */
   static final int MAX_SOURCE_RANGES = 10_000;
 
   private static final String OTHER_PROXY = "service.kubernetes.io/service-proxy-name";
   private static final String SOURCE_RANGES =
       "service.beta.kubernetes.io/load-balancer-source-ranges";
 
-  /** What the API assumes where clientIP.timeoutSeconds is absent. */
+  /** The API default of clientIP.timeoutSeconds. */
   private static final int DEFAULT_AFFINITY_SECONDS = 10_800;
 
   private static final int LAST_PORT = 65_535;
@@ -192,11 +195,11 @@ final class ServiceTranslator {
       return Balancer.NONE;
     }
     List<String> own = outermost(sources.stream().filter(one -> one.family() == family).toList());
-    // Ranges of the other family alone admit no client of this one.
+    // If all source ranges are of the other IP family, no client of this family is allowed.
     return own.isEmpty() && !sources.isEmpty() ? Balancer.NONE : new Balancer(addresses, own);
   }
 
-  /** The field, or else the older annotation. */
+  /** Reads loadBalancerSourceRanges, falling back to the legacy annotation. */
   private List<Cidr> sourceRanges() {
     List<String> texts = list(spec.getLoadBalancerSourceRanges());
     String annotation = service.getMetadata().getAnnotations().getOrDefault(SOURCE_RANGES, "");
@@ -210,7 +213,7 @@ final class ServiceTranslator {
     return texts.stream().map(Cidr::of).toList();
   }
 
-  /** Without those that lie inside another one: nft refuses overlaps in a set. */
+  /** Drops CIDRs that are contained in another, because nft rejects overlaps in a set. */
   private static List<String> outermost(List<Cidr> ranges) {
     List<Cidr> kept = new ArrayList<>();
     Comparator<Cidr> order = Comparator.comparing(Cidr::first).thenComparing(Cidr::prefixLength);
@@ -238,9 +241,9 @@ final class ServiceTranslator {
   }
 
   /**
-   * Checks a port number.
+   * Validates a port number.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if it is missing or out of range
    */
   static int port(@Nullable Integer number) {
     if (number == null || number < 1 || number > LAST_PORT) {

@@ -25,14 +25,14 @@ import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServiceProxy;
 
 /**
- * The plans for all Services as one node sees them. Each Service is translated by itself, and again
- * only when it or one of its slices changes. For one thread.
+ * Computes one node's plans for all Services. Each Service is translated separately, and again only
+ * when it or one of its slices changes. Not thread-safe.
  */
 public final class ServiceView {
-  /** Rules of all Services in one namespace. The oldest Services that fit are served. */
+  /** The rule limit for all Services in one namespace. The oldest Services that fit are proxied. */
   static final int MAX_NAMESPACE_RULES = 200_000;
 
-  /** Rules of all namespaces. Beyond it, the largest namespaces get a lower limit. */
+  /** The rule limit for the node. Above it, the largest namespaces get a lower limit. */
   static final int MAX_NODE_RULES = 1_000_000;
 
   private final NodeLimit nodeLimit;
@@ -41,13 +41,13 @@ public final class ServiceView {
   private PerService<TranslatedService> translations;
   private Set<String> poolAddresses = Set.of();
 
-  /** The error for each translation whose rules a program has refused. */
+  /** The error of each Service whose rules nft or iptables has rejected. */
   private IdentityHashMap<TranslatedService, String> refused = new IdentityHashMap<>();
 
   /**
-   * A view from one node.
+   * Creates a planner for one node.
    *
-   * @param ranges those of the cluster, one of each family
+   * @param ranges the cluster's CIDRs, one entry per IP family
    */
   public ServiceView(String node, List<Ranges> ranges) {
     this(node, ranges, MAX_NODE_RULES);
@@ -65,7 +65,7 @@ public final class ServiceView {
         (service, slices) -> ServiceTranslator.translate(service, slices, node));
   }
 
-  /** Says in which zone the node is; empty for none. */
+  /** Sets the node's zone; an empty string means none. */
   public void inZone(String zone) {
     if (!zone.equals(viewpoint.zone())) {
       viewpoint = new Viewpoint(viewpoint.node(), zone);
@@ -73,7 +73,7 @@ public final class ServiceView {
     }
   }
 
-  /** The plans, and what was left out. It runs no program. */
+  /** Returns the plans and the problems found. Runs no commands. */
   public Translation<List<ServicePlan>> plans(
       Collection<Service> services, Collection<EndpointSlice> slices, Collection<Node> nodes) {
     List<TranslatedService> all = withinLimits(withoutRefused(translations.of(services, slices)));
@@ -84,7 +84,10 @@ public final class ServiceView {
     return new Translation<>(plansOf(all).map(addresses::allowed).toList(), problems);
   }
 
-  /** Plans and applies. If the rules are refused, the Services at fault are found and left out. */
+  /**
+   * Computes and applies the plans. If the rules are rejected, finds and skips the Services at
+   * fault.
+   */
   public Translation<List<ServicePlan>> apply(
       Collection<Service> services,
       Collection<EndpointSlice> slices,
@@ -112,7 +115,7 @@ public final class ServiceView {
     return planned;
   }
 
-  /** The addresses from the load balancer pool that the last plans accepted. */
+  /** Returns the IPs from the load balancer pool that the last plans accepted. */
   Set<String> poolAddresses() {
     return poolAddresses;
   }
@@ -158,7 +161,7 @@ public final class ServiceView {
     return services.stream().mapToLong(TranslatedService::size).sum();
   }
 
-  /** Closes the youngest Services of each namespace that exceeds the limit. */
+  /** Disables the newest Services of each namespace that exceeds the limit. */
   private static List<TranslatedService> within(
       List<TranslatedService> services, long limit, String why) {
     if (size(services) <= limit) {

@@ -6,14 +6,14 @@ import kontiki.node.proxy.input.Problem;
 import kontiki.node.proxy.rules.ServicePlan;
 
 /**
- * What one Service and its slices become, before conflicts with others are resolved.
+ * The plans for one Service and its slices, before conflicts with other Services are resolved.
  *
- * @param size about how many rules its plans need
+ * @param size the approximate number of rules that the plans need
  */
 record TranslatedService(
     Service service, List<ServicePlan> plans, long size, List<Problem> problems) {
 
-  /** A Service that gets no rules, so that connections to its ClusterIP are refused. */
+  /** Returns a result without rules, so that connections to the Service's ClusterIP are refused. */
   static TranslatedService closed(Service service, String why) {
     Problem problem =
         new Problem(service, "ServiceNotProxied", "the Service gets no traffic: " + why);

@@ -16,36 +16,44 @@ import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** By what this node proves to others who it is: a picocli mixin. */
+/**
+ * The picocli mixin for the credentials with which this node authenticates to the API server and to
+ * other nodes.
+ */
 final class TunnelFlags {
   @Option(
       names = "--node-kubeconfig",
       paramLabel = "FILE",
       description = {
-        "How the node itself reaches the API server, to publish its tunnel's key and to say when",
-        "network policies fail."
+        "Kubeconfig with the node's own credentials, used to publish the WireGuard key and to"
+            + " report",
+        "network policy failures."
       })
   private @Nullable Path kubeconfig;
 
   @Option(
       names = "--node-cert-file",
       paramLabel = "FILE",
-      description = "The node's certificate towards other nodes.")
+      description = "Certificate for node-to-node authentication.")
   private @Nullable Path certificate;
 
-  @Option(names = "--node-key-file", paramLabel = "FILE", description = "Its key.")
+  @Option(
+      names = "--node-key-file",
+      paramLabel = "FILE",
+      description = "Private key for --node-cert-file.")
   private @Nullable Path key;
 
   @Option(
       names = "--node-ca-file",
       paramLabel = "FILE",
-      description = "The authority of the nodes' certificates towards each other.")
+      description = "CA that signs the node-to-node certificates.")
   private @Nullable Path authority;
 
   /**
-   * The node's own access, which may be there only later.
+   * Returns API access with the node's credentials. The kubeconfig is read on each use, since it
+   * may not exist yet.
    *
-   * @param proxy serves where none is named
+   * @param proxy the client to use if no node kubeconfig is set
    */
   AsNode asNode(ApiClient proxy) {
     Path access = kubeconfig;
@@ -69,7 +77,7 @@ final class TunnelFlags {
         InstantSource.system());
   }
 
-  /** This node towards others; empty while it has no certificate for them. */
+  /** Returns the node-to-node TLS identity, or empty while the node has no certificate. */
   Optional<TlsIdentity> identity() {
     return certificate == null || key == null || authority == null || !Files.exists(certificate)
         ? Optional.empty()

@@ -11,15 +11,15 @@ import java.util.function.Function;
 import kontiki.node.proxy.rules.Endpoint;
 
 /**
- * The node from which endpoints are seen. Pure.
+ * The name and zone of the local node, used to apply topology hints to endpoints. Pure.
  *
- * @param zone empty if it is in none
+ * @param zone empty if the node has no zone
  */
 record Viewpoint(String node, String zone) {
   /**
-   * The endpoints of a port, of which those are passed over that are meant for others. Hints for
-   * nodes come before those for zones; either count only if every ready endpoint has some, and one
-   * is for here (KEP-2433, KEP-3015).
+   * Returns the endpoints of a port, marking those that hints assign to other nodes or zones. Node
+   * hints take precedence over zone hints. Either kind applies only if every ready endpoint has it
+   * and at least one matches this node (KEP-2433, KEP-3015).
    */
   List<Endpoint> following(Map<Endpoint, EndpointHints> endpoints) {
     return by(endpoints, node, hints -> hints.getForNodes().stream().map(ForNode::getName).toList())

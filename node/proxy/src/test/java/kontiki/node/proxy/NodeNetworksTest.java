@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node cannot choose the routes of others. Every pod network mode gets this same result. */
+/**
+ * Checks that a node cannot control the routes of other nodes. The result is the same in every pod
+ * network mode.
+ */
 class NodeNetworksTest {
   private static final String KEY = "A".repeat(43) + "= signature";
   private static final NodeNetwork GOOD =
@@ -31,7 +34,7 @@ class NodeNetworksTest {
           """,
           Service.class);
 
-  /** Nodes are as old as their names say: "a" is the oldest. */
+  /** Creates a Node whose age follows its name: "a" is the oldest. */
   private static Node node(String name, String cidr, String address, String key) {
     return new NodeBuilder()
         .withNewMetadata()

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One Service cannot hurt another. Every proxy mode gets these same plans. */
+/** Checks that one Service cannot break another. The plans are the same in every proxy mode. */
 class ServiceViewTest {
   static final List<Ranges> RANGES = Ranges.all("10.244.0.0/16", "10.96.0.0/16", "169.100.0.10");
   private static final String POOL = "'conditions': [{'type': 'kontiki.io/AddressFromPool'}], ";
@@ -44,7 +44,7 @@ class ServiceViewTest {
     return Json.read(text.replace('\'', '"').getBytes(UTF_8), type);
   }
 
-  /** Adds a Service that is younger than the others, in a namespace of its own. */
+  /** Adds a Service that is newer than the others, in its own namespace. */
   private Service add(String namespace, int port, String spec, String status) {
     int number = services.size() + 10;
     Service service =
@@ -192,7 +192,7 @@ class ServiceViewTest {
     assertThat(problems()).containsExactlyInAnyOrder("b AddressRejected", "c AddressRejected");
   }
 
-  /** CVE-2021-25737: an endpoint must not lead to the node itself or to its link. */
+  /** CVE-2021-25737: an endpoint must not point to the node's loopback or link-local addresses. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -282,8 +282,7 @@ class ServiceViewTest {
   @Test
   void aServiceThatNftRefusesIsFoundAndLeftOut() throws IOException {
     assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
-    // The real nft, in a namespace of its own, gets one port number as a word that it does not
-    // know.
+    // Runs the real nft in its own namespace, with one port number replaced by an invalid token.
     Surroundings broken =
         new Surroundings(List.of("sh", "-c", "sed s/6666/no-port/ | unshare --net \"$@\"", "sh"));
     add("a", 80, "", "");

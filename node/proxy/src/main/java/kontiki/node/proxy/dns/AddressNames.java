@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.util.Optional;
 import kontiki.orchestrator.api.value.IpAddresses;
 
-/** Addresses as one label, such as {@code 10-244-1-2} and {@code fd00--7}. */
+/** Converts between IP addresses and DNS labels such as {@code 10-244-1-2} and {@code fd00--7}. */
 final class AddressNames {
 
   private AddressNames() {}
@@ -13,7 +13,7 @@ final class AddressNames {
     return IpAddresses.text(address).replaceAll("[.:]", "-");
   }
 
-  /** The address that a label means; no name server is ever asked. */
+  /** Parses a label as an IP address, without any DNS lookup. */
   static Optional<InetAddress> address(String label) {
     if (label.matches("\\d{1,3}(-\\d{1,3}){3}")) {
       return literal(label.replace('-', '.'));

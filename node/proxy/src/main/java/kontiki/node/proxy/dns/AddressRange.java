@@ -2,7 +2,7 @@ package kontiki.node.proxy.dns;
 
 import java.net.InetAddress;
 
-/** The addresses that share their first bits with one, such as {@code 10.96.0.0/16}. */
+/** An IP prefix, such as {@code 10.96.0.0/16}. */
 public record AddressRange(InetAddress start, int bits) {
 
   public AddressRange {
@@ -11,11 +11,11 @@ public record AddressRange(InetAddress start, int bits) {
     }
   }
 
-  /** Reads the usual form. */
+  /** Parses CIDR notation. */
   public static AddressRange of(String text) {
     int slash = text.indexOf('/');
     if (slash < 0) {
-      throw new IllegalArgumentException("not a range of addresses: " + text);
+      throw new IllegalArgumentException("not a CIDR: " + text);
     }
     return new AddressRange(
         InetAddress.ofLiteral(text.substring(0, slash)),

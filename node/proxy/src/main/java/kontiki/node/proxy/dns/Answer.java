@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a server says to a question.
+ * The content of a DNS response.
  *
- * @param elsewhere the target of the last alias among the answers, where the zone does not have it
+ * @param elsewhere the target of the last CNAME in the answer section, if it is outside the zone
  */
 public record Answer(
     Code code,
@@ -15,7 +15,7 @@ public record Answer(
     List<DnsRecord> additional,
     Optional<DnsName> elsewhere) {
 
-  /** How a question was met; the order gives the numbers (RFC 1035, 4.1.1). */
+  /** The response code. The ordinal is the wire value (RFC 1035, 4.1.1). */
   public enum Code {
     NOERROR,
     FORMERR,
@@ -31,7 +31,7 @@ public record Answer(
     additional = List.copyOf(additional);
   }
 
-  /** Nothing but a code. */
+  /** Returns a response without records. */
   static Answer of(Code code) {
     return new Answer(code, List.of(), List.of(), List.of(), Optional.empty());
   }

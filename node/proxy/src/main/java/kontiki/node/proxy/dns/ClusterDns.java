@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The name server of a node. It has the service's address on the loopback interface, so that
- * questions from the node's pods and from the node never leave it. It answers from the zone that it
- * was given last; {@link #apply} and {@link #close} are for one thread.
+ * The node-local cluster DNS server. It adds the DNS Service IP to the loopback interface, so that
+ * queries from the node and its pods never leave the node. It serves the zone that was applied
+ * last. {@link #apply} and {@link #close} are not thread-safe.
  */
 public final class ClusterDns implements AutoCloseable {
 
@@ -39,10 +39,10 @@ public final class ClusterDns implements AutoCloseable {
   private @Nullable SettingsFollower settings;
 
   /**
-   * A server that answers after the first {@link #apply}.
+   * Creates a server that starts listening at the first {@link #apply}.
    *
-   * @param place where the zone is; its server is the address to have
-   * @param upstream whom to ask for other names, looked at for each question
+   * @param place the zone configuration, including the address to listen on
+   * @param upstream the name servers for external names, read for each query
    * @param ip the command, such as {@code ip}
    */
   public ClusterDns(Zone.Place place, Supplier<List<InetSocketAddress>> upstream, List<String> ip) {
@@ -61,24 +61,24 @@ public final class ClusterDns implements AutoCloseable {
         settings, upstream, servers -> new Upstream(servers, InstantSource.system(), random));
   }
 
-  /** Keeps to these settings from now on. Any thread. */
+  /** Switches to these settings. Thread-safe. */
   void use(DnsSettings settings) {
     if (!settings.equals(elsewhere.settings())) {
       elsewhere = elsewhere(settings);
       LOG.info(
-          "DNS has new settings: stubDomains={} upstream={} rewrites={}",
+          "DNS settings updated: stubDomains={} upstream={} rewrites={}",
           settings.stubDomains().size(),
           settings.upstream().size(),
           settings.rewrites().size());
     }
   }
 
-  /** Keeps to what the cluster's ConfigMap says, until {@link #close}. */
+  /** Watches the kube-dns ConfigMap until {@link #close}. */
   public void follow(ApiClient api) {
     settings = SettingsFollower.start(api, this::use);
   }
 
-  /** Answers for these services from now on, and sees to it that questions arrive. */
+  /** Serves these Services, and makes sure that the address and both listeners are up. */
   public void apply(List<ServiceNames> services) throws IOException {
     if (!services.equals(served)) {
       zone = new Zone(place, services);
@@ -90,14 +90,14 @@ public final class ClusterDns implements AutoCloseable {
     InetSocketAddress here = new InetSocketAddress(address, PORT);
     if (udp == null || !udp.isOpen()) {
       udp = UdpServer.start(here, responder);
-      LOG.info("DNS is served: address={}", address.getHostAddress());
+      LOG.info("serving DNS: address={}", address.getHostAddress());
     }
     if (tcp == null || !tcp.isOpen()) {
       tcp = TcpServer.start(here, responder);
     }
   }
 
-  /** Takes the address away, which an earlier run may have left. */
+  /** Removes the loopback address that an earlier run may have left. */
   public void remove() throws IOException {
     if (NetworkInterface.getByInetAddress(address) != null) {
       ip("del");

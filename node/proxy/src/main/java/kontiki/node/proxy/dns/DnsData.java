@@ -3,7 +3,7 @@ package kontiki.node.proxy.dns;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 
-/** What a record says, of the types that the cluster's zone has (RFC 1035, 2782, 3596). */
+/** The data of a resource record, for the types in the cluster zone (RFC 1035, 2782, 3596). */
 public sealed interface DnsData {
 
   int A = 1;
@@ -17,10 +17,10 @@ public sealed interface DnsData {
   int OPT = 41;
   int ANY = 255;
 
-  /** The number of the type. */
+  /** Returns the numeric record type. */
   int type();
 
-  /** An address of either family. */
+  /** An A or AAAA record. */
   record Address(InetAddress address) implements DnsData {
     @Override
     public int type() {
@@ -28,7 +28,7 @@ public sealed interface DnsData {
     }
   }
 
-  /** The name stands for another one. */
+  /** A CNAME record. */
   record Alias(DnsName target) implements DnsData {
     @Override
     public int type() {
@@ -36,7 +36,7 @@ public sealed interface DnsData {
     }
   }
 
-  /** The name of an address. */
+  /** A PTR record. */
   record Pointer(DnsName target) implements DnsData {
     @Override
     public int type() {
@@ -44,7 +44,7 @@ public sealed interface DnsData {
     }
   }
 
-  /** Who answers for a zone. */
+  /** An NS record. */
   record NameServer(DnsName target) implements DnsData {
     @Override
     public int type() {
@@ -52,7 +52,7 @@ public sealed interface DnsData {
     }
   }
 
-  /** At most 255 octets of text. */
+  /** A TXT record of at most 255 bytes. */
   record Text(String text) implements DnsData {
     @Override
     public int type() {
@@ -60,7 +60,7 @@ public sealed interface DnsData {
     }
   }
 
-  /** Where a named port is served. */
+  /** An SRV record. */
   record Location(int priority, int weight, int port, DnsName target) implements DnsData {
     @Override
     public int type() {
@@ -68,7 +68,7 @@ public sealed interface DnsData {
     }
   }
 
-  /** The start of a zone; with a negative answer it says how long that holds. */
+  /** An SOA record. In a negative response it gives the TTL for negative caching. */
   record Authority(DnsName server, DnsName mailbox, int negativeSeconds) implements DnsData {
     @Override
     public int type() {

@@ -13,19 +13,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The flags of a node's name server: a picocli mixin. */
+/** The picocli mixin for the node's DNS server. */
 public final class DnsFlags {
 
   private static final int PORT = 53;
 
-  /** As resolv.conf(5) has it. */
+  /** The limit in resolv.conf(5). */
   private static final int SERVERS_LIMIT = 3;
 
   @Option(
       names = "--cluster-dns",
       defaultValue = "",
       paramLabel = "ADDRESS",
-      description = "Serve the cluster's names at this address; empty: do not.")
+      description = "Address on which to serve cluster DNS; empty disables it.")
   private String address = "";
 
   @Option(
@@ -39,23 +39,23 @@ public final class DnsFlags {
       names = "--upstream-dns",
       defaultValue = "/etc/resolv.conf",
       paramLabel = "FILE|ADDRESS[,ADDRESS]",
-      description = "Who is asked for other names; empty: nobody, they are refused.")
+      description = "Name servers for external names; if empty, such queries are refused.")
   private String upstream = "";
 
-  /** Made by picocli. */
+  /** Called by picocli. */
   public DnsFlags() {}
 
-  /** The address; empty if there is no server. */
+  /** Returns the DNS address, or an empty string if DNS is disabled. */
   public String address() {
     return address;
   }
 
   /**
-   * The name server that the flags ask for.
+   * Creates the DNS server, if it is enabled.
    *
-   * @param ranges addresses of the cluster, such as {@code 10.96.0.0/16}
+   * @param ranges the cluster's CIDRs, such as {@code 10.96.0.0/16}
    * @param ip the command, such as {@code ip}
-   * @throws IllegalArgumentException if a flag makes no sense
+   * @throws IllegalArgumentException if a flag is invalid
    */
   public Optional<ClusterDns> server(List<String> ranges, List<String> ip) {
     if (address.isEmpty()) {
@@ -69,7 +69,7 @@ public final class DnsFlags {
     return Optional.of(new ClusterDns(place, servers(upstream, place.server()), ip));
   }
 
-  /** A file is read each time: the network of a machine changes. */
+  /** A file is read again for each query, because the host's network can change. */
   static Supplier<List<InetSocketAddress>> servers(String text, InetAddress own) {
     if (text.startsWith("/")) {
       return () -> usable(nameservers(Path.of(text)), own);
@@ -93,7 +93,7 @@ public final class DnsFlags {
     }
   }
 
-  /** This server would ask itself without end. */
+  /** Excludes this server's own address, which would cause a forwarding loop. */
   private static List<InetSocketAddress> usable(Stream<String> addresses, InetAddress own) {
     return addresses
         .map(InetAddress::ofLiteral)

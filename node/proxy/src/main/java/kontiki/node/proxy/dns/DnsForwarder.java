@@ -20,7 +20,7 @@ public final class DnsForwarder implements AutoCloseable {
     this.tcp = tcp;
   }
 
-  /** Listens at the address until it is closed. */
+  /** Listens on the address until it is closed. */
   public static DnsForwarder start(InetSocketAddress address, Path resolvConf) throws IOException {
     // RFC 6761: no name below "invalid" exists, so every real name is forwarded.
     Zone none =
@@ -42,7 +42,7 @@ public final class DnsForwarder implements AutoCloseable {
     }
   }
 
-  /** Whether both listeners are still open. */
+  /** Returns whether both listeners are still open. */
   public boolean isOpen() {
     return udp.isOpen() && tcp.isOpen();
   }

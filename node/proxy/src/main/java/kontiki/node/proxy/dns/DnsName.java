@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A domain name, its labels from the leaf to the root, each octet a character. What is made here
- * fits into a message.
+ * A domain name as labels from leaf to root, with one character per byte. Every instance is within
+ * the DNS length limits.
  */
 public record DnsName(List<String> labels) {
 
@@ -20,29 +20,29 @@ public record DnsName(List<String> labels) {
     int octets = 1;
     for (String label : labels) {
       if (label.isEmpty() || label.length() > LABEL_LIMIT) {
-        throw new IllegalArgumentException("a label has 1 to 63 octets: '" + label + "'");
+        throw new IllegalArgumentException("a DNS label must have 1 to 63 bytes: '" + label + "'");
       }
       octets += label.length() + 1;
     }
     if (octets > NAME_LIMIT) {
-      throw new IllegalArgumentException("a name has at most 255 octets");
+      throw new IllegalArgumentException("a DNS name must have at most 255 bytes");
     }
   }
 
-  /** The name that a text such as {@code web.default.svc.cluster.local} means; always absolute. */
+  /** Parses a name such as {@code web.default.svc.cluster.local}, always as an absolute name. */
   public static DnsName of(String text) {
     String relative = text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
     return relative.isEmpty() ? ROOT : new DnsName(List.of(relative.split("\\.", -1)));
   }
 
-  /** The name below this one. */
+  /** Returns this name with the given labels prepended. */
   DnsName child(String... below) {
     List<String> all = new ArrayList<>(List.of(below));
     all.addAll(labels);
     return new DnsName(all);
   }
 
-  /** The same name as all comparisons see it. */
+  /** Returns the lower-case form, which all comparisons use. */
   DnsName lower() {
     return new DnsName(labels.stream().map(label -> label.toLowerCase(Locale.ROOT)).toList());
   }
@@ -52,7 +52,7 @@ public record DnsName(List<String> labels) {
     return extra >= 0 && labels.subList(extra, labels.size()).equals(zone.labels);
   }
 
-  /** The labels of this name below a zone that it is in. */
+  /** Returns the labels of this name relative to a zone that contains it. */
   List<String> below(DnsName zone) {
     return labels.subList(0, labels.size() - zone.labels.size());
   }

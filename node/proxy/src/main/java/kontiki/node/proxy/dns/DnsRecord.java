@@ -1,4 +1,4 @@
 package kontiki.node.proxy.dns;
 
-/** One resource record of the class IN. */
+/** A resource record of class IN. */
 public record DnsRecord(DnsName name, int seconds, DnsData data) {}

@@ -15,14 +15,16 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a cluster says about names that are not its own: the ConfigMap {@code kube-dns} as
- * Kubernetes has it, and names that stand for others. Immutable.
+ * The settings of the {@code kube-dns} ConfigMap: stub domains and upstream servers as in
+ * Kubernetes, plus name rewrites. Immutable.
  *
- * @param stubDomains who is asked for the names in a domain
- * @param upstream who is asked for all others; empty: whom the node itself asks
- * @param rewrites what a name stands for; one that begins with {@code *} is for all names below
- * @see <a href="https://kubernetes.io/docs/tasks/administer-cluster/dns-custom-nameservers/">the
- *     first two</a>
+ * @param stubDomains the name servers for each stub domain
+ * @param upstream the name servers for all other external names; if empty, the node's are used
+ * @param rewrites the target of each rewritten name; a name that starts with {@code *} matches all
+ *     subdomains
+ * @see <a
+ *     href="https://kubernetes.io/docs/tasks/administer-cluster/dns-custom-nameservers/">Customizing
+ *     DNS Service</a>
  */
 public record DnsSettings(
     Map<DnsName, List<InetSocketAddress>> stubDomains,
@@ -38,7 +40,7 @@ public record DnsSettings(
   private static final String ANY = "*";
   private static final int PORT = 53;
 
-  /** As many as a resolver asks. */
+  /** The number of servers that a resolver uses. */
   private static final int SERVERS_LIMIT = 3;
 
   public DnsSettings {
@@ -48,9 +50,9 @@ public record DnsSettings(
   }
 
   /**
-   * Reads the data of the ConfigMap.
+   * Parses the data of the ConfigMap.
    *
-   * @throws IllegalArgumentException if a key says what cannot be; the message names it
+   * @throws IllegalArgumentException if a value is invalid; the message names its key
    */
   static DnsSettings of(Map<String, String> data) {
     Map<DnsName, List<InetSocketAddress>> stubs = new HashMap<>();
@@ -64,7 +66,7 @@ public record DnsSettings(
           DnsName target = name(REWRITES, to instanceof String text ? text : "");
           if (isWild(source) != isWild(target) || target.labels().isEmpty()) {
             throw new IllegalArgumentException(
-                REWRITES + ": '" + from + "' and what it stands for both begin with *, or neither");
+                REWRITES + ": '" + from + "' and its target must both start with *, or neither");
           }
           rewrites.put(source, target);
         });
@@ -79,7 +81,7 @@ public record DnsSettings(
     try {
       return Json.parse(data.getOrDefault(key, otherwise).getBytes(StandardCharsets.UTF_8));
     } catch (TreeSyntaxException wrong) {
-      throw new IllegalArgumentException(key + " is no JSON: " + wrong.getMessage(), wrong);
+      throw new IllegalArgumentException(key + " is not valid JSON: " + wrong.getMessage(), wrong);
     }
   }
 
@@ -87,7 +89,7 @@ public record DnsSettings(
     if (tree(data, key, "{}") instanceof JsonObject object) {
       return object;
     }
-    throw new IllegalArgumentException(key + " is no JSON object");
+    throw new IllegalArgumentException(key + " is not a JSON object");
   }
 
   private static DnsName name(String key, String text) {
@@ -101,12 +103,12 @@ public record DnsSettings(
   private static List<InetSocketAddress> servers(String key, @Nullable Object list) {
     if (!(list instanceof JsonArray items) || items.size() > SERVERS_LIMIT) {
       throw new IllegalArgumentException(
-          key + ": a list of at most " + SERVERS_LIMIT + " addresses is wanted, not " + list);
+          key + ": expected a list of at most " + SERVERS_LIMIT + " addresses, got " + list);
     }
     return items.stream().map(item -> server(key, String.valueOf(item))).toList();
   }
 
-  /** An address, with a port or without. */
+  /** Parses an IP address with an optional port. */
   private static InetSocketAddress server(String key, String text) {
     int colon = text.startsWith("[") ? text.lastIndexOf("]:") + 1 : text.indexOf(':');
     boolean hasPort = colon > 0 && text.indexOf(':', colon + 1) < 0;
@@ -116,11 +118,11 @@ public record DnsSettings(
           InetAddress.ofLiteral(address),
           hasPort ? Integer.parseInt(text.substring(colon + 1)) : PORT);
     } catch (IllegalArgumentException wrong) {
-      throw new IllegalArgumentException(key + ": '" + text + "' is no address", wrong);
+      throw new IllegalArgumentException(key + ": '" + text + "' is not an IP address", wrong);
     }
   }
 
-  /** What a name stands for; empty for itself. */
+  /** Returns the target of a name, or empty if no rewrite matches. */
   Optional<DnsName> rewritten(DnsName asked) {
     if (rewrites.isEmpty()) {
       return Optional.empty();

@@ -8,18 +8,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Whom to ask for names that are not the cluster's: those of the longest domain that has servers of
- * its own, and otherwise the general ones. Immutable; what its parts remember is theirs.
+ * Selects the upstream resolver for an external name: that of the longest matching stub domain, or
+ * else the default. Immutable, but each resolver has its own cache and state.
  *
- * @param domains by their names in small letters
+ * @param domains the resolvers by lower-case domain
  */
 record Elsewhere(DnsSettings settings, Upstream general, Map<DnsName, Upstream> domains) {
 
   /**
-   * As settings say.
+   * Creates the resolvers for these settings.
    *
-   * @param node whom the node itself asks
-   * @param maker makes one that asks these servers
+   * @param node the node's own name servers
+   * @param maker creates a resolver for a list of servers
    */
   static Elsewhere of(
       DnsSettings settings,
@@ -34,7 +34,7 @@ record Elsewhere(DnsSettings settings, Upstream general, Map<DnsName, Upstream> 
     return new Elsewhere(settings, maker.apply(others), domains);
   }
 
-  /** Who knows a name. */
+  /** Returns the resolver for a name. */
   Upstream forName(DnsName asked) {
     if (!domains.isEmpty()) {
       List<String> labels = asked.lower().labels();

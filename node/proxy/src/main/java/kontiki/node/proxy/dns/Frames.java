@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 
-/** Messages on a stream, each after its length (RFC 1035, 4.2.2). */
+/** Reads and writes length-prefixed DNS messages over TCP (RFC 1035, 4.2.2). */
 final class Frames {
 
   static final int MESSAGE_LIMIT = 0xffff;
 
   private Frames() {}
 
-  /** The next message; an {@link IOException} if there is none. */
+  /** Reads the next message. Throws an {@link IOException} at the end of the stream. */
   static byte[] read(Socket socket) throws IOException {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     byte[] message = new byte[in.readUnsignedShort()];
@@ -20,7 +20,7 @@ final class Frames {
     return message;
   }
 
-  /** In one piece: some clients take no other. */
+  /** Sends the length and the message in a single write, which some clients require. */
   static void write(Socket socket, byte[] message) throws IOException {
     socket
         .getOutputStream()

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Answers to datagrams as they were sent, for as long as the names are the same. Thread-safe.
+ * Caches encoded UDP responses for one version of the zone and the settings. Thread-safe.
  *
- * @param answers by the octets of the question behind its id
+ * @param answers the responses, keyed by the bytes of the query after its ID
  */
 record KnownAnswers(Zone zone, Elsewhere elsewhere, Map<ByteBuffer, byte[]> answers) {
-  /** As many are kept; then all are forgotten, and what is asked often comes back at once. */
+  /** The cache is cleared at this size. Frequent queries refill it at once. */
   static final int LIMIT = 1024;
 
   private static final int ID_OCTETS = 2;
@@ -24,7 +24,7 @@ record KnownAnswers(Zone zone, Elsewhere elsewhere, Map<ByteBuffer, byte[]> answ
     return ByteBuffer.wrap(message, ID_OCTETS, message.length - ID_OCTETS);
   }
 
-  /** The answer to a question, with its id. */
+  /** Returns the cached response, with the ID of this query. */
   Optional<byte[]> find(byte[] message) {
     byte[] known = answers.get(question(message));
     if (known == null) {
@@ -36,9 +36,9 @@ record KnownAnswers(Zone zone, Elsewhere elsewhere, Map<ByteBuffer, byte[]> answ
   }
 
   /**
-   * Keeps one.
+   * Caches a response.
    *
-   * @param message is not changed any more
+   * @param message the query, which must not be modified afterwards
    */
   void keep(byte[] message, byte[] answer) {
     if (answers.size() >= LIMIT) {

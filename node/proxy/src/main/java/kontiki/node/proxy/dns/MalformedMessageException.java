@@ -1,6 +1,6 @@
 package kontiki.node.proxy.dns;
 
-/** A message that breaks RFC 1035 or RFC 6891. */
+/** Thrown for a DNS message that violates RFC 1035 or RFC 6891. */
 final class MalformedMessageException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads through the octets of one message. Whatever they are, it ends: either with what is asked
- * for, or with a {@link MalformedMessageException}. For one thread.
+ * Decodes one DNS message. For any input, each method terminates with a value or a {@link
+ * MalformedMessageException}. Not thread-safe.
  */
 final class MessageReader {
 
@@ -45,12 +45,14 @@ final class MessageReader {
 
   void skip(int count) throws MalformedMessageException {
     if (count > message.length - position) {
-      throw new MalformedMessageException("the message ends too early");
+      throw new MalformedMessageException("unexpected end of message");
     }
     position += count;
   }
 
-  /** A name, following pointers: each must point before what has led to it. */
+  /**
+   * Reads a name, following compression pointers. Each must point backwards, which rules out loops.
+   */
   DnsName name() throws MalformedMessageException {
     List<String> labels = new ArrayList<>();
     int octets = 0;
@@ -64,17 +66,17 @@ final class MessageReader {
       if (length >= POINTER) {
         int target = (length & ~POINTER) << 8 | octet();
         if (target >= start) {
-          throw new MalformedMessageException("a name points forward");
+          throw new MalformedMessageException("compression pointer does not point backwards");
         }
         end = end < 0 ? position : end;
         position = target;
         start = target;
       } else if (length > DnsName.LABEL_LIMIT) {
-        throw new MalformedMessageException("an unknown kind of label");
+        throw new MalformedMessageException("unknown label type");
       } else {
         octets += length + 1;
         if (octets >= DnsName.NAME_LIMIT) {
-          throw new MalformedMessageException("a name is too long");
+          throw new MalformedMessageException("name is too long");
         }
         labels.add(new String(octets(length), StandardCharsets.ISO_8859_1));
       }

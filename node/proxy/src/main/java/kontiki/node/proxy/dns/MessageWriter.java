@@ -14,7 +14,7 @@ import kontiki.node.proxy.dns.DnsData.NameServer;
 import kontiki.node.proxy.dns.DnsData.Pointer;
 import kontiki.node.proxy.dns.DnsData.Text;
 
-/** Writes messages, with names compressed (RFC 1035, 4.1.4). For one message and one thread. */
+/** Encodes one DNS message with name compression (RFC 1035, 4.1.4). Not thread-safe. */
 final class MessageWriter {
 
   private static final int POINTER = 0xc000;
@@ -30,7 +30,7 @@ final class MessageWriter {
 
   private MessageWriter() {}
 
-  /** An output whose end can be taken back. */
+  /** An output buffer that can be truncated and patched. */
   private static final class Octets extends ByteArrayOutputStream {
     void cut(int length) {
       count = length;
@@ -42,14 +42,14 @@ final class MessageWriter {
     }
   }
 
-  /** An answer with nothing but a header, for a message of which no more can be said. */
+  /** Encodes a header-only response, for a query that could not be processed. */
   static byte[] bare(int id, int flags, Code code) {
     MessageWriter writer = new MessageWriter();
     writer.header(id, responseFlags(flags) | code.ordinal());
     return writer.out.toByteArray();
   }
 
-  /** The answer to a client that speaks another version of the extensions (RFC 6891, 6.1.3). */
+  /** Encodes the BADVERS response to an unsupported EDNS version (RFC 6891, 6.1.3). */
   static byte[] otherVersion(Query query) {
     MessageWriter writer = new MessageWriter();
     writer.start(query, responseFlags(query.flags()));
@@ -57,7 +57,7 @@ final class MessageWriter {
     return writer.out.toByteArray();
   }
 
-  /** The question as this server sends it to another one. */
+  /** Encodes a query for an upstream server. */
   static byte[] question(Query query, int id) {
     MessageWriter writer = new MessageWriter();
     writer.start(query, query.flags());
@@ -66,7 +66,9 @@ final class MessageWriter {
     return writer.out.toByteArray();
   }
 
-  /** The whole answer, or as much of it as fits: then it says that it is truncated. */
+  /**
+   * Encodes a response. If it exceeds the limit, writes the records that fit and sets the TC flag.
+   */
   static byte[] answer(Query query, Answer answer, int limit) {
     MessageWriter writer = new MessageWriter();
     int flags =
@@ -88,7 +90,7 @@ final class MessageWriter {
     return writer.out.toByteArray();
   }
 
-  /** What the client said of its question, and that others are asked for it. */
+  /** Copies the opcode, RD and CD from the query, and sets QR and RA. */
   private static int responseFlags(int flags) {
     return Query.RESPONSE
         | Query.RECURSION_AVAILABLE
@@ -111,7 +113,7 @@ final class MessageWriter {
     put16(query.dnsClass());
   }
 
-  /** The last record, after {@code others}: only who speaks of extensions hears of them. */
+  /** Writes the OPT record after the other additional records, if the query used EDNS. */
   private void extensions(Query query, int octets, int highCode, int others) {
     if (query.edns().isPresent()) {
       out.write(0);
@@ -124,7 +126,7 @@ final class MessageWriter {
     }
   }
 
-  /** Writes records as long as there is room; returns how many. After a cut nothing may follow. */
+  /** Writes the records that fit and returns their number. No record may follow a truncation. */
   private int records(List<DnsRecord> records, int room) {
     int written = 0;
     for (DnsRecord record : records) {
@@ -177,7 +179,7 @@ final class MessageWriter {
     }
   }
 
-  /** A name; what was written before is pointed to, exactly as it was written. */
+  /** Writes a name, using a pointer for any suffix that was already written in the same case. */
   private void name(DnsName name) {
     List<String> labels = name.labels();
     for (int i = 0; i < labels.size(); i++) {

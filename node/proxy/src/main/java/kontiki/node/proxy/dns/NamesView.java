@@ -26,8 +26,9 @@ import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the API's objects into what the zone is made from. Pure; objects are never changed. What
- * makes no sense in DNS is left out: one object never holds up the names of others.
+ * Translates Services and EndpointSlices into the input of the DNS zone. Pure; never modifies an
+ * object. Values that are invalid in DNS are skipped, so one object never affects the records of
+ * another.
  */
 public final class NamesView {
 
@@ -39,15 +40,15 @@ public final class NamesView {
   private static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
   private static final String SLICE_CONTROLLER = "endpointslice-controller.k8s.io";
 
-  /** Endpoints of one Service that get DNS records. */
+  /** The maximum number of endpoints per Service that get DNS records. */
   static final int MAX_HOSTS = 10_000;
 
-  /** Ports of one EndpointSlice that get SRV records. */
+  /** The maximum number of ports per EndpointSlice that get SRV records. */
   static final int MAX_SLICE_PORTS = 100;
 
   private NamesView() {}
 
-  /** The names of all services. */
+  /** Translates all Services. */
   public static List<ServiceNames> of(
       Collection<Service> services, Collection<EndpointSlice> slices) {
     Map<String, List<EndpointSlice>> byService = new HashMap<>();
@@ -65,7 +66,7 @@ public final class NamesView {
         .toList();
   }
 
-  /** The names of one Service with its own slices; none if it cannot be translated. */
+  /** Translates one Service with its slices. The result is empty if that fails. */
   public static Translation<Optional<ServiceNames>> translate(
       Service service, List<EndpointSlice> slices) {
     List<Problem> problems = new ArrayList<>();
@@ -172,7 +173,7 @@ public final class NamesView {
                 .map(address -> new Host(hostname(endpoint, address), address, ports, isOfPods)));
   }
 
-  /** An absent condition means ready, as discovery.k8s.io/v1 says. */
+  /** An absent condition means ready, as in discovery.k8s.io/v1. */
   private static boolean isReady(Endpoint endpoint) {
     return endpoint.getConditions() == null
         || !Boolean.FALSE.equals(endpoint.getConditions().getReady());

@@ -3,10 +3,10 @@ package kontiki.node.proxy.dns;
 import java.util.Optional;
 
 /**
- * One question as a client sent it.
+ * A parsed DNS query.
  *
  * @param flags the second 16 bits of the header
- * @param edns what the client can do beyond RFC 1035, if it says so
+ * @param edns the client's EDNS options, if it sent any
  */
 record Query(int id, int flags, DnsName name, int type, int dnsClass, Optional<Edns> edns) {
 
@@ -18,29 +18,29 @@ record Query(int id, int flags, DnsName name, int type, int dnsClass, Optional<E
   static final int RECURSION_AVAILABLE = 0x0080;
   static final int CHECKING_DISABLED = 0x0010;
 
-  /** The class of all names here. */
+  /** The Internet class, the only one that is served. */
   static final int IN = 1;
 
-  /** What fits into a datagram if nothing else was agreed. */
+  /** The UDP payload limit without EDNS. */
   private static final int PLAIN_OCTETS = 512;
 
-  /** No more is sent in a datagram: it passes every link in one piece (RFC 9715). */
+  /** The largest UDP payload sent, chosen to avoid fragmentation (RFC 9715). */
   static final int DATAGRAM_OCTETS = 1232;
 
-  /** Extension mechanisms (RFC 6891). */
+  /** The fields of an EDNS OPT record (RFC 6891). */
   record Edns(int octets, int version, boolean signatures) {}
 
   static int operation(int flags) {
     return flags >> 11 & 0xf;
   }
 
-  /** Reads a message with exactly one question. */
+  /** Parses a message with exactly one question. */
   static Query read(byte[] message) throws MalformedMessageException {
     MessageReader reader = new MessageReader(message);
     int id = reader.number16();
     int flags = reader.number16();
     if (reader.number16() != 1) {
-      throw new MalformedMessageException("not one question");
+      throw new MalformedMessageException("expected exactly one question");
     }
     int others = reader.number16() + reader.number16();
     int additional = reader.number16();
@@ -54,7 +54,7 @@ record Query(int id, int flags, DnsName name, int type, int dnsClass, Optional<E
     for (int i = 0; i < additional; i++) {
       Optional<Edns> found = edns(reader);
       if (found.isPresent() && edns.isPresent()) {
-        throw new MalformedMessageException("extensions are said twice");
+        throw new MalformedMessageException("more than one OPT record");
       }
       edns = edns.or(() -> found);
     }
@@ -77,12 +77,12 @@ record Query(int id, int flags, DnsName name, int type, int dnsClass, Optional<E
       return Optional.empty();
     }
     if (!owner.labels().isEmpty()) {
-      throw new MalformedMessageException("extensions belong to the root");
+      throw new MalformedMessageException("the name of an OPT record must be the root");
     }
     return Optional.of(new Edns(size, (int) (flags >> 16 & 0xff), (flags & 0x8000) != 0));
   }
 
-  /** How much a datagram to this client may hold. */
+  /** Returns the maximum size of a UDP response to this client. */
   int datagramOctets() {
     int wanted = edns.map(Edns::octets).orElse(PLAIN_OCTETS);
     return Math.clamp(wanted, PLAIN_OCTETS, DATAGRAM_OCTETS);

@@ -8,16 +8,16 @@ import kontiki.node.proxy.dns.DnsData.Address;
 import kontiki.node.proxy.dns.DnsData.Alias;
 
 /**
- * The answer of another server, checked to be one to the question, and otherwise kept as it came.
+ * A response from an upstream server, checked to match the query and otherwise kept unchanged.
  *
- * @param lifetimes where in the message the records' lifetimes are
- * @param seconds the shortest of them; 0 if there is none
+ * @param lifetimes the offsets of the TTL fields in the message
+ * @param seconds the smallest TTL; 0 if there are no records
  */
 record Reply(byte[] message, List<Integer> lifetimes, int seconds) {
 
   private static final int LONGEST_SECONDS = Integer.MAX_VALUE;
 
-  /** Reads the answer to a question that was sent as {@code sent}. */
+  /** Parses the response to the query {@code sent}. */
   static Reply read(byte[] message, byte[] sent) throws MalformedMessageException {
     MessageReader reader = new MessageReader(message);
     int id = reader.number16();
@@ -36,7 +36,7 @@ record Reply(byte[] message, List<Integer> lifetimes, int seconds) {
             && reader.position() == asked.position()
             && reader.number32() == asked.number32();
     if (!same) {
-      throw new MalformedMessageException("not the answer to the question");
+      throw new MalformedMessageException("the response does not match the query");
     }
     List<Integer> lifetimes = new ArrayList<>();
     long seconds = LONGEST_SECONDS;
@@ -63,7 +63,10 @@ record Reply(byte[] message, List<Integer> lifetimes, int seconds) {
     return (message[2] << 8 & Query.TRUNCATED) != 0;
   }
 
-  /** The message for a client, some time later: with its id, and its name as it wrote it. */
+  /**
+   * Returns a copy for a client, with the ID and letter case of its query and the TTLs reduced by
+   * {@code age} seconds.
+   */
   byte[] to(Query query, int age) {
     byte[] copy = message.clone();
     copy[0] = (byte) (query.id() >> 8);
@@ -87,7 +90,7 @@ record Reply(byte[] message, List<Integer> lifetimes, int seconds) {
     return copy;
   }
 
-  /** The addresses and aliases among the answers. */
+  /** Returns the A, AAAA and CNAME records of the answer section. */
   List<DnsRecord> records() throws MalformedMessageException {
     MessageReader reader = new MessageReader(message);
     reader.skip(6);
@@ -117,7 +120,7 @@ record Reply(byte[] message, List<Integer> lifetimes, int seconds) {
     try {
       return new Address(InetAddress.getByAddress(octets));
     } catch (UnknownHostException wrongLength) {
-      throw new MalformedMessageException("an address of " + octets.length + " octets");
+      throw new MalformedMessageException("invalid address length of " + octets.length + " bytes");
     }
   }
 }

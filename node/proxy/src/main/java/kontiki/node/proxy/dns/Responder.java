@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns the octets of a question into those of its answer, whatever they are. Thread-safe; waits
- * only for names that are not the cluster's, and says so before.
+ * Turns an encoded DNS query into an encoded response, for any input. Thread-safe. Only external
+ * names need blocking work, which is returned to the caller as a deferred outcome.
  */
 final class Responder {
 
-  /** From here to ANY there are no types of records, but requests of other kinds: transfers. */
+  /** Types from here up to ANY are meta types, such as zone transfers, and not record types. */
   private static final int FIRST_REQUEST = 249;
 
   private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
@@ -31,15 +31,15 @@ final class Responder {
     this.known = new KnownAnswers(zone.get(), elsewhere.get());
   }
 
-  /** What became of a message. */
+  /** The result of handling a message. */
   sealed interface Outcome {
-    /** Any answer could be the start of an endless exchange. */
+    /** No response is sent, because it could start an endless loop of messages. */
     record Nothing() implements Outcome {}
 
     /**
-     * The answer was known at once.
+     * A response that is available immediately.
      *
-     * @param lasts whether the same question has the same one, as long as the names do not change
+     * @param lasts whether it may be cached until the zone or the settings change
      */
     record Now(byte[] answer, boolean lasts) implements Outcome {
       Now(byte[] answer) {
@@ -47,11 +47,11 @@ final class Responder {
       }
     }
 
-    /** Others must be asked for it: this takes time. */
+    /** A response that needs a blocking upstream query. */
     record Later(Supplier<byte[]> answer) implements Outcome {}
   }
 
-  /** The answer, however long it takes; empty if there is none. */
+  /** Returns the response, blocking if necessary, or empty if the message is dropped. */
   Optional<byte[]> respond(byte[] message, Transport transport) {
     return switch (begin(message, transport)) {
       case Outcome.Nothing _ -> Optional.empty();
@@ -60,7 +60,7 @@ final class Responder {
     };
   }
 
-  /** Answers what can be answered at once; never waits. */
+  /** Handles a message without blocking. */
   Outcome begin(byte[] message, Transport transport) {
     if (message.length < Query.HEADER_OCTETS) {
       return new Outcome.Nothing();
@@ -82,7 +82,7 @@ final class Responder {
     }
   }
 
-  /** Pods ask the same few questions again and again: most answers are only copied. */
+  /** Pods repeat the same few queries, so most responses are copied from the cache. */
   private Outcome known(byte[] message) throws MalformedMessageException {
     KnownAnswers answers = known;
     if (answers.zone() != zone.get() || answers.elsewhere() != elsewhere.get()) {
@@ -101,7 +101,7 @@ final class Responder {
   }
 
   private static byte[] failed(int id, int flags, RuntimeException failure) {
-    LOG.error("a DNS question cannot be answered", failure);
+    LOG.error("failed to handle a DNS query", failure);
     return MessageWriter.bare(id, flags, Code.SERVFAIL);
   }
 
@@ -148,7 +148,7 @@ final class Responder {
         MessageWriter.answer(query, turned(answer, query), limit), answer.answers().size() < 2);
   }
 
-  /** A name that stands for another one, and what this one has. */
+  /** Returns a CNAME for a rewritten name, followed by the records of its target. */
   private Answer renamed(Query query, DnsName target) {
     DnsRecord alias = new DnsRecord(query.name(), Zone.SECONDS, new Alias(target));
     Answer there =
@@ -163,7 +163,10 @@ final class Responder {
     return new Answer(there.code(), all, there.authority(), there.additional(), there.elsewhere());
   }
 
-  /** Resolvers in pods do not follow aliases themselves. */
+  /**
+   * Adds the addresses of an external CNAME target, because stub resolvers in pods do not follow
+   * CNAMEs.
+   */
   private static Answer complete(Query query, Answer answer, Elsewhere others) {
     DnsName target = answer.elsewhere().orElseThrow();
     List<DnsRecord> all = new ArrayList<>(answer.answers());
@@ -171,7 +174,7 @@ final class Responder {
     return new Answer(answer.code(), all, List.of(), List.of(), Optional.empty());
   }
 
-  /** Many clients take the first address: each question has another one there. */
+  /** Rotates the records by the query ID, because many clients use only the first address. */
   private static Answer turned(Answer answer, Query query) {
     boolean hasAlias =
         answer.answers().stream().anyMatch(record -> record.data().type() == DnsData.CNAME);

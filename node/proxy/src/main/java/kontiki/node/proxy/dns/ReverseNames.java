@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 
-/** The names under which the names of addresses are asked for (RFC 1035, 3.5; RFC 3596, 2.5). */
+/** Parses reverse lookup names under in-addr.arpa and ip6.arpa (RFC 1035, 3.5; RFC 3596, 2.5). */
 final class ReverseNames {
 
   private static final DnsName IPV4 = DnsName.of("in-addr.arpa");
@@ -15,7 +15,10 @@ final class ReverseNames {
 
   private ReverseNames() {}
 
-  /** The address of a name in small letters; empty if it is none, or only the start of one. */
+  /**
+   * Returns the address of a lower-case reverse name, or empty if the name is invalid or
+   * incomplete.
+   */
   static Optional<InetAddress> address(DnsName name) {
     if (name.isIn(IPV4)) {
       return address(name.below(IPV4), IPV4_OCTETS, "\\d{1,3}", 10);
@@ -25,7 +28,7 @@ final class ReverseNames {
         : Optional.empty();
   }
 
-  /** The zone that such a name is in. */
+  /** Returns the reverse zone of a name. */
   static DnsName zone(DnsName name) {
     return name.isIn(IPV4) ? IPV4 : IPV6;
   }
@@ -47,7 +50,7 @@ final class ReverseNames {
     try {
       return Optional.of(InetAddress.getByAddress(octets));
     } catch (UnknownHostException impossible) {
-      throw new IllegalStateException("an address has 4 or 16 octets", impossible);
+      throw new IllegalStateException("an IP address must have 4 or 16 bytes", impossible);
     }
   }
 }

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the names of one service are made of; all names in small letters.
+ * The data from which one Service's DNS records are built. All names are lower case.
  *
- * @param addresses of the service itself; none for a headless one
- * @param alias the name that the service only stands for
- * @param hosts the endpoints that are to be found
- * @param created the Service's creation time, as a text that sorts by time
+ * @param addresses the ClusterIPs; empty for a headless Service
+ * @param alias the target of an ExternalName Service
+ * @param hosts the endpoints to publish
+ * @param created the Service's creation time, as a string that sorts chronologically
  */
 public record ServiceNames(
     String namespace,
@@ -21,22 +21,22 @@ public record ServiceNames(
     List<Host> hosts,
     String created) {
 
-  /** A port; unnamed ones have no records of their own. */
+  /** A port. Unnamed ports have no SRV name of their own. */
   public record Port(String name, String protocol, int number) {}
 
   /**
-   * An endpoint; its ports are those that it listens on.
+   * An endpoint and the ports that it listens on.
    *
    * @param isPod whether the EndpointSlice controller found a pod of the namespace at the address
    */
   public record Host(String hostname, InetAddress address, List<Port> ports, boolean isPod) {
-    /** One that a user has listed. */
+    /** Creates an endpoint that a user has listed manually. */
     public Host(String hostname, InetAddress address, List<Port> ports) {
       this(hostname, address, ports, false);
     }
   }
 
-  /** Those of a Service of unknown age. */
+  /** Creates an instance without a creation time. */
   public ServiceNames(
       String namespace,
       String name,

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a node's name server to the ConfigMap {@code kube-dns} of kube-system. */
+/**
+ * Watches the {@code kube-dns} ConfigMap in kube-system and passes its settings to the node's DNS
+ * server.
+ */
 final class SettingsFollower implements AutoCloseable {
   private static final String NAMESPACE = "kube-system";
   private static final String NAME = "kube-dns";
@@ -28,7 +31,7 @@ final class SettingsFollower implements AutoCloseable {
     this.dns = dns;
   }
 
-  /** Reads it, and follows it; without such a ConfigMap there is nothing to keep to. */
+  /** Reads the ConfigMap and starts watching it. The defaults apply while it does not exist. */
   static SettingsFollower start(ApiClient api, Consumer<DnsSettings> dns) {
     SettingsFollower follower = new SettingsFollower(dns);
     Resource<ConfigMap> maps = api.resource(ConfigMap.class).inNamespace(NAMESPACE);
@@ -37,8 +40,7 @@ final class SettingsFollower implements AutoCloseable {
     } catch (ApiException refused) {
       // The API server is down or still starting; the informer retries.
       LOG.warn(
-          "DNS has no settings until the API server shows them to this node: reason={}",
-          refused.getMessage());
+          "cannot read the DNS settings yet, using the defaults: reason={}", refused.getMessage());
     }
     follower.informer =
         Informer.of(maps, ListOptions.fields("metadata.name=" + NAME))
@@ -66,13 +68,13 @@ final class SettingsFollower implements AutoCloseable {
     };
   }
 
-  /** One that makes no sense changes nothing: the names of others are needed meanwhile. */
+  /** Ignores an invalid ConfigMap, so that external names keep resolving. */
   private void take(ConfigMap map) {
     try {
       dns.accept(DnsSettings.of(Optional.ofNullable(map.getData()).orElse(Map.of())));
     } catch (IllegalArgumentException wrong) {
       LOG.warn(
-          "the settings of DNS stay as they were: the ConfigMap {}/{} is wrong: {}",
+          "keeping the previous DNS settings: the ConfigMap {}/{} is invalid: {}",
           NAMESPACE,
           NAME,
           wrong.getMessage());

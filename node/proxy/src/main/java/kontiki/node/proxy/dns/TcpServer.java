@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers streams, each on a virtual thread. There are so many at once: a new one ends the oldest,
- * so that nobody can keep others out by doing nothing.
+ * Serves DNS over TCP, with one virtual thread per connection. At the connection limit a new
+ * connection closes the oldest, so that idle clients cannot lock others out.
  */
 final class TcpServer implements AutoCloseable {
 
@@ -65,7 +65,7 @@ final class TcpServer implements AutoCloseable {
       }
     } catch (IOException broken) {
       if (!ended) {
-        LOG.error("DNS over TCP has ended, will be started again: {}", broken.getMessage());
+        LOG.error("DNS TCP listener failed, will restart: {}", broken.getMessage());
       }
     }
   }
@@ -90,13 +90,13 @@ final class TcpServer implements AutoCloseable {
         answer = responder.respond(Frames.read(client), Transport.TCP);
       }
     } catch (IOException left) {
-      LOG.trace("a DNS connection ended: {}", left.getMessage());
+      LOG.trace("DNS connection closed: {}", left.getMessage());
     } finally {
       forget(client);
     }
   }
 
-  /** Ends the listener and its connections. */
+  /** Closes the listener and its connections. */
   @Override
   public synchronized void close() throws IOException {
     ended = true;

@@ -1,6 +1,6 @@
 package kontiki.node.proxy.dns;
 
-/** How a message travels. */
+/** The transport protocol of a DNS message. */
 enum Transport {
   UDP,
   TCP

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers datagrams: one after the other what is known at once, and each on a virtual thread what
- * others must be asked for. What comes of this while too many wait is dropped.
+ * Serves DNS over UDP. Local queries are handled on the receiving thread, and each forwarded query
+ * on its own virtual thread. Queries to forward are dropped while too many are in flight.
  */
 final class UdpServer implements AutoCloseable {
 
@@ -36,7 +36,7 @@ final class UdpServer implements AutoCloseable {
   static UdpServer start(InetSocketAddress address, Responder responder) throws IOException {
     DatagramChannel channel = DatagramChannel.open();
     try {
-      // All pods of a node may ask in the same moment.
+      // All pods of a node may send queries at the same time.
       channel.setOption(StandardSocketOptions.SO_RCVBUF, WAITING_OCTETS);
       channel.bind(address);
     } catch (IOException refused) {
@@ -75,9 +75,9 @@ final class UdpServer implements AutoCloseable {
         }
       }
     } catch (ClosedChannelException closed) {
-      // It was told to end.
+      // The server was closed.
     } catch (IOException broken) {
-      LOG.error("DNS over UDP has ended, will be started again: {}", broken.getMessage());
+      LOG.error("DNS UDP listener failed, will restart: {}", broken.getMessage());
     }
   }
 
@@ -93,7 +93,7 @@ final class UdpServer implements AutoCloseable {
     try {
       int unused = channel.send(ByteBuffer.wrap(answer), client);
     } catch (IOException unreachable) {
-      LOG.debug("a DNS client cannot be answered: {}", unreachable.getMessage());
+      LOG.debug("cannot send a DNS response: {}", unreachable.getMessage());
     }
   }
 

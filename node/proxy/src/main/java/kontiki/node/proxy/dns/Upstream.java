@@ -23,12 +23,12 @@ import kontiki.node.proxy.dns.Query.Edns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks other servers for names that are not the cluster's. So many questions at once, so long, and
- * no more; answers are kept for as long as they hold, but a short time only. Thread-safe.
+ * Forwards queries for external names to upstream servers, with a timeout and a limit on concurrent
+ * queries. Responses are cached for their TTL, up to a short maximum. Thread-safe.
  */
 final class Upstream {
 
-  /** Questions that wait for an answer at once; more fail. */
+  /** The maximum number of concurrent upstream queries. Further queries fail. */
   static final int IN_FLIGHT_LIMIT = 256;
 
   static final int CACHE_LIMIT = 1024;
@@ -37,14 +37,17 @@ final class Upstream {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   /**
-   * For one that did not answer the question before: resolvers ask twice, and give up after 5 s.
+   * The timeout for a server that failed the previous query. Resolvers try twice and give up after
+   * 5 s.
    */
   private static final Duration LESS_PATIENCE = Duration.ofMillis(500);
 
-  /** One lost packet says nothing of a server. */
+  /**
+   * Consecutive failures before backing off. One lost packet does not mean that a server is down.
+   */
   private static final int SILENT_AFTER = 2;
 
-  /** How long nobody asks a silent server; then one question does. */
+  /** How long a failing server is skipped before one query probes it again. */
   private static final Duration LEFT_ALONE = Duration.ofSeconds(1);
 
   private static final int SERVFAIL = Code.SERVFAIL.ordinal();
@@ -71,14 +74,14 @@ final class Upstream {
 
   private record Cached(Reply reply, Instant since) {}
 
-  /** Questions in a row that a server did not answer, and since when it is left alone. */
+  /** The number of consecutive failures of a server, and the start of its backoff. */
   private record Silence(int questions, Instant since) {}
 
   /**
-   * Asks these servers.
+   * Creates a resolver.
    *
-   * @param servers looked at for each question; none if there is nobody to ask
-   * @param random chooses the ids of questions: an answer must not be guessed
+   * @param servers the upstream servers, read for each query; may be empty
+   * @param random generates query IDs, which must be unpredictable to prevent spoofing
    */
   Upstream(Supplier<List<InetSocketAddress>> servers, InstantSource clock, RandomGenerator random) {
     this.servers = servers;
@@ -86,7 +89,10 @@ final class Upstream {
     this.random = random;
   }
 
-  /** The answer for a client. Nobody to ask: refused, which no resolver tries again here. */
+  /**
+   * Returns the response for a client. Without upstream servers it is REFUSED, which resolvers do
+   * not retry here.
+   */
   byte[] answer(Query query, Transport transport) {
     Query plain = plain(query);
     Key key = new Key(plain, transport);
@@ -118,7 +124,9 @@ final class Upstream {
             () -> MessageWriter.answer(query, Answer.of(Code.SERVFAIL), query.datagramOctets()));
   }
 
-  /** The addresses of a name, and the aliases that lead to them; none if that cannot be said. */
+  /**
+   * Returns the addresses of a name and the CNAMEs that lead to them, or an empty list on failure.
+   */
   List<DnsRecord> addresses(DnsName name, int type) {
     Query query = new Query(0, Query.RECURSION_DESIRED, name, type, Query.IN, Optional.empty());
     List<InetSocketAddress> all = servers.get();
@@ -133,7 +141,7 @@ final class Upstream {
     }
   }
 
-  /** What matters of a question: equal for clients that may have the same answer. */
+  /** Normalizes a query, so that clients that can share a response have the same cache key. */
   private static Query plain(Query query) {
     return new Query(
         0,
@@ -175,7 +183,7 @@ final class Upstream {
           }
           refusal = Optional.of(reply);
         } catch (IOException | MalformedMessageException unusable) {
-          // The next one may do better; that none did is told to the client.
+          // Try the next server. The client gets an error if all of them fail.
           preferred = null;
           silences.merge(
               server,
@@ -190,8 +198,8 @@ final class Upstream {
   }
 
   /**
-   * Whether a server is worth a question: who waits for a silent one holds up a pod. Of those who
-   * ask this when it was left alone for long enough, one hears yes.
+   * Returns whether to query a server, since waiting for one that is down delays a pod. After the
+   * backoff, exactly one caller gets true.
    */
   private boolean mayAnswer(InetSocketAddress server) {
     Silence silence = silences.get(server);
@@ -209,7 +217,7 @@ final class Upstream {
     return Math.toIntExact((isDoubtful ? LESS_PATIENCE : PATIENCE).toMillis());
   }
 
-  /** The server that answered last comes first: one that is gone costs its time only once. */
+  /** Puts the server that responded last first, so that a dead server costs only one timeout. */
   private List<InetSocketAddress> inOrder(List<InetSocketAddress> all) {
     InetSocketAddress first = preferred;
     if (first == null || !all.contains(first)) {
@@ -221,7 +229,7 @@ final class Upstream {
     return ordered;
   }
 
-  /** A socket for each question: its port is one more thing that a forger would have to guess. */
+  /** Uses a new socket for each query, so that an attacker must also guess the source port. */
   private static Reply byDatagram(InetSocketAddress server, byte[] sent, int millis)
       throws IOException, MalformedMessageException {
     try (DatagramSocket socket = new DatagramSocket()) {

@@ -21,45 +21,49 @@ import kontiki.node.proxy.dns.ServiceNames.Host;
 import kontiki.node.proxy.dns.ServiceNames.Port;
 
 /**
- * The names of a cluster at one moment, as "Kubernetes DNS-Based Service Discovery" 1.1.0 has them.
- * Immutable and pure: the same question always gets the same answer.
+ * A snapshot of the cluster's DNS zone, following "Kubernetes DNS-Based Service Discovery" 1.1.0.
+ * Immutable and pure: the same query always gets the same response.
  */
 public final class Zone {
 
   static final String SCHEMA_VERSION = "1.1.0";
 
-  /** How long anybody may keep a record: a service can change at any time. */
+  /** The TTL of all records. It is short because a Service can change at any time. */
   static final int SECONDS = 5;
 
-  /** Aliases that are followed for one question. */
+  /** The maximum number of CNAMEs followed for one query. */
   private static final int ALIASES_LIMIT = 8;
 
-  /** Targets whose addresses are told without being asked for; more would not fit. */
+  /**
+   * The maximum number of targets whose addresses go in the additional section. More would not fit.
+   */
   private static final int TARGETS_LIMIT = 32;
 
-  /** The longest domain under which every name of the API fits into a message. */
+  /**
+   * The longest cluster domain under which every valid object name still gives a valid DNS name.
+   */
   private static final int DOMAIN_LIMIT = 58;
 
   private static final int WEIGHT = 100;
 
-  /** SRV records of a Service's own name. No DNS message can hold more. */
+  /** The maximum number of SRV records for a Service's own name. No DNS message can hold more. */
   private static final int MAX_RECORDS = 4096;
 
-  /** Services that give one address a reverse record. */
+  /** The maximum number of Services that give one address a PTR record. */
   private static final int MAX_REVERSE_SERVICES = 32;
 
-  /** What an SRV record of an endpoint without ports says. */
+  /** The SRV data of an endpoint without ports. */
   private static final List<Port> NO_PORTS = List.of(new Port("", "", 0));
 
   private static final Comparator<ServiceNames> OLDEST_FIRST =
       Comparator.comparing(ServiceNames::created).thenComparing(ServiceNames::namespace);
 
   /**
-   * Where the zone is.
+   * The configuration of the zone.
    *
    * @param domain such as {@code cluster.local}
-   * @param server the address that clients ask
-   * @param ranges addresses that belong to the cluster: nobody else is asked for their names
+   * @param server the address of the DNS server
+   * @param ranges the cluster's CIDRs, whose reverse lookups are never forwarded
    */
   public record Place(DnsName domain, InetAddress server, List<AddressRange> ranges) {
     public Place {
@@ -67,7 +71,7 @@ public final class Zone {
       ranges = List.copyOf(ranges);
       if (domain.labels().isEmpty() || domain.toString().length() > DOMAIN_LIMIT) {
         throw new IllegalArgumentException(
-            "a cluster domain has 1 to " + DOMAIN_LIMIT + " octets: " + domain);
+            "the cluster domain must have 1 to " + DOMAIN_LIMIT + " bytes: " + domain);
       }
     }
   }
@@ -97,8 +101,8 @@ public final class Zone {
   }
 
   /**
-   * The reverse records of an address come from one namespace, the first to claim it: by a
-   * ClusterIP, else by a pod, else by an endpoint that a user has listed.
+   * The PTR records of an address come from the first namespace to claim it. ClusterIPs take
+   * precedence over pods, and pods over manually listed endpoints.
    */
   private void claim(InetAddress address, ServiceNames service) {
     List<ServiceNames> owners = byAddress.computeIfAbsent(address, absent -> new ArrayList<>(1));
@@ -109,7 +113,7 @@ public final class Zone {
     }
   }
 
-  /** The answer to a question of the class IN; empty if the name is somebody else's. */
+  /** Returns the response to a query of class IN, or empty if the name is outside the zone. */
   public Optional<Answer> answer(DnsName asked, int type) {
     DnsName name = asked.lower();
     if (name.isIn(place.domain())) {
@@ -134,7 +138,7 @@ public final class Zone {
     return negative(code, List.of(), ReverseNames.zone(asked.lower()));
   }
 
-  /** Looks a name up, and what it stands for, until there is an end or the zone is left. */
+  /** Looks up a name and follows CNAMEs until the chain ends or leaves the zone. */
   private Answer follow(DnsName asked, int type) {
     List<DnsRecord> answers = new ArrayList<>();
     DnsName owner = asked;
@@ -181,7 +185,7 @@ public final class Zone {
     return place.domain().child("ns", "dns");
   }
 
-  /** The addresses of what the records point to. */
+  /** Returns the addresses of the SRV and NS targets. */
   private List<DnsRecord> targets(List<DnsRecord> records) {
     return records.stream()
         .flatMap(record ->
@@ -201,9 +205,9 @@ public final class Zone {
   }
 
   /**
-   * Everything at a name below the domain. Empty if there is no such name; an empty list if there
-   * are only names below it (RFC 8020). The SRV records of a Service's own name are there only for
-   * that type.
+   * Returns all records of a name in the cluster domain: empty if the name does not exist, and an
+   * empty list if it has only subdomains (RFC 8020). The SRV records of a Service's own name are
+   * returned only for SRV queries.
    */
   private Optional<List<DnsData>> data(List<String> labels, int type) {
     if (labels.isEmpty()) {
@@ -228,8 +232,8 @@ public final class Zone {
   }
 
   /**
-   * Any address has a name in any namespace, as the specification asks for: to know the pods, each
-   * node would have to hold all of them.
+   * Resolves any IP in any namespace, as the specification allows. Verifying pods would require
+   * every node to cache all of them.
    */
   private static Optional<List<DnsData>> inPods(List<String> labels) {
     return switch (labels.size()) {
@@ -277,7 +281,10 @@ public final class Zone {
     return existing(addresses.map(Address::new));
   }
 
-  /** Every port, named or not, of the Service or of each endpoint of a headless one. */
+  /**
+   * Returns SRV records for every port, named or not, of the Service or of each endpoint of a
+   * headless Service.
+   */
   private List<DnsData> allLocations(ServiceNames service) {
     Stream<DnsData> all =
         service.isHeadless()
@@ -292,7 +299,7 @@ public final class Zone {
         .stream().map(port -> new Location(0, WEIGHT, port.number(), target));
   }
 
-  /** The records of a name that exists only with them. */
+  /** Returns the records, or empty (no such name) if there are none. */
   private static Optional<List<DnsData>> existing(Stream<? extends DnsData> records) {
     List<DnsData> all = records.<DnsData>map(one -> one).toList();
     return all.isEmpty() ? Optional.empty() : Optional.of(all);
@@ -345,7 +352,10 @@ public final class Zone {
     return place.domain().child(service.name(), service.namespace(), "svc");
   }
 
-  /** A service's own address has its name; an endpoint has one in each service that it serves. */
+  /**
+   * Returns the PTR records: the Service name for a ClusterIP, or one name per Service for an
+   * endpoint.
+   */
   private List<DnsData> pointers(InetAddress address) {
     List<ServiceNames> there = byAddress.getOrDefault(address, List.of());
     List<DnsData> own =

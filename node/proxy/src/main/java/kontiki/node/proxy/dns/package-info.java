@@ -1,3 +1,3 @@
-/** Cluster DNS: names of services and pods, answered on the node that asks. */
+/** Cluster DNS: resolves Service and pod names on the node where the query originates. */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.proxy.dns;

@@ -5,20 +5,23 @@ import java.util.Optional;
 import kontiki.orchestrator.api.value.IpAddresses;
 import org.jspecify.annotations.Nullable;
 
-/** Parses IP addresses. Commands get the canonical text, never the user's. Pure. */
+/** Parses IP addresses. Commands get the canonical form, never the user's text. Pure. */
 public final class Addresses {
   private static final String BROADCAST = "255.255.255.255";
 
   private Addresses() {}
 
-  /** The canonical text of an address; an IPv4-mapped one becomes IPv4. Empty if it is none. */
+  /**
+   * Returns the canonical form of an address, or empty if it is invalid. An IPv4-mapped address
+   * becomes IPv4.
+   */
   public static Optional<String> parse(@Nullable String text) {
     return literal(text).map(IpAddresses::text);
   }
 
   /**
-   * The same for an address that can be another host's: not unspecified, loopback, link-local,
-   * multicast or broadcast.
+   * Like {@link #parse}, but rejects unspecified, loopback, link-local, multicast and broadcast
+   * addresses.
    */
   public static Optional<String> parseUnicast(@Nullable String text) {
     return literal(text)
@@ -29,7 +32,7 @@ public final class Addresses {
   }
 
   /**
-   * Guards a value that is written into a command.
+   * Validates a value before it is written into a command.
    *
    * @throws IllegalArgumentException if it is not an IP address
    */

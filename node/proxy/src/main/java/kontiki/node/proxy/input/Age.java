@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Objects;
 import kontiki.orchestrator.client.Store;
 
-/** The order in which objects win a conflict. It is the same on every node. */
+/** Orders objects by age to resolve conflicts. The order is the same on every node. */
 public final class Age {
   /** By creation time, then by namespace and name. */
   public static final Comparator<HasMetadata> OLDEST_FIRST =
@@ -13,7 +13,7 @@ public final class Age {
 
   private Age() {}
 
-  /** The creation time, as a text that sorts by time. */
+  /** Returns the creation time as a string that sorts chronologically. */
   public static String created(HasMetadata object) {
     return Objects.requireNonNullElse(object.getMetadata().getCreationTimestamp(), "");
   }

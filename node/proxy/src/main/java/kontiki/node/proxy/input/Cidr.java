@@ -7,7 +7,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 
-/** A CIDR without host bits. {@link #toString} is its canonical text. */
+/** A CIDR without host bits. {@link #toString} returns its canonical form. */
 public record Cidr(IpFamily family, BigInteger first, int prefixLength) {
   private static final int MAPPED_PREFIX_LENGTH = 96;
   private static final BigInteger MAPPED_PREFIX = BigInteger.valueOf(0xffff);
@@ -18,8 +18,8 @@ public record Cidr(IpFamily family, BigInteger first, int prefixLength) {
   }
 
   /**
-   * Parses a CIDR as Kubernetes does: white space around it and host bits are dropped, and an
-   * IPv4-mapped one becomes IPv4. Empty if it is none.
+   * Parses a CIDR as Kubernetes does: surrounding white space and host bits are dropped, and an
+   * IPv4-mapped CIDR becomes IPv4. Returns empty if it is invalid.
    */
   public static Optional<Cidr> parse(@Nullable String text) {
     String cidr = text == null ? "" : text.strip();
@@ -37,16 +37,16 @@ public record Cidr(IpFamily family, BigInteger first, int prefixLength) {
   }
 
   /**
-   * The same for a text that must be a CIDR.
+   * Like {@link #parse}, but requires a valid CIDR.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if it is invalid
    */
   public static Cidr of(@Nullable String text) {
     return parse(text)
         .orElseThrow(() -> new IllegalArgumentException(Problem.quote(text) + " is not a CIDR"));
   }
 
-  /** The CIDR that holds only this address, which has been through {@link Addresses#parse}. */
+  /** Returns the single-address CIDR for an address that {@link Addresses#parse} has accepted. */
   public static Cidr ofAddress(String address) {
     byte[] bytes = InetAddress.ofLiteral(address).getAddress();
     IpFamily family = bytes.length == Integer.BYTES ? IpFamily.IPV4 : IpFamily.IPV6;
@@ -65,7 +65,7 @@ public record Cidr(IpFamily family, BigInteger first, int prefixLength) {
         && first.xor(other.first).bitLength() <= family.bits() - prefixLength;
   }
 
-  /** Whether it holds an address that has been through {@link Addresses#parse}. */
+  /** Returns whether this CIDR contains an address that {@link Addresses#parse} has accepted. */
   public boolean contains(String address) {
     return contains(ofAddress(address));
   }

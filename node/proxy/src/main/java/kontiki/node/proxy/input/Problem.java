@@ -4,14 +4,15 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why an object, or a part of it, was left out. It becomes a warning event on the object.
+ * Describes why an object, or a part of it, was skipped. It is reported as a Warning event on the
+ * object.
  *
- * @param reason that of the event, in UpperCamelCase
+ * @param reason the event reason, in UpperCamelCase
  */
 public record Problem(HasMetadata object, String reason, String message) {
   private static final int MAX_QUOTED_CHARACTERS = 64;
 
-  /** A user's text for a message: shortened, and printable ASCII only. */
+  /** Quotes user input for a message, truncated and limited to printable ASCII. */
   public static String quote(@Nullable String text) {
     String whole = String.valueOf(text);
     String start = whole.substring(0, Math.min(whole.length(), MAX_QUOTED_CHARACTERS));

@@ -13,9 +13,9 @@ import kontiki.orchestrator.client.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes an event and a log line for each new problem of one part of the proxy. For one thread. */
+/** Records an event and a log line for each new problem of one proxy stage. Not thread-safe. */
 public final class ProblemReporter {
-  /** Events expire after an hour, so a problem that lasts is reported again. */
+  /** Events expire after an hour, so a persistent problem is reported again. */
   private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(ProblemReporter.class);
@@ -29,7 +29,7 @@ public final class ProblemReporter {
     this.clock = clock;
   }
 
-  /** Takes all current problems. Of those with the same object and reason it reports the first. */
+  /** Takes all current problems, and reports the first one for each object and reason. */
   public void report(List<Problem> problems) {
     Instant now = clock.instant();
     Map<String, Instant> current = new HashMap<>();

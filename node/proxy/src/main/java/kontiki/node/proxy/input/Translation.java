@@ -2,7 +2,7 @@ package kontiki.node.proxy.input;
 
 import java.util.List;
 
-/** What was made of some API objects, and what was left out. */
+/** The result of translating API objects, with a problem for everything that was skipped. */
 public record Translation<T>(T result, List<Problem> problems) {
   public Translation {
     problems = List.copyOf(problems);

@@ -1,3 +1,6 @@
-/** Parses the text of API objects before it reaches a command, and reports what is left out. */
+/**
+ * Validates values from API objects before they reach a command, and reports those that are
+ * skipped.
+ */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.proxy.input;

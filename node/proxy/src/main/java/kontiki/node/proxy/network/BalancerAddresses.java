@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the node answer for addresses of services on its network; the rules then lead packets to
- * pods. Those of IPv4 are on its loopback interface, because Linux answers questions of ARP for any
- * address that it has. In IPv6 it answers for those of the interface that was asked, so they are
- * there, and never the sender of what the node says itself. For one thread.
+ * Assigns load balancer IPs to the node, so that it attracts their traffic; the Service rules then
+ * forward it to pods. IPv4 addresses go on loopback, because Linux responds to ARP for any local
+ * address. Neighbor discovery covers only the receiving interface, so IPv6 addresses go on the
+ * node's interface, and are deprecated so that they are never used as a source. Not thread-safe.
  */
 public final class BalancerAddresses {
-  /** Marks the addresses of IPv4 that belong to Kontiki. */
+  /** Marks the IPv4 addresses that Kontiki manages. */
   static final String LABEL = "lo:balancer";
 
-  /** Marks those of IPv6, which have no labels. */
+  /** Marks the IPv6 addresses, which cannot have labels. */
   static final String METRIC = "7575";
 
   private static final Logger LOG = LoggerFactory.getLogger(BalancerAddresses.class);
@@ -32,17 +32,17 @@ public final class BalancerAddresses {
   private final String nodeAddress;
 
   /**
-   * Addresses in the network namespace that the commands run in.
+   * Creates an announcer for the network namespace in which the commands run.
    *
    * @param ip the command, such as {@code ip}
-   * @param nodeAddress the node's own, on whose interface neighbours are
+   * @param nodeAddress the node's IP, which identifies the interface to announce on
    */
   public BalancerAddresses(List<String> ip, String nodeAddress) {
     this.ip = List.copyOf(ip);
     this.nodeAddress = nodeAddress;
   }
 
-  /** Answers for these addresses and no others. */
+  /** Announces exactly these addresses. */
   public void apply(SortedSet<String> wanted) throws IOException {
     SortedMap<String, String> there = present();
     for (String address : wanted) {
@@ -53,24 +53,24 @@ public final class BalancerAddresses {
         } else {
           addSilently(address);
         }
-        LOG.info("answering for the address of a service: address={}", address);
+        LOG.info("announcing load balancer IP: address={}", address);
       }
     }
     for (String address : there.keySet()) {
       if (!wanted.contains(address)) {
         String whole = address + "/" + IpFamily.of(address).bits();
         ip("addr", "del", whole, "dev", there.getOrDefault(address, ""));
-        LOG.info("not answering any more: address={}", address);
+        LOG.info("withdrew load balancer IP: address={}", address);
       }
     }
   }
 
-  /** Answers for none. */
+  /** Withdraws all addresses. */
   public void remove() throws IOException {
     apply(new TreeSet<>());
   }
 
-  /** The interfaces of the addresses that are there. */
+  /** Returns the interface of each managed address. */
   private SortedMap<String, String> present() throws IOException {
     SortedMap<String, String> present = new TreeMap<>();
     for (IpFamily family : Surroundings.families()) {
@@ -87,7 +87,10 @@ public final class BalancerAddresses {
     return present;
   }
 
-  /** Nobody else has it, so nobody is asked; the kernel tells neighbours where it is told to. */
+  /**
+   * Skips duplicate address detection, since no other host has the address. The kernel notifies
+   * neighbors if it is configured to.
+   */
   private void addSilently(String address) throws IOException {
     ip(
         "addr",
@@ -102,7 +105,7 @@ public final class BalancerAddresses {
         "0");
   }
 
-  /** The interface on whose network the node is. */
+  /** Returns the interface that has the node's IP. */
   private String link() throws IOException {
     String[] words = ip("-o", "addr", "show", "to", nodeAddress).strip().split("\\s+");
     if (words.length < 2) {
@@ -111,13 +114,13 @@ public final class BalancerAddresses {
     return words[1];
   }
 
-  /** Without it those who asked lately go on sending to the node that had the address before. */
+  /** Without this, neighbors with a cached ARP entry keep sending to the previous node. */
   private void tellNeighbours(String address) throws IOException {
     Program.Result told =
         Program.attempt(
             "", List.of("busybox", "arping", "-U", "-c", "1", "-w", "1", "-I", link(), address));
     if (!told.isSuccess()) {
-      LOG.debug("neighbours were not told: address={} reason={}", address, told.lastLine());
+      LOG.debug("gratuitous ARP failed: address={} reason={}", address, told.lastLine());
     }
   }
 

@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The CNI configuration of a node: a bridge with addresses from host-local, then portmap for host
- * ports. Masquerading is not the plugin's business: the proxy's rules do it.
+ * Generates a node's CNI configuration: a bridge with host-local IPAM, then portmap for host ports.
+ * Masquerading is left to the proxy's rules.
  */
 final class CniConfiguration {
 
   private CniConfiguration() {}
 
   /**
-   * The text of the configuration list.
+   * Returns the configuration list as JSON.
    *
-   * @param podRanges CIDR of the node's pods: each pod gets an address of each
-   * @param dataFolder of the node's own: plugins of different nodes never share one
-   * @param mtu the longest packet of a pod; 0 for what the kernel takes
+   * @param podRanges the node's pod CIDRs; each pod gets one IP from each
+   * @param dataFolder the IPAM directory, which must not be shared between nodes
+   * @param mtu the pod MTU; 0 for the kernel's default
    */
   static String text(List<String> podRanges, Path dataFolder, int mtu) {
     for (String range : podRanges) {

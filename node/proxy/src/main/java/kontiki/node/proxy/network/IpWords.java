@@ -4,16 +4,18 @@ import java.util.Arrays;
 import java.util.List;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** Finds values in what {@code ip} and {@code bridge} print: a name, a blank, the value. */
+/**
+ * Extracts space-separated name and value pairs from the output of {@code ip} and {@code bridge}.
+ */
 final class IpWords {
   private IpWords() {}
 
-  /** Which family {@code ip} is to look at. */
+  /** Returns the {@code ip} option that selects an IP family. */
   static String family(IpFamily family) {
     return family == IpFamily.IPV4 ? "-4" : "-6";
   }
 
-  /** The word after {@code name}; empty if it is not there. */
+  /** Returns the word after {@code name}, or an empty string if there is none. */
   static String after(String line, String name) {
     List<String> words = Arrays.asList(line.strip().split("\\s+"));
     int at = words.indexOf(name);

@@ -8,17 +8,17 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 
 /**
- * A CNI plugin that people have installed in the place of Kontiki's network. Pure.
+ * A third-party CNI plugin that replaces Kontiki's pod network. Pure.
  *
- * @param programs those that it names, the one that makes the pod's link first
- * @param configuration as a list of plugins
+ * @param programs the plugin binaries, starting with the one that creates the pod's interface
+ * @param configuration the configuration in list format
  */
 public record OtherPlugin(List<String> programs, String configuration) {
   /**
-   * Reads a configuration, or a list of some.
+   * Parses a CNI configuration or configuration list.
    *
-   * @throws IllegalArgumentException if it is none
-   * @throws TreeSyntaxException if it is no JSON
+   * @throws IllegalArgumentException if it is neither
+   * @throws TreeSyntaxException if it is not JSON
    */
   static OtherPlugin of(byte[] text) {
     JsonObject read = Json.parseObject(text);
@@ -43,7 +43,7 @@ public record OtherPlugin(List<String> programs, String configuration) {
     return new OtherPlugin(List.copyOf(programs), Json.writeText(list));
   }
 
-  /** Such as {@code flannel}. */
+  /** Returns the type of the main plugin, such as {@code flannel}. */
   public String type() {
     return programs.getFirst();
   }

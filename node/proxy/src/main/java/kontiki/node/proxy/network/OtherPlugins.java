@@ -15,12 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for a CNI plugin where people install one. Its file counts if it was written since the
- * machine is a node, its name begins with 00 to 10, and its programs are there: machines keep files
- * of earlier clusters, and of engines for other containers. For one thread.
+ * Detects a third-party CNI plugin in the standard directories. A configuration file is used only
+ * if it was written after the host became a node, its name starts with 00 to 10, and its binaries
+ * are installed, because hosts keep files from earlier clusters and other container runtimes. Not
+ * thread-safe.
  */
 public final class OtherPlugins {
-  /** In the engine's folder of programs; files that are older than this one do not count. */
+  /** A marker in the runtime's CNI binary directory. Older configuration files are ignored. */
   private static final String SINCE = ".since";
 
   private static final Pattern NAME = Pattern.compile("(0[0-9]|10)-.*\\.(conf|conflist|json)");
@@ -33,11 +34,11 @@ public final class OtherPlugins {
   private Optional<OtherPlugin> found = Optional.empty();
 
   /**
-   * Finds none until {@link #prepare} was called.
+   * Creates a detector, which finds nothing until {@link #prepare} has been called.
    *
    * @param configurations such as {@code /etc/cni/net.d}
    * @param programs such as {@code /opt/cni/bin}
-   * @param enginePrograms the one folder in which the engine looks for programs
+   * @param enginePrograms the only directory in which the container runtime looks for CNI binaries
    */
   public OtherPlugins(Path configurations, Path programs, Path enginePrograms) {
     this.configurations = configurations;
@@ -45,7 +46,10 @@ public final class OtherPlugins {
     this.enginePrograms = enginePrograms;
   }
 
-  /** Makes the engine's folder, with links to the standard programs; before any pod runs. */
+  /**
+   * Creates the runtime's CNI binary directory, with links to the standard plugins. Call it before
+   * any pod runs.
+   */
   public static void prepare(Path enginePrograms, Path standard) throws IOException {
     Files.createDirectories(enginePrograms);
     link(enginePrograms, standard);
@@ -58,7 +62,7 @@ public final class OtherPlugins {
     for (Path program : files(from)) {
       Path link = enginePrograms.resolve(program.getFileName());
       if (!Files.exists(link)) {
-        // One whose program is gone.
+        // Replaces a dangling link.
         Files.deleteIfExists(link);
         Files.createSymbolicLink(link, program.toAbsolutePath());
       }
@@ -75,8 +79,9 @@ public final class OtherPlugins {
   }
 
   /**
-   * The one that counts now, with its programs where the engine finds them. A file that cannot be
-   * used, as while it is written, changes nothing. None takes encryption away.
+   * Returns the active plugin, after linking its binaries for the runtime. An unusable file, such
+   * as a partly written one, leaves the result unchanged. No plugin may replace an encrypted pod
+   * network.
    */
   public Optional<OtherPlugin> find(PodNetworkSetting setting) throws IOException {
     Optional<Path> file = first();
@@ -98,7 +103,7 @@ public final class OtherPlugins {
         if (Files.getLastModifiedTime(file).compareTo(Files.getLastModifiedTime(since)) >= 0) {
           return Optional.of(file);
         }
-        tell(file, "it is older than this node; touch it if it is meant");
+        tell(file, "it is older than this node; touch the file to use it");
       }
     }
     return Optional.empty();
@@ -125,7 +130,7 @@ public final class OtherPlugins {
 
   private void tell(Path file, String reason) {
     if (!reason.equals(told.put(file, reason))) {
-      LOG.warn("a CNI configuration does not count: file={} reason=\"{}\"", file, reason);
+      LOG.warn("ignoring CNI configuration: file={} reason=\"{}\"", file, reason);
     }
   }
 }

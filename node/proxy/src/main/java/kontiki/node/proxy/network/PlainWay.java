@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Each node is the gateway to its pods. */
+/** The {@code routes} backend: each node is the gateway for its pod CIDR, without encapsulation. */
 final class PlainWay implements Way {
   @Override
   public SortedMap<String, String> prepare(PodNetworkPlan plan) {

@@ -19,19 +19,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries a {@link PodNetworkPlan} out: routes that bear a protocol number of their own, so that no
- * other route is ever touched, the link of the plan's mode, and the configuration that the
- * container engine reads. What is there of another mode goes, whoever left it. For one thread.
+ * Applies a {@link PodNetworkPlan}: the routes, the tunnel interface of the plan's mode, and the
+ * CNI configuration for the container runtime. Routes carry their own protocol number, so no other
+ * route is ever touched. Leftovers of other modes are removed, even those of an earlier process.
+ * Not thread-safe.
  */
 public final class PodNetwork {
 
-  /** The interface behind which this node's pods are. */
+  /** The bridge to which this node's pods are attached. */
   public static final String BRIDGE = "cni0";
 
   /** Marks the routes that belong to Kontiki (see rt_protos(5): 64 and up are free). */
   public static final String ROUTE_PROTOCOL = "75";
 
-  /** How the names of links between nodes begin; nobody else makes such. */
+  /** The name prefix reserved for tunnel interfaces. */
   static final String LINKS = "kontiki";
 
   static final String CONFIGURATION_FILE = "10-kontiki.conflist";
@@ -40,7 +41,7 @@ public final class PodNetwork {
 
   private static final Logger LOG = LoggerFactory.getLogger(PodNetwork.class);
 
-  /** All that the kernel's state follows from. */
+  /** All inputs that determine the kernel's state. */
   private record Wanted(
       PodNetworkPlan plan, Optional<OtherPlugin> other, boolean startsPods, String credentials) {}
 
@@ -56,12 +57,12 @@ public final class PodNetwork {
   private long lookAgainNanos;
 
   /**
-   * A pod network.
+   * Creates a pod network.
    *
    * @param node the network namespace of the node
-   * @param configurationFolder where the container engine looks for CNI configurations
-   * @param dataFolder where host-local keeps the addresses that it gave away
-   * @param keys of the nodes, for a network that is encrypted
+   * @param configurationFolder the container runtime's CNI configuration directory
+   * @param dataFolder where host-local stores its IP allocations
+   * @param keys the WireGuard keys, for the encrypted mode
    */
   public PodNetwork(Surroundings node, Path configurationFolder, Path dataFolder, TunnelKeys keys) {
     this.node = node;
@@ -75,19 +76,19 @@ public final class PodNetwork {
   }
 
   /**
-   * Makes links, routes and configuration what the plan says. One that is in place already is
-   * compared with the kernel again after {@link #LOOK_AGAIN}, or when the node has other
-   * certificates, not at each call.
+   * Applies the plan's interfaces, routes and CNI configuration. An unchanged plan is compared with
+   * the kernel again only after {@link #LOOK_AGAIN}, or when the node's certificates change.
    */
   public void apply(PodNetworkPlan plan) throws IOException {
     apply(plan, Optional.empty(), true);
   }
 
   /**
-   * The same, which without {@code startsPods} writes no configuration for the engine. With another
-   * plugin the configuration is that one's, and routes and links are left to it.
+   * Applies the plan, and writes the CNI configuration only if {@code writeCniConfig} is set. With
+   * a third-party plugin, writes that plugin's configuration and leaves routes and interfaces to
+   * it.
    *
-   * @throws UnreachableNodesException if all is done except the routes to some nodes
+   * @throws UnreachableNodesException if everything succeeded except the routes to some nodes
    */
   public void apply(PodNetworkPlan plan, Optional<OtherPlugin> other, boolean startsPods)
       throws IOException {
@@ -136,14 +137,17 @@ public final class PodNetwork {
     }
   }
 
-  /** Sets one; what went wrong if it cannot be. The others are not held back. */
+  /**
+   * Sets one route. Returns the error instead of throwing it, so that the other routes are still
+   * set.
+   */
   private Optional<String> setRoute(String range, String way) {
     List<String> words = new ArrayList<>(List.of("ip", "route", "replace", range));
     words.addAll(List.of(way.split(" ")));
     words.addAll(List.of("proto", ROUTE_PROTOCOL));
     try {
       node.run(words.toArray(String[]::new));
-      LOG.info("route set: pods={} way=\"{}\"", range, way);
+      LOG.info("route set: pods={} nextHop=\"{}\"", range, way);
       return Optional.empty();
     } catch (IOException refused) {
       return Optional.of(
@@ -160,7 +164,7 @@ public final class PodNetwork {
     }
   }
 
-  /** Takes away routes, links and the bridge, for a machine that is no node any more. */
+  /** Removes the routes, tunnel interfaces and bridge from a host that has left the cluster. */
   public static void remove(Surroundings node) throws IOException {
     for (IpFamily family : Surroundings.families()) {
       node.run("ip", IpWords.family(family), "route", "flush", "proto", ROUTE_PROTOCOL);
@@ -177,12 +181,15 @@ public final class PodNetwork {
     for (String link : links(node)) {
       if (link.startsWith(LINKS) && !but.equals(Optional.of(link))) {
         node.run("ip", "link", "del", link);
-        LOG.info("link between nodes removed: link={}", link);
+        LOG.info("tunnel interface removed: link={}", link);
       }
     }
   }
 
-  /** The names of all links: {@code 7: cni0: <BROADCAST...}, {@code 8: eth0@if9: <...}. */
+  /**
+   * Parses all interface names from lines such as {@code 7: cni0: <BROADCAST...} and {@code 8:
+   * eth0@if9: <...}.
+   */
   private static List<String> links(Surroundings node) throws IOException {
     return node.run("ip", "-o", "link", "show")
         .lines()
@@ -190,7 +197,7 @@ public final class PodNetwork {
         .toList();
   }
 
-  /** Kontiki's routes to pods of other nodes, as the kernel has them. */
+  /** Reads Kontiki's routes to other nodes' pods from the kernel. */
   private SortedMap<String, String> routes() throws IOException {
     SortedMap<String, String> routes = new TreeMap<>();
     List<String> lines = new ArrayList<>();

@@ -10,15 +10,15 @@ import kontiki.node.proxy.input.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * What the pod network of one node needs: its own pod ranges, if it has some yet, and which node
- * has which of the other ranges. Pure and immutable.
+ * The desired pod network of one node: its own pod CIDRs, once assigned, and the node behind each
+ * other pod CIDR. Pure and immutable.
  *
- * @param clusterRanges CIDR of all pods, one of each family
- * @param node the name of this one
- * @param ownAddress where other nodes reach this one
- * @param ownKey what this node's annotation says about its key; empty without one
- * @param ownRanges CIDR of this node's pods, one of each family
- * @param peers the other nodes by CIDR of their pods
+ * @param clusterRanges the cluster CIDRs, one per IP family
+ * @param node the name of this node
+ * @param ownAddress the address at which other nodes reach this one
+ * @param ownKey this node's WireGuard key annotation; empty if it has none
+ * @param ownRanges this node's pod CIDRs, one per IP family
+ * @param peers the other nodes, by pod CIDR
  */
 public record PodNetworkPlan(
     PodNetworkMode mode,
@@ -30,21 +30,21 @@ public record PodNetworkPlan(
     SortedMap<String, Peer> peers) {
 
   /**
-   * A node as the network sees it.
+   * The network settings of a Node.
    *
-   * @param podRanges its accepted spec.podCIDRs, once a controller has given it some
-   * @param addresses its accepted InternalIPs, once its kubelet has said so
-   * @param key its annotation {@link TunnelKeys#ANNOTATION}; empty without one
+   * @param podRanges its accepted spec.podCIDRs, once they are allocated
+   * @param addresses its accepted InternalIPs, once the kubelet has reported them
+   * @param key its {@link TunnelKeys#ANNOTATION}; empty if it has none
    */
   public record NodeNetwork(
       String name, List<String> podRanges, List<String> addresses, String key) {
-    /** Only parsed addresses and CIDRs get through, since they are written into commands. */
+    /** Validates the addresses and CIDRs, since they are written into commands. */
     public NodeNetwork {
       podRanges = podRanges.stream().map(range -> Cidr.of(range).toString()).toList();
       addresses.forEach(Addresses::require);
     }
 
-    /** Where other nodes reach it by one family. */
+    /** Returns the node's address in one IP family. */
     private Optional<String> address(IpFamily family) {
       return family.among(addresses).stream().findFirst();
     }
@@ -53,22 +53,22 @@ public record PodNetworkPlan(
   /**
    * Another node.
    *
-   * @param address where packets go that are for its pods; with a tunnel that is one address for
-   *     both families
-   * @param key what its annotation says about its key, as yet unproven
+   * @param address the destination of traffic for its pods; a tunnel uses one address for both IP
+   *     families
+   * @param key its WireGuard key annotation, not yet verified
    */
   record Peer(String node, String address, String key) {}
 
   /**
-   * Who asks for a plan.
+   * The node for which a plan is computed.
    *
    * @param node its name
-   * @param address where other nodes reach it
-   * @param clusterRanges CIDR of all pods, one of each family
+   * @param address the address at which other nodes reach it
+   * @param clusterRanges the cluster CIDRs, one per IP family
    */
   public record Own(String node, String address, List<String> clusterRanges) {}
 
-  /** The plan for one node among all nodes. */
+  /** Computes the plan for the local node. */
   public static PodNetworkPlan of(PodNetworkMode mode, Collection<NodeNetwork> nodes, Own own) {
     SortedMap<String, Peer> peers = new TreeMap<>();
     String ownKey = "";
@@ -92,13 +92,13 @@ public record PodNetworkPlan(
         peers);
   }
 
-  /** The same without any way to other nodes. */
+  /** Returns this plan without routes or tunnels to other nodes. */
   PodNetworkPlan alone() {
     return new PodNetworkPlan(
         PodNetworkMode.ROUTES, clusterRanges, node, ownAddress, ownKey, ownRanges, new TreeMap<>());
   }
 
-  /** CIDR of the pods of the node {@code own} in each family, once it has some. */
+  /** Returns the pod CIDRs of the given node, or an empty list if it has none yet. */
   public static List<String> ownRanges(Collection<NodeNetwork> nodes, String own) {
     return nodes.stream()
         .filter(node -> node.name().equals(own))
@@ -107,7 +107,9 @@ public record PodNetworkPlan(
         .orElse(List.of());
   }
 
-  /** The first address of a range, which no pod ever gets: the node has it on its tunnel. */
+  /**
+   * Returns the first address of a CIDR. No pod gets it; the node uses it on its tunnel interface.
+   */
   static String firstAddress(String range) {
     return range.substring(0, range.indexOf('/'));
   }

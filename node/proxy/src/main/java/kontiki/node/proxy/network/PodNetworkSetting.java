@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mode of the pod network as the cluster has it: the key {@code pod-network} of the ConfigMap
- * {@code kubeadm-config}. All nodes follow it, so a change is one for all. Where nothing is said it
- * is {@link PodNetworkMode#ROUTES}. Any thread.
+ * Tracks the cluster's pod network mode: the key {@code pod-network} of the {@code kubeadm-config}
+ * ConfigMap. All nodes watch it, so a change applies to the whole cluster. The default is {@link
+ * PodNetworkMode#ROUTES}. Thread-safe.
  */
 public final class PodNetworkSetting implements AutoCloseable {
   private static final String NAMESPACE = "kube-system";
@@ -35,15 +35,15 @@ public final class PodNetworkSetting implements AutoCloseable {
     this.word = word;
   }
 
-  /** One that never changes, whatever the cluster says. */
+  /** Returns an instance with a fixed mode, which ignores the ConfigMap. */
   public static PodNetworkSetting fixed(PodNetworkMode mode) {
     return new PodNetworkSetting(mode.word());
   }
 
   /**
-   * Reads it, and follows it.
+   * Reads the ConfigMap and starts watching it.
    *
-   * @param changed is told that it may be another one; any thread
+   * @param changed called on any thread when the mode may have changed
    */
   public static PodNetworkSetting of(ApiClient api, Runnable changed) {
     Resource<ConfigMap> maps = api.resource(ConfigMap.class).inNamespace(NAMESPACE);
@@ -66,7 +66,7 @@ public final class PodNetworkSetting implements AutoCloseable {
     return setting;
   }
 
-  /** Makes it the mode of all nodes. A cluster on one machine has no such ConfigMap before. */
+  /** Sets the mode for all nodes. Creates the ConfigMap if needed, as in a single-host cluster. */
   public static void write(ApiClient api, PodNetworkMode mode) {
     Resource<ConfigMap> maps = api.resource(ConfigMap.class).inNamespace(NAMESPACE);
     Map<String, String> data = Map.of(KEY, mode.word());
@@ -83,7 +83,9 @@ public final class PodNetworkSetting implements AutoCloseable {
                     .build());
   }
 
-  /** Settings that are deleted go on to count: without them pods would be cut off. */
+  /**
+   * The last mode stays in effect if the ConfigMap is deleted, since a reset would disconnect pods.
+   */
   private void take(ConfigMap map) {
     Map<String, String> data = map.getData() == null ? Map.of() : map.getData();
     word = data.getOrDefault(KEY, PodNetworkMode.ROUTES.word());
@@ -91,17 +93,17 @@ public final class PodNetworkSetting implements AutoCloseable {
   }
 
   /**
-   * The mode now.
+   * Returns the current mode.
    *
-   * @throws IOException if the cluster's settings name none that there is, or are not known yet: a
-   *     guess might take encryption away
+   * @throws IOException if the configured mode is invalid or not known yet, since a guess could
+   *     disable encryption
    */
   public PodNetworkMode mode() throws IOException {
     if (!isKnown.getAsBoolean()) {
       throw new IOException(
-          "the pod network stays as it is until the API server shows the cluster's settings: see"
-              + " that the proxy's user is bound to the cluster role kontiki:network-policies, or"
-              + " give it --pod-network");
+          "the pod network stays unchanged until the cluster's settings can be read: check that the"
+              + " proxy's user is bound to the cluster role kontiki:network-policies, or set"
+              + " --pod-network");
     }
     try {
       return PodNetworkMode.of(word);
@@ -113,7 +115,7 @@ public final class PodNetworkSetting implements AutoCloseable {
               + NAMESPACE
               + "/"
               + NAME
-              + " is wrong: "
+              + " is invalid: "
               + wrong.getMessage(),
           wrong);
     }
@@ -124,7 +126,7 @@ public final class PodNetworkSetting implements AutoCloseable {
     try {
       informer.close();
     } catch (Exception failed) {
-      LOG.warn("cannot end following the cluster's settings: reason={}", failed.getMessage());
+      LOG.warn("cannot stop watching the cluster's settings: reason={}", failed.getMessage());
     }
   }
 }

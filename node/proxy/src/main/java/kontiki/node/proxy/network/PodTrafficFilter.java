@@ -14,9 +14,9 @@ import kontiki.node.proxy.rules.RuleSet.Chain;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Drops packets with which a pod could change the pod network itself: IPv6 router advertisements
- * and redirects, and VXLAN packets, whose content a node would accept with any source address. For
- * one thread.
+ * Drops packets with which a pod could tamper with the pod network: IPv6 router advertisements and
+ * redirects, and VXLAN packets, whose payload a node would accept with any source address. Not
+ * thread-safe.
  */
 final class PodTrafficFilter {
   private static final String TABLE = "kontiki-pods";

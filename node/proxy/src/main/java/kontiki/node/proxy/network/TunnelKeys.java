@@ -17,15 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The public keys of the nodes' tunnels. Each stands in an annotation of its node, and counts only
- * with a signature by this node's certificate of the set between nodes: who may write to the API
- * server alone cannot read along. For one thread.
+ * Publishes and verifies the nodes' WireGuard public keys. Each key is stored in a Node annotation,
+ * and is trusted only if it is signed with that node's node-to-node certificate. Write access to
+ * the API server alone is therefore not enough to intercept traffic. Not thread-safe.
  */
 public final class TunnelKeys {
-  /** The annotation of a node: its public key, a blank, the signature. */
+  /** The Node annotation that holds the public key, a space and the signature. */
   public static final String ANNOTATION = "kontiki.io/wireguard";
 
-  /** 32 bytes in canonical Base64, and the blank before the signature. */
+  /** 32 bytes in canonical Base64, and the space before the signature. */
   private static final Pattern SIGNED_KEY =
       Pattern.compile("([A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=) ");
 
@@ -37,13 +37,13 @@ public final class TunnelKeys {
   }
 
   /**
-   * This node's files of the set between nodes.
+   * This node's node-to-node certificate files.
    *
-   * @param authority whose certificates count
+   * @param authority the CA bundle that verifies other nodes
    */
   public record Identity(Path certificate, Path key, Path authority) {}
 
-  /** Of a node that cannot vouch for any. */
+  /** The instance for a node without credentials, which cannot sign a key. */
   public static final TunnelKeys NONE =
       new TunnelKeys(
           new Identity(Path.of(""), Path.of(""), Path.of("")), _ -> {}, InstantSource.system());
@@ -59,7 +59,7 @@ public final class TunnelKeys {
     this.clock = clock;
   }
 
-  /** Tells the key of this node, unless the annotation that is there says it already. */
+  /** Publishes this node's key, unless the current annotation already has it. */
   void publish(String node, String annotation, String key) throws IOException {
     if (this == NONE) {
       throw new IOException(
@@ -68,20 +68,20 @@ public final class TunnelKeys {
     }
     if (!Files.exists(identity.certificate())) {
       throw new IOException(
-          "this node has no certificate of the set between nodes ("
+          "this node has no node-to-node certificate ("
               + identity.certificate()
-              + "), so nobody would believe its key: let it join the cluster anew");
+              + "), so other nodes would not trust its key: rejoin the node to the cluster");
     }
-    // One that is signed with an older certificate would end with it.
+    // A signature made with an older certificate would expire with that certificate.
     if (!proven(node, annotation).equals(Optional.of(key))
         || !annotation.contains(" " + SignedText.beginning(identity.certificate()))) {
       String signature = SignedText.sign(text(node, key), identity.certificate(), identity.key());
       publisher.publish(key + " " + signature);
-      LOG.info("the key of this node's tunnel is published: key={}", key);
+      LOG.info("published this node's WireGuard key: key={}", key);
     }
   }
 
-  /** What changes when this node gets another certificate, or trusts other authorities. */
+  /** Returns a value that changes whenever this node's certificate or CA bundle changes. */
   String credentials() throws IOException {
     StringBuilder text = new StringBuilder();
     for (Path file : List.of(identity.certificate(), identity.authority())) {
@@ -92,12 +92,15 @@ public final class TunnelKeys {
     return text.toString();
   }
 
-  /** The key of another node, if it is to be believed; else the log says why it is not. */
+  /** Returns another node's key if its signature is valid. Otherwise logs the reason. */
   Optional<String> of(Peer peer) {
     return proven(peer.node(), peer.key());
   }
 
-  /** The public key in an annotation, unproven; empty if it has none in WireGuard's format. */
+  /**
+   * Returns the unverified public key in an annotation, or empty if it has none in WireGuard's
+   * format.
+   */
   public static Optional<String> claimedKey(String annotation) {
     Matcher matcher = SIGNED_KEY.matcher(annotation);
     return matcher.lookingAt() ? Optional.of(matcher.group(1)) : Optional.empty();
@@ -126,7 +129,7 @@ public final class TunnelKeys {
       problem = String.valueOf(wrong.getMessage());
     }
     if (!problem.equals(told.put(node, problem))) {
-      LOG.warn("the key of a node's tunnel does not count: node={} reason={}", node, problem);
+      LOG.warn("ignoring the untrusted WireGuard key of a node: node={} reason={}", node, problem);
     }
     return Optional.empty();
   }

@@ -5,13 +5,13 @@ import java.util.List;
 import kontiki.node.proxy.program.Surroundings;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** The addresses that a node has on its link to the others. Stateless. */
+/** Assigns the node's addresses on its tunnel interface. Stateless. */
 final class TunnelLink {
   private TunnelLink() {}
 
   /**
-   * Gives it the first address of each range of the node's pods, and no other: by these the node
-   * itself speaks to pods of other nodes, who answer through the tunnel.
+   * Gives the interface exactly the first address of each pod CIDR. The node uses these as its
+   * source address towards remote pods, so that replies return through the tunnel.
    */
   static void address(Surroundings node, String link, List<String> ranges) throws IOException {
     for (String range : ranges) {

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The kernel refused the routes to some nodes. The rest of the pod network is in place. */
+/**
+ * Thrown when the kernel rejects the routes to some nodes. The rest of the pod network is in place.
+ */
 public final class UnreachableNodesException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -15,7 +17,7 @@ public final class UnreachableNodesException extends IOException {
     this.errors = new TreeMap<>(errors);
   }
 
-  /** By node name. */
+  /** Returns the errors by node name. */
   public Map<String, String> errors() {
     return errors;
   }

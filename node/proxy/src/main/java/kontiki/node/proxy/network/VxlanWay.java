@@ -16,20 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Packets are wrapped in UDP from node to node. As flannel does it, nothing is learned from
- * packets: each node has one neighbour and one forwarding entry on the link. The hardware address
- * of a node's link follows from the node's address, so nobody has to tell it. For one thread.
+ * The {@code vxlan} backend. As in flannel, learning is off: the interface has one static neighbor
+ * entry and one FDB entry per node. A node's MAC address is derived from its IP, so it need not be
+ * published. Not thread-safe.
  */
 final class VxlanWay implements Way {
   static final String LINK = PodNetwork.LINKS + "-vxlan";
 
-  /** The number of the virtual network: another one than flannel's, which may be there as well. */
+  /** The VXLAN network identifier. It differs from flannel's, which may run on the same host. */
   private static final String ID = "75";
 
-  /** As flannel has it on Linux. */
+  /** The port that flannel uses on Linux. */
   static final String PORT = "8472";
 
-  /** Headers of UDP, VXLAN and Ethernet, and of IP in each family. */
+  /** The sizes of the UDP, VXLAN and Ethernet headers, and of the IP header in each family. */
   private static final int OVERHEAD = 8 + 8 + 14;
 
   private static final int HEADER_V4 = 20;
@@ -113,7 +113,7 @@ final class VxlanWay implements Way {
           "dstport",
           PORT,
           "nolearning");
-      LOG.info("pods are wrapped from node to node: link={} port={} mtu={}", LINK, PORT, mtu);
+      LOG.info("VXLAN interface created: link={} port={} mtu={}", LINK, PORT, mtu);
     }
     if (!isRight || !IpWords.after(line, "mtu").equals(Integer.toString(mtu))) {
       node.run("ip", "link", "set", LINK, "mtu", Integer.toString(mtu), "up");
@@ -166,8 +166,8 @@ final class VxlanWay implements Way {
   }
 
   /**
-   * One that its owner may choose, with the node's address in it, or with what tells an address of
-   * IPv6 from others.
+   * Returns a locally administered MAC address that contains the IPv4 address, or a hash of the
+   * IPv6 address.
    */
   static String hardwareAddress(String address) {
     return IpFamily.of(address) == IpFamily.IPV4
@@ -178,8 +178,8 @@ final class VxlanWay implements Way {
   }
 
   /**
-   * By whom packets for a range go. In IPv6 that is an address of the link alone: the kernel takes
-   * none as a neighbour that another route leads to, as the one of the mode before does.
+   * Returns the next hop for a pod CIDR. For IPv6 it is link-local, because the kernel rejects a
+   * next hop that another route covers, such as that of the previous mode.
    */
   private static String gateway(String range, String hardware) {
     return IpFamily.of(range) == IpFamily.IPV4

@@ -4,21 +4,21 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** One of the ways between nodes: what it needs in the kernel besides routes. */
+/** Sets up the kernel state, other than routes, that one pod network mode needs. */
 interface Way {
   /**
-   * Makes its link and all that belongs to it what the plan says.
+   * Configures the backend's interface and related state for the plan.
    *
-   * @return the way to each range, as {@code ip route} writes it: {@code via 10.0.0.2}
+   * @return the next hop of each pod CIDR in {@code ip route} syntax, such as {@code via 10.0.0.2}
    */
   SortedMap<String, String> prepare(PodNetworkPlan plan) throws IOException;
 
-  /** The link that it needs; those of other ways are removed. */
+  /** Returns the backend's interface, if any. Those of other backends are removed. */
   Optional<String> link();
 
-  /** The longest packet of a pod that it carries whole; 0 for what the node's own link carries. */
+  /** Returns the pod MTU, or 0 to use the default. */
   int mtu();
 
-  /** Takes away what it has left besides its link and routes. */
+  /** Removes the backend's state other than its interface and routes. */
   default void remove() throws IOException {}
 }

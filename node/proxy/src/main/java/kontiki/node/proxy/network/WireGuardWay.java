@@ -28,22 +28,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Packets are encrypted from node to node by WireGuard: that of the kernel, or the program {@code
- * wireguard-go} where the kernel has none. The private key is in the link alone, and new with it.
- * To a node whose key is not proven nothing is sent, and what comes unencrypted from a pod's
- * address is dropped. For one thread.
+ * The {@code encrypted} backend. It uses the kernel's WireGuard, or {@code wireguard-go} if the
+ * kernel has none. The private key exists only in the interface and is generated with it. Nothing
+ * is sent to a node whose key is not verified, and unencrypted packets from pod IPs are dropped.
+ * Not thread-safe.
  */
 final class WireGuardWay implements Way {
-  /** Its rules; nobody else writes to it. */
+  /** The nftables table that this class owns. */
   static final String TABLE = "kontiki-tunnel";
 
   private static final int PORT = 51_820;
   private static final String PROGRAM = "wireguard-go";
 
-  /** Headers of IP, UDP and WireGuard, with room for those of IPv6, as everybody counts them. */
+  /** The customary allowance for the IPv6, UDP and WireGuard headers. */
   private static final int OVERHEAD = 80;
 
-  /** Names of links have room for as many behind how they all begin. */
+  /** The number of characters that fit in an interface name after the prefix. */
   private static final int NAME_DIGITS = 8;
 
   private static final int DUMP_ENDPOINT = 2;
@@ -55,7 +55,7 @@ final class WireGuardWay implements Way {
   private final TunnelKeys keys;
   private final Map<NftFamily, NftablesTable> rules = new EnumMap<>(NftFamily.class);
 
-  /** Where packets for a key were last told to go: from then on the link follows the other side. */
+  /** The endpoint last configured for each key. WireGuard may roam to another one afterwards. */
   private final Map<String, String> endpoints = new HashMap<>();
 
   private String link = "";
@@ -71,8 +71,8 @@ final class WireGuardWay implements Way {
   }
 
   /**
-   * Its name has the node's address, or what tells one of IPv6 from others: the program knows its
-   * links by names alone.
+   * Returns the interface name. It contains the node's IPv4 address or a hash of its IPv6 address,
+   * because wireguard-go identifies interfaces by name alone.
    */
   static String link(String address) {
     return PodNetwork.LINKS
@@ -105,7 +105,7 @@ final class WireGuardWay implements Way {
     if (plan.ownRanges().isEmpty()) {
       return ways;
     }
-    // First of all: whatever fails from here on, nothing leaves unencrypted.
+    // Apply the rules first, so that no traffic leaves unencrypted if a later step fails.
     for (String cluster : plan.clusterRanges()) {
       NftFamily family = NftFamily.of(cluster);
       Objects.requireNonNull(rules.get(family)).apply(rules(family.word(), cluster));
@@ -138,7 +138,8 @@ final class WireGuardWay implements Way {
             List.of("iifname %s %s saddr %s drop;".formatted(others, ip, cluster))));
     chains.put("passing", new Chain("type filter hook forward priority filter;", List.of(kept)));
     chains.put("leaving", new Chain("type filter hook output priority filter;", List.of(kept)));
-    // The others drop what is not from this node's pods: who comes by this node takes its address.
+    // Peers drop packets that are not from this node's pod CIDR, so other forwarded traffic is
+    // masqueraded.
     chains.put(
         "source",
         new Chain(
@@ -180,17 +181,17 @@ final class WireGuardWay implements Way {
       node.run(PROGRAM, link);
     }
     LOG.info(
-        "pods' packets are encrypted from node to node: link={} port={} by={}",
+        "WireGuard interface created: link={} port={} implementation={}",
         link,
         PORT,
-        kernel.isSuccess() ? "the kernel" : PROGRAM);
+        kernel.isSuccess() ? "kernel" : PROGRAM);
   }
 
   private boolean has(String program) throws IOException {
     return node.attempt("sh", "-c", "command -v " + program).isSuccess();
   }
 
-  /** The public key; with a new private one if the link has none yet. */
+  /** Returns the public key, generating a private key if the interface has none yet. */
   private String ensureKey() throws IOException {
     if (node.run("wg", "show", link, "private-key").strip().equals("(none)")) {
       String secret = node.run("wg", "genkey");

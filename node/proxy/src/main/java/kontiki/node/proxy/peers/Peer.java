@@ -7,21 +7,22 @@ import java.util.stream.IntStream;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
- * A node as others find it.
+ * A node whose connectivity other nodes probe.
  *
- * @param address where they do
+ * @param address the address at which they reach it
  */
 public record Peer(String name, String address) {
 
-  /** So many others does a node watch, and is watched by as many. */
+  /** The number of nodes that each node probes, and is probed by. */
   public static final int WATCHED = 8;
 
   private static final Comparator<Peer> IN_A_RING =
       Comparator.comparing((Peer peer) -> Sha256.hex(peer.name())).thenComparing(Peer::name);
 
   /**
-   * Whom {@code own} watches: all others where there are few; else those that follow it in a ring
-   * in which neighbours by name, who may share a rack, are far apart.
+   * Returns the nodes that the local node probes: all others in a small cluster, or else its
+   * successors in a hash ring. Hashing spreads out nodes with similar names, which may share a
+   * rack.
    */
   public static List<Peer> watchedBy(String own, Collection<Peer> nodes) {
     List<Peer> ring = nodes.stream().sorted(IN_A_RING).toList();

@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The ways to other nodes in numbers: one series for each that is watched. */
+/** Node connectivity metrics, with one series per probed node. */
 final class PeerMetrics {
   private static final String TO = "to";
   private static final double SHORTEST_SECONDS = 0.0001;
@@ -25,13 +25,13 @@ final class PeerMetrics {
     reached =
         Gauge.builder()
             .name("kontiki_node_reached")
-            .help("Whether another node answered the last question.")
+            .help("Whether the last probe of another node succeeded.")
             .labelNames(TO)
             .register(registry);
     roundTrips =
         Histogram.builder()
             .name("kontiki_node_round_trip_seconds")
-            .help("From the first packet to another node to the one that answers it.")
+            .help("Round-trip time of the first packet to another node.")
             .classicOnly()
             .classicExponentialUpperBounds(SHORTEST_SECONDS, FACTOR, BUCKETS)
             .labelNames(TO)
@@ -39,12 +39,12 @@ final class PeerMetrics {
     failures =
         Counter.builder()
             .name("kontiki_node_unreached_total")
-            .help("Questions to another node that it did not answer.")
+            .help("Number of failed probes of another node.")
             .labelNames(TO)
             .register(registry);
   }
 
-  /** Forgets all other nodes. For one thread. */
+  /** Removes the series of all other nodes. Not thread-safe. */
   void keep(Collection<String> nodes) {
     known.removeIf(node -> {
       boolean isGone = !nodes.contains(node);

@@ -25,15 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks other nodes from time to time how they are, each on a new connection with the certificate
- * between nodes, and keeps what came of it: who cannot be reached, since when and why, and how long
- * the way is. Rounds are for one thread; what is known is read on any.
+ * Periodically probes other nodes, each over a new connection with the node-to-node certificate.
+ * Records which nodes are unreachable, since when and why, and the round-trip times. Rounds run on
+ * one thread; results may be read from any.
  */
 public final class PeerWatch {
-  /** Where a node tells what it knows of its ways. */
+  /** The path at which a node serves its probe results. */
   public static final String PATH = "/ways";
 
-  /** For a connection, and once more for the answer. */
+  /** Applies to the connection, and again to the response. */
   public static final Duration PATIENCE = Duration.ofSeconds(3);
 
   static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -51,12 +51,12 @@ public final class PeerWatch {
   private @Nullable TlsIdentity identity;
 
   /**
-   * A watch that has not begun.
+   * Creates a prober without starting it.
    *
-   * @param node this one's name
-   * @param nodes all that there are now
-   * @param port at which nodes answer each other
-   * @param identities this node's towards others; empty while it has no certificate
+   * @param node the name of this node
+   * @param nodes supplies all current nodes
+   * @param port the port on which nodes accept probes
+   * @param identities supplies this node's TLS identity; empty while it has no certificate
    */
   public PeerWatch(
       String node,
@@ -73,7 +73,7 @@ public final class PeerWatch {
     this.metrics = new PeerMetrics(registry);
   }
 
-  /** Asks for as long as the process runs. */
+  /** Starts probing until the process exits. */
   public void start() {
     Thread.ofVirtual()
         .name("peers")
@@ -93,11 +93,11 @@ public final class PeerWatch {
     try {
       round();
     } catch (PkiException unusable) {
-      LOG.warn("cannot ask other nodes, will try again: reason={}", unusable.getMessage());
+      LOG.warn("cannot probe other nodes, will retry: reason={}", unusable.getMessage());
     }
   }
 
-  /** Asks all whom this node watches, at the same time. */
+  /** Probes this node's peers concurrently. */
   void round() throws InterruptedException {
     if (identity == null) {
       identity = identities.get().orElse(null);
@@ -148,10 +148,10 @@ public final class PeerWatch {
       return;
     }
     if (sight.isReached()) {
-      LOG.info("another node is reached again: node={}", sight.peer().name());
+      LOG.info("node is reachable again: node={}", sight.peer().name());
     } else {
       LOG.warn(
-          "another node is not reached: node={} address={} obstacle={} reason=\"{}\"",
+          "node is unreachable: node={} address={} obstacle={} reason=\"{}\"",
           sight.peer().name(),
           sight.peer().address(),
           Sight.word(sight.obstacle().orElseThrow()),
@@ -159,12 +159,12 @@ public final class PeerWatch {
     }
   }
 
-  /** What is known now. */
+  /** Returns the latest results. */
   public List<Sight> sights() {
     return List.copyOf(sights.values());
   }
 
-  /** Tells it to whoever has a certificate between nodes. */
+  /** Serves the results to clients with a node-to-node certificate. */
   public void answer(HttpExchange exchange) {
     exchange.respond(
         200,

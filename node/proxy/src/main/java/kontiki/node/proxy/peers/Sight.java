@@ -13,12 +13,12 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.pki.transport.Reach.Obstacle;
 
 /**
- * What a node knows of its way to another one.
+ * The result of probing another node.
  *
- * @param obstacle empty where the other one is reached
- * @param detail what went wrong, in the words of the system
- * @param roundTrip of the last time that it was reached; zero if it never was
- * @param since when it became so
+ * @param obstacle the kind of failure; empty if the node is reachable
+ * @param detail the system's error message
+ * @param roundTrip the round-trip time of the last successful probe; zero if there was none
+ * @param since when this state began
  */
 public record Sight(
     Peer peer, Optional<Obstacle> obstacle, String detail, Duration roundTrip, Instant since) {
@@ -27,7 +27,7 @@ public record Sight(
     return obstacle.isEmpty();
   }
 
-  /** As {@link #of} reads it. */
+  /** Returns the JSON form that {@link #of} reads. */
   public JsonObject toJson() {
     JsonObject json =
         JsonObject.of(
@@ -46,9 +46,9 @@ public record Sight(
   }
 
   /**
-   * Reads what a node says of its ways.
+   * Parses the probe results of a node.
    *
-   * @throws IllegalArgumentException if it is none of that
+   * @throws IllegalArgumentException if they are malformed
    */
   public static List<Sight> of(JsonObject page) {
     return page.objects("ways").stream().map(Sight::one).toList();
@@ -63,7 +63,7 @@ public record Sight(
         Instant.parse(json.string("since", "")));
   }
 
-  /** What a newer release may tell apart is a broken connection to this one. */
+  /** Treats an unknown failure kind, which a newer release may report, as a broken connection. */
   private static Obstacle obstacle(JsonObject json) {
     return Arrays.stream(Obstacle.values())
         .filter(one -> word(one).equals(json.string("obstacle")))
@@ -71,13 +71,13 @@ public record Sight(
         .orElse(Obstacle.BROKEN);
   }
 
-  /** All ways of one node, as it tells them to whoever has a certificate between nodes. */
+  /** Returns all results of one node, as served to clients with a node-to-node certificate. */
   static JsonObject page(String node, List<Sight> sights) {
     return JsonObject.of(
         "node", node, "ways", JsonArray.copyOf(sights.stream().map(Sight::toJson).toList()));
   }
 
-  /** As JSON and metrics have it. */
+  /** Returns the name used in JSON and metrics. */
   public static String word(Obstacle obstacle) {
     return obstacle.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -1,2 +1,2 @@
-/** Nodes that watch whether they reach each other. */
+/** Probes the connectivity between nodes. */
 package kontiki.node.proxy.peers;

@@ -1,23 +1,23 @@
 package kontiki.node.proxy.policy;
 
-/** The two halves of a NetworkPolicy. */
+/** The direction of a NetworkPolicy rule: ingress or egress. */
 enum Direction {
   INGRESS("ingress"),
   EGRESS("egress");
 
-  /** How the names of its chains and maps begin. */
+  /** The name prefix of this direction's chains and maps. */
   final String word;
 
   Direction(String word) {
     this.word = word;
   }
 
-  /** The address field of a packet that holds the selected pod. */
+  /** Returns the packet's address field that holds the selected pod. */
   String pod(Flow flow) {
     return this == INGRESS ? flow.server : flow.client;
   }
 
-  /** The one that holds its peer. */
+  /** Returns the packet's address field that holds the peer. */
   String peer(Flow flow) {
     return this == INGRESS ? flow.client : flow.server;
   }

@@ -1,6 +1,9 @@
 package kontiki.node.proxy.policy;
 
-/** Which way a packet goes in its connection, and so which fields hold the client and server. */
+/**
+ * The direction of a packet within its connection, which determines the fields that hold the client
+ * and the server.
+ */
 enum Flow {
   ORIGINAL("", "saddr", "daddr", "dport"),
   REPLY("-reply", "daddr", "saddr", "sport");

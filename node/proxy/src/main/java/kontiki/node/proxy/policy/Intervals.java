@@ -10,8 +10,8 @@ import java.util.function.Function;
 import kontiki.node.proxy.input.Cidr;
 
 /**
- * A set of addresses or ports as sorted intervals that do not touch, which is the only form that
- * every version of nft accepts. Immutable.
+ * A set of addresses or ports as sorted, non-adjacent intervals, which is the only form that every
+ * version of nft accepts. Immutable.
  */
 final class Intervals {
   static final Intervals NONE = new Intervals(List.of());
@@ -33,7 +33,7 @@ final class Intervals {
     this.list = list;
   }
 
-  /** The union of intervals that may overlap. */
+  /** Returns the union of intervals that may overlap. */
   static Intervals of(Collection<Interval> intervals) {
     List<Interval> merged = new ArrayList<>();
     for (Interval next :
@@ -57,7 +57,7 @@ final class Intervals {
     return list.isEmpty();
   }
 
-  /** What is left of an interval without these. */
+  /** Returns the parts of an interval that this set does not cover. */
   List<Interval> subtractFrom(Interval whole) {
     List<Interval> rest = new ArrayList<>();
     BigInteger next = whole.first();
@@ -80,7 +80,7 @@ final class Intervals {
     return index >= 0 && list.get(index).last().compareTo(one.last()) >= 0;
   }
 
-  /** The elements of an nft set. */
+  /** Formats the intervals as nft set elements. */
   List<String> elements(Function<BigInteger, String> text) {
     return list.stream()
         .map(one ->

@@ -20,25 +20,28 @@ import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
- * The nft rules and sets for the policies of one namespace on one node. A policy's rule becomes one
- * nft rule for each protocol, which looks up the selected pod, the peer and the port in a set each.
+ * Builds the nft rules and sets for the policies of one namespace on one node. Each policy rule
+ * becomes one nft rule per protocol, which looks up the selected pod, the peer and the port in one
+ * set each.
  *
- * <p>A set is named by its content and never changes: nft 1.0.2 cannot reliably change the
- * intervals of an existing set. For one thread.
+ * <p>A set is named after its content and never changes, because nft 1.0.2 cannot reliably change
+ * the intervals of an existing set. Not thread-safe.
  */
 final class NamespaceRules {
-  /** Set elements of one namespace on one node, after selectors and port names are resolved. */
+  /**
+   * The limit on set elements per namespace and node, after selectors and port names are resolved.
+   */
   static final int MAX_SET_ELEMENTS = 50_000;
 
   /** Loading a set takes about as long as this many elements. */
   private static final int SET_WEIGHT = 25;
 
-  /** The same for an nft rule. */
+  /** Loading an nft rule takes about as long as this many elements. */
   private static final int RULE_WEIGHT = 5;
 
   private static final int HASH_DIGITS = 32;
 
-  /** What one chain is for. */
+  /** Identifies a chain. */
   record Key(Direction direction, Flow flow) {}
 
   /** The rules of one policy, kept apart until all of them are known to fit. */
@@ -64,28 +67,28 @@ final class NamespaceRules {
     this.nft = NftFamily.of(family);
   }
 
-  /** Definitions by name. */
+  /** Returns the set definitions by name. */
   Map<String, String> sets() {
     return sets;
   }
 
-  /** The work of loading its sets and rules, in set elements. */
+  /** Returns the cost of loading the sets and rules, measured in set elements. */
   long size() {
     return size;
   }
 
-  /** The part of {@link #size} that is for one set. */
+  /** Returns one set's contribution to {@link #size}. */
   static long size(String definition) {
     return SET_WEIGHT + 1 + definition.chars().filter(each -> each == ',').count();
   }
 
-  /** The rules that accept packets. */
+  /** Returns the accept rules of a chain. */
   Set<String> rules(Key key) {
     return rules.getOrDefault(key, Set.of());
   }
 
   /**
-   * Adds all that a policy allows for the pods that it selects, or nothing.
+   * Atomically adds everything that a policy allows for the selected pods.
    *
    * @throws IllegalArgumentException if it would exceed {@link #MAX_SET_ELEMENTS} or the maximum
    *     size
@@ -132,7 +135,7 @@ final class NamespaceRules {
     }
     if (!gateways.list().stream().allMatch(others::contains)) {
       String set = addresses(draft, gateways);
-      // A reply is not marked. It passes only for a connection whose first packet has passed.
+      // Replies are not marked. They pass only if the first packet of the connection was accepted.
       sources.add(flow ->
           (flow == Flow.ORIGINAL ? PolicyRules.fromGateway(nft) : "") + match(flow.client, set));
     }
@@ -151,7 +154,7 @@ final class NamespaceRules {
     return nft.word() + " " + field + " " + operand + " ";
   }
 
-  /** One match for each protocol, and one for all named ports. */
+  /** Returns one match per protocol, and one for all named ports. */
   private List<Function<Flow, String>> ports(
       Draft draft, PolicyRule.Ports ports, Predicate<Member> isServer) {
     if (ports.isAll()) {

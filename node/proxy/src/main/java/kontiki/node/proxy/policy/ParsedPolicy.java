@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A NetworkPolicy, parsed by itself. One with an error has no rules: it still isolates the pods
- * that it selects, and allows nothing. Immutable.
+ * A parsed NetworkPolicy. A policy with an error has no rules: it still isolates the pods that it
+ * selects, and allows nothing. Immutable.
  *
  * @param isolates its {@code policyTypes}
  * @param entries its size, counted as for {@link #MAX_ENTRIES}
@@ -26,10 +26,12 @@ record ParsedPolicy(
     int entries,
     Optional<String> error) {
 
-  /** Ingress and egress rules of one policy. */
+  /** The limit on ingress and egress rules per policy. */
   static final int MAX_RULES = 500;
 
-  /** Peers, exceptions, ports, and the labels and values in the peers' selectors, of one policy. */
+  /**
+   * The limit per policy on peers, exceptions, ports, and the labels and values in peer selectors.
+   */
   static final int MAX_ENTRIES = 10_000;
 
   private record Unparsed(
@@ -54,7 +56,7 @@ record ParsedPolicy(
     }
   }
 
-  /** The same policy without its rules. */
+  /** Returns this policy without rules, so that it denies all traffic of its pods. */
   ParsedPolicy closed(String why) {
     return new ParsedPolicy(source, isolates, List.of(), 0, Optional.of(why));
   }

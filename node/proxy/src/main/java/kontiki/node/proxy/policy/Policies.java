@@ -29,18 +29,18 @@ import kontiki.orchestrator.client.UnreadableObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the kernel's rules equal to the cluster's NetworkPolicies. The pods and namespaces of the
- * whole cluster are followed only once there is a policy. {@link #apply} is for one thread.
+ * Syncs the node's nftables rules with the cluster's NetworkPolicies. Pods and namespaces are
+ * watched only once a policy exists. {@link #apply} is not thread-safe.
  */
 public final class Policies implements AutoCloseable {
 
-  /** The table's name; nobody else writes to it. */
+  /** The nftables table reserved for network policies. */
   public static final String TABLE = PolicyRules.TABLE;
 
-  /** Short, because the services of the node wait meanwhile. */
+  /** Short, because waiting blocks the sync of Service rules. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  /** Whom policies are about. */
+  /** The informers for the objects that policies select. */
   private record Members(Informer<Pod> pods, Informer<Namespace> namespaces) {}
 
   private final ApiClient api;
@@ -56,12 +56,12 @@ public final class Policies implements AutoCloseable {
   private boolean waited;
 
   /**
-   * Follows the policies.
+   * Starts watching NetworkPolicies.
    *
    * @param nft the command, such as {@code nft}
-   * @param dnsAddress where the node serves DNS; empty if it does not
-   * @param where packets are looked at
-   * @param changed is told that there is something to apply; any thread
+   * @param dnsAddress the node's DNS address; empty if it serves no DNS
+   * @param where the hook at which packets are filtered
+   * @param changed called on any thread when there is something to apply
    */
   public Policies(
       ApiClient api,
@@ -87,12 +87,12 @@ public final class Policies implements AutoCloseable {
   }
 
   /**
-   * Makes the kernel let through what the policies say.
+   * Applies the current policies.
    *
-   * @param ranges CIDR of this node's pods in each family, once it has some
-   * @param nodes all of the cluster, on which a gateway may run
-   * @return the policies that allow nothing, because they cannot be applied
-   * @throws IOException also while the policies are not known; the rules stay as they are
+   * @param ranges this node's pod CIDRs; empty until they are allocated
+   * @param nodes all nodes, since a gateway may run on any of them
+   * @return a problem for each policy that cannot be applied and therefore allows nothing
+   * @throws IOException if applying fails or the policies have not synced; the rules stay unchanged
    */
   public List<Problem> apply(List<String> ranges, PolicyScope scope, List<NodeNetwork> nodes)
       throws IOException {
@@ -104,7 +104,7 @@ public final class Policies implements AutoCloseable {
     List<NetworkPolicy> all = enforced(policies.store(), problems);
     if (all.isEmpty() && members == null) {
       if (!clean) {
-        // What an earlier run left may be about policies that are gone.
+        // An earlier run may have left rules for policies that have since been deleted.
         remove();
         clean = true;
       }
@@ -132,7 +132,7 @@ public final class Policies implements AutoCloseable {
     return problems;
   }
 
-  /** A policy that cannot be read may select any pod of its namespace, so it isolates them all. */
+  /** An unreadable policy may select any pod of its namespace, so it isolates them all. */
   static List<NetworkPolicy> enforced(Store<NetworkPolicy> store, List<Problem> problems) {
     List<NetworkPolicy> all = new ArrayList<>(store.list());
     for (UnreadableObject unreadable : store.unreadable()) {
@@ -163,7 +163,7 @@ public final class Policies implements AutoCloseable {
     }
   }
 
-  /** Whether the cluster has policies, or it is not known yet that it has none. */
+  /** Returns true if the cluster has policies, or if the informer has not synced yet. */
   public boolean mayExist() {
     return !policies.hasSynced()
         || !policies.store().list().isEmpty()
@@ -176,22 +176,22 @@ public final class Policies implements AutoCloseable {
     }
   }
 
-  /** Removes what any run has left in this network namespace. */
+  /** Removes the rules of any earlier run from this network namespace. */
   public static void removeRules(List<String> nft) throws IOException {
     for (IpFamily family : Surroundings.families()) {
       new NftablesTable(nft, NftFamily.of(family), TABLE).remove();
     }
   }
 
-  /** Only once is it waited for: a server that shows no policies holds up no services or names. */
+  /** Waits only on the first call, so that unavailable policies do not delay Services or DNS. */
   private void requireKnown() throws IOException {
     boolean areKnown = waited ? policies.hasSynced() : synced(policies);
     waited = true;
     if (!areKnown) {
       throw new IOException(
-          "the API server has not shown the network policies, which new pods wait for: upgrade"
-              + " the control planes first, and see that the proxy's user is bound to the cluster"
-              + " role kontiki:network-policies");
+          "cannot list the network policies, which new pods wait for: upgrade the control plane"
+              + " nodes first, and check that the proxy's user is bound to the cluster role"
+              + " kontiki:network-policies");
     }
   }
 
@@ -219,12 +219,12 @@ public final class Policies implements AutoCloseable {
       members = known;
     }
     if (!synced(known.pods()) || !synced(known.namespaces())) {
-      throw new IOException("the cluster's pods and namespaces are not known yet");
+      throw new IOException("the pod and namespace caches have not synced yet");
     }
     return known;
   }
 
-  /** Most changes of a pod are none to policies. */
+  /** Ignores pod updates that do not affect policies, which is most of them. */
   private final class PodHandler implements ResourceHandler<Pod> {
     @Override
     public void added(Pod pod) {

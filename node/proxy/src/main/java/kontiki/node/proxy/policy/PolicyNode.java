@@ -3,8 +3,8 @@ package kontiki.node.proxy.policy;
 /**
  * The node that enforces policies, in one IP family.
  *
- * @param range the CIDR of its pods
- * @param dnsAddress where it serves DNS to its pods; empty if it does not
+ * @param range its pod CIDR
+ * @param dnsAddress the address on which it serves DNS; empty if it serves none
  */
 public record PolicyNode(
     String name, String range, String dnsAddress, PolicyRules.Where where, PolicyScope scope) {}

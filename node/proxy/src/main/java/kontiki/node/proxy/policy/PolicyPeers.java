@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The pods and gateways of a cluster in one IP family, indexed for policies. Immutable. */
 public final class PolicyPeers {
-  /** To a selector, the gateway is a pod of this namespace with {@link #GATEWAY_LABELS}. */
+  /** Selectors see the gateway as a pod in this namespace with {@link #GATEWAY_LABELS}. */
   private static final String GATEWAY_NAMESPACE = "kube-system";
 
   private static final Map<String, String> GATEWAY_LABELS =
       Map.of("app.kubernetes.io/name", "kontiki-gateway");
 
-  /** A pod, and its address as a number. */
+  /** A pod and its numeric address. */
   record Member(PolicyPod pod, Interval address) {}
 
   /** A named port of a pod. */
@@ -39,10 +39,10 @@ public final class PolicyPeers {
   private final List<GatewayHost> hosts = new ArrayList<>();
 
   /**
-   * Indexes a cluster.
+   * Builds the index.
    *
-   * @param pods of all nodes, by their addresses of this family
-   * @param namespaces the labels of each
+   * @param pods the pods of all nodes, with their addresses in this family
+   * @param namespaces the labels of each namespace
    */
   public PolicyPeers(
       IpFamily family,
@@ -70,7 +70,10 @@ public final class PolicyPeers {
     return Interval.of(Cidr.ofAddress(address));
   }
 
-  /** The first two addresses of a pod CIDR are the node's: on its tunnel and on its bridge. */
+  /**
+   * The first two addresses of a pod CIDR belong to the node: one to its tunnel and one to its
+   * bridge.
+   */
   private static GatewayHost host(String address, List<String> podRanges) {
     List<Interval> sources = new ArrayList<>(List.of(interval(address)));
     for (String range : podRanges) {
@@ -80,7 +83,7 @@ public final class PolicyPeers {
     return new GatewayHost(interval(address), sources);
   }
 
-  /** The pods of a node, by namespace. */
+  /** Returns the pods of a node, by namespace. */
   Map<String, List<Member>> on(String node) {
     return members.values().stream()
         .flatMap(List::stream)
@@ -88,7 +91,7 @@ public final class PolicyPeers {
         .collect(Collectors.groupingBy(member -> member.pod().namespace()));
   }
 
-  /** The addresses that the peers of a rule in this namespace stand for. */
+  /** Resolves the peers of a rule in this namespace to addresses. */
   Intervals addresses(PolicyRule.Peers peers, String namespace, IpFamily family) {
     List<Interval> addresses = new ArrayList<>(peers.blocks(family).list());
     members.forEach((other, pods) -> {
@@ -103,7 +106,10 @@ public final class PolicyPeers {
     return Intervals.of(addresses);
   }
 
-  /** The source addresses of the gateways that a selector names, or whose node is in an ipBlock. */
+  /**
+   * Returns the source addresses of the gateways that a selector matches, or whose node is in an
+   * ipBlock.
+   */
   Intervals gateways(PolicyRule.Peers peers, String namespace, IpFamily family) {
     boolean isSelected =
         peers.selectors().stream()

@@ -21,18 +21,20 @@ import kontiki.node.proxy.rules.RuleSet;
 import kontiki.node.proxy.rules.RulesRefusedException;
 
 /**
- * Turns NetworkPolicies into an nftables table, each policy by itself. One that is not valid, is
- * too large or is refused by nft is closed: it isolates its pods and allows nothing. A policy is
- * parsed again only when it changes. For one thread.
+ * Translates NetworkPolicies into an nftables table, each policy independently. A policy that is
+ * invalid, too large or rejected by nft fails closed: it isolates its pods and allows nothing. A
+ * policy is parsed again only when it changes. Not thread-safe.
  */
 public final class PolicyPlanner {
-  /** Rules of all policies in one namespace. The oldest policies that fit are enforced. */
+  /**
+   * The rule limit for all policies in one namespace. The oldest policies that fit are enforced.
+   */
   static final int MAX_NAMESPACE_RULES = 1_000;
 
-  /** The same for the entries that {@link ParsedPolicy#MAX_ENTRIES} counts. */
+  /** The namespace limit on the entries that {@link ParsedPolicy#MAX_ENTRIES} counts. */
   static final int MAX_NAMESPACE_ENTRIES = 20_000;
 
-  /** The {@link NamespaceRules#size} of all namespaces on one node, in one IP family. */
+  /** The limit on the total {@link NamespaceRules#size} of one node, per IP family. */
   static final int MAX_NODE_SIZE = 400_000;
 
   private final NodeLimit nodeLimit;
@@ -46,13 +48,19 @@ public final class PolicyPlanner {
     nodeLimit = new NodeLimit(maxNodeSize, InstantSource.system());
   }
 
-  /** The table for a node, and a problem for each closed policy. It runs no program. */
+  /**
+   * Returns the table for a node, and a problem for each policy that fails closed. Runs no
+   * commands.
+   */
   public Translation<RuleSet> plan(
       Collection<NetworkPolicy> policies, PolicyPeers peers, PolicyNode node) {
     return PolicyRules.of(withinLimits(policies), peers, node, nodeLimit);
   }
 
-  /** Plans and applies the table. If nft refuses it, the policies at fault are found and closed. */
+  /**
+   * Computes and applies the table. If nft rejects it, finds the policies at fault and fails them
+   * closed.
+   */
   public List<Problem> apply(
       Collection<NetworkPolicy> policies, PolicyPeers peers, PolicyNode node, NftablesTable table)
       throws IOException {
@@ -87,7 +95,7 @@ public final class PolicyPlanner {
 
   private record Usage(int rules, int entries) {}
 
-  /** Oldest first. */
+  /** Parses the policies and applies the namespace limits, oldest first. */
   private List<ParsedPolicy> withinLimits(Collection<NetworkPolicy> policies) {
     IdentityHashMap<NetworkPolicy, ParsedPolicy> before = parsed;
     parsed = new IdentityHashMap<>();

@@ -17,9 +17,9 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 
 /**
- * What policies need to know of a pod that has an address of its own, in one family.
+ * The fields of a pod that policies depend on, in one IP family. Only for pods with their own IP.
  *
- * @param ports those that its containers have given a name
+ * @param ports the named container ports
  */
 public record PolicyPod(
     String namespace,
@@ -28,19 +28,19 @@ public record PolicyPod(
     String address,
     List<NamedPort> ports) {
 
-  /** Ports of one pod with the same name that count: each container may use a name once. */
+  /** The limit on ports with the same name in one pod. Each container may use a name once. */
   private static final int MAX_PORTS_PER_NAME = 4;
 
   public PolicyPod {
     Addresses.require(address);
   }
 
-  /** A port to which a container has given a name. */
+  /** A named container port. */
   public record NamedPort(String name, Protocol protocol, int number) {}
 
   /**
-   * Empty for a pod in its node's network, without an address of the family, or whose containers
-   * have ended.
+   * Returns empty for a pod that uses the host network, has no IP in this family, or has
+   * terminated.
    */
   public static Optional<PolicyPod> of(Pod pod, IpFamily family) {
     Optional<String> address = address(pod, family);

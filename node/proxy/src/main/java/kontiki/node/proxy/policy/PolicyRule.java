@@ -36,7 +36,7 @@ record PolicyRule(Direction direction, Peers peers, Ports ports) {
   /** The {@code ports} of a rule. */
   record Ports(boolean isAll, SortedMap<Protocol, Intervals> numbers, Set<PortName> names) {}
 
-  /** A port that each pod resolves for itself. */
+  /** A named port, which is resolved for each pod. */
   record PortName(String name, Protocol protocol) {}
 
   /**

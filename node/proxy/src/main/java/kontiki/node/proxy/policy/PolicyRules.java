@@ -28,18 +28,18 @@ import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
- * Computes the nftables table that enforces NetworkPolicies for the pods of one node: pure, and
- * equal for equal policies and pods. One instance computes one table.
+ * Builds the nftables table that enforces NetworkPolicies for the pods of one node. Pure and
+ * deterministic; each instance builds one table.
  *
- * <p>Ingress and egress have a base chain each, so a packet must be accepted by both. Every packet
- * is looked up, replies as the connection that they belong to, so a policy also ends existing
- * connections. What the node sends to its own pods passes, except for the gateway's traffic. An
- * address in the node's range that is no known pod's gets and sends nothing: its pod has just
- * started, and its policies are not known yet.
+ * <p>Ingress and egress each have a base chain, so a packet must be accepted by both. Every packet
+ * is checked, and replies are checked as their connection, so a policy also cuts existing
+ * connections. Traffic from the node to its own pods is allowed, except for the gateway's. An
+ * address in the node's pod CIDR that belongs to no known pod can neither send nor receive: its pod
+ * has just started, and its policies are not known yet.
  */
 public final class PolicyRules {
 
-  /** The table's name; nobody else writes to it. */
+  /** The nftables table reserved for network policies. */
   public static final String TABLE = "kontiki-policies";
 
   /**
@@ -50,7 +50,10 @@ public final class PolicyRules {
 
   private static final String FROM_BRIDGE = "iifname \"" + PodNetwork.BRIDGE + "\" ";
 
-  /** Pods also have link-local addresses, which no policy knows. They need neighbor discovery. */
+  /**
+   * Pods also have link-local addresses, which policies cannot select. Only neighbor discovery may
+   * use them.
+   */
   private static final List<String> LINK_LOCAL =
       List.of(
           "icmpv6 type { nd-router-solicit, nd-router-advert, nd-neighbor-solicit,"
@@ -58,14 +61,18 @@ public final class PolicyRules {
           FROM_BRIDGE + "ip6 saddr fe80::/10 drop;",
           FROM_BRIDGE + "ip6 daddr { fe80::/10, ff00::/8 } drop;");
 
-  /** After IPVS (98), which takes packets for other hosts and rewrites those for this one. */
+  /**
+   * Runs after IPVS (98), which diverts packets for other hosts and rewrites those for this one.
+   */
   private static final String INPUT = "input priority 110";
 
-  /** Where packets between pods, and between pods and other hosts, are filtered. */
+  /** The netfilter hook that filters traffic between pods, and between pods and other hosts. */
   public enum Where {
-    /** What the node forwards. */
+    /** Filters the packets that the node forwards. */
     FORWARDED("forward", List.of()),
-    /** All that leaves it, except what it sends itself: IPVS bypasses the forward hook. */
+    /**
+     * Filters all outgoing packets except the node's own, because IPVS bypasses the forward hook.
+     */
     LEAVING("postrouting", List.of("fib saddr type local accept;"));
 
     private final String hook;
@@ -87,7 +94,7 @@ public final class PolicyRules {
   private final long maxNamespaceSize;
   private final List<Long> namespaceSizes = new ArrayList<>();
 
-  /** Of all namespaces; a set that several of them use counts once. */
+  /** The total size of all namespaces. A shared set is counted once. */
   private long size;
 
   private PolicyRules(PolicyPeers peers, PolicyNode node, long maxNamespaceSize) {
@@ -105,11 +112,11 @@ public final class PolicyRules {
   }
 
   /**
-   * The rules of a node without DNS, in a cluster without gateways.
+   * Builds the rules for a node without DNS, in a cluster without gateways.
    *
-   * @param pods of all nodes, by their addresses of the range's family
-   * @param namespaces the labels of each
-   * @param range CIDR of this node's pods
+   * @param pods the pods of all nodes, with their addresses in the family of the pod CIDR
+   * @param namespaces the labels of each namespace
+   * @param range this node's pod CIDR
    */
   public static RuleSet of(
       Collection<NetworkPolicy> policies,
@@ -144,7 +151,7 @@ public final class PolicyRules {
     }
   }
 
-  /** The IPv6 table of a node whose pods have only link-local IPv6 addresses. */
+  /** Builds the IPv6 table for a node whose pods have only link-local IPv6 addresses. */
   public static RuleSet ofLinks(Collection<NetworkPolicy> policies) {
     RuleSet rules = empty(NftFamily.IP6);
     if (!policies.isEmpty()) {
@@ -154,7 +161,7 @@ public final class PolicyRules {
     return rules;
   }
 
-  /** The match for a packet that claims to be the gateway's. */
+  /** Returns the match for packets that carry the gateway's DSCP mark. */
   static String fromGateway(NftFamily family) {
     return family.word() + " dscp " + GATEWAY_DSCP + " ";
   }
@@ -279,7 +286,10 @@ public final class PolicyRules {
     }
   }
 
-  /** A pod's own node is a peer like any other, except for DNS and for replies, as to probes. */
+  /**
+   * A pod's own node is a peer like any other, except for DNS and for replies, such as those to
+   * probes.
+   */
   private List<String> toNode(List<String> common) {
     List<String> rules = new ArrayList<>(List.of("iifname \"lo\" accept;"));
     rules.addAll(common);
@@ -299,14 +309,14 @@ public final class PolicyRules {
         "own-gateway",
         "output priority filter",
         List.of(own + "oifname != \"lo\" " + lookup(Direction.INGRESS, Flow.ORIGINAL)));
-    // After the filters and before masquerading, which would give a client a node's address.
+    // Runs after the filters and before masquerading, which would give a client a node's address.
     addBaseChain(
         "forged-gateway",
         "postrouting priority 50",
         List.of(marked + "fib saddr type != local " + ip + " dscp set 0;"));
   }
 
-  /** Adds the chain that finds a pod's verdict, and returns the rule that goes there. */
+  /** Adds the chain that looks up a pod's verdict, and returns the rule that jumps to it. */
   private String lookup(Direction direction, Flow flow) {
     String map = direction.word + flow.suffix;
     String side = direction.pod(flow);

@@ -4,16 +4,23 @@ import java.util.Optional;
 import kontiki.node.proxy.network.OtherPlugin;
 import kontiki.node.proxy.network.PodNetwork;
 
-/** For which pods of a node the proxy sees to policies: that depends on who makes their network. */
+/**
+ * The pods of a node for which the proxy enforces policies. It depends on the CNI plugin in use.
+ */
 public enum PolicyScope {
-  /** All have addresses of the node's range; one that is not known yet gets nothing. */
-  RANGE("hold for all pods"),
+  /**
+   * All pods have IPs in the node's pod CIDR. Traffic of an IP that is not known yet is dropped.
+   */
+  RANGE("are enforced for all pods"),
 
-  /** The plugin has rules of its own; pods from before it are still at the bridge. */
-  BRIDGE("are left to it, but for pods from before it"),
+  /**
+   * The plugin enforces policies itself. Only older pods, which are still on the bridge, are
+   * covered.
+   */
+  BRIDGE("are left to that plugin, except for pods that predate it"),
 
-  /** Pods may have any address. */
-  KNOWN("hold only for what this node forwards, and from when a pod's address is known");
+  /** Pods may have any IP, so only known pods are covered. */
+  KNOWN("are enforced only for traffic that this node forwards, once a pod's IP is known");
 
   private final String words;
 
@@ -21,7 +28,7 @@ public enum PolicyScope {
     this.words = words;
   }
 
-  /** The one with this plugin, or without any. */
+  /** Returns the scope for a third-party plugin, or for the built-in network. */
   public static PolicyScope of(Optional<OtherPlugin> other) {
     return other
         .map(plugin ->
@@ -33,12 +40,15 @@ public enum PolicyScope {
         .orElse(RANGE);
   }
 
-  /** What becomes of policies, for people. */
+  /** Describes the scope for a log message. */
   public String words() {
     return words;
   }
 
-  /** How a rule begins that is for packets with such a pod on one side: saddr or daddr. */
+  /**
+   * Returns the rule prefix that matches packets with a covered pod on the given side: saddr or
+   * daddr.
+   */
   String match(String ip, String side, String range) {
     return switch (this) {
       case RANGE -> ip + " " + side + " " + range + " ";

@@ -1,3 +1,3 @@
-/** Which packets NetworkPolicies let through to and from this node's pods. */
+/** Enforces NetworkPolicies for traffic to and from this node's pods. */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.proxy.policy;

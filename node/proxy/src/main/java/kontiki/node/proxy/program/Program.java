@@ -11,39 +11,44 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs one program of the system to its end: input in, output out, bounded in time and in what it
- * may say. Safe to use from any thread; blocks the caller.
+ * Runs a system command to completion, with limits on its run time and output size. Thread-safe;
+ * blocks the caller.
  */
 public final class Program {
 
-  /** More output than this is cut off: nobody asks for more. */
+  /** Output beyond this limit is discarded. No caller needs more. */
   public static final int OUTPUT_LIMIT_BYTES = 16 << 20;
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private Program() {}
 
-  /** What a program left behind. */
+  /** The exit code and output of a command. */
   public record Result(int exitCode, String output, String errors) {
 
     public boolean isSuccess() {
       return exitCode == 0;
     }
 
-    /** The first line on standard error: nft follows it with the rule and a row of carets. */
+    /**
+     * Returns the first line of standard error. nft follows it with the rule and a row of carets.
+     */
     public String firstError() {
       String line = errors.strip().lines().findFirst().orElse("exit code " + exitCode);
       return line.replaceFirst("^\\S+: (?=Error: )", "");
     }
 
-    /** The last line that it said on standard error, or else on standard output. */
+    /** Returns the last line of standard error, or else of standard output. */
     public String lastLine() {
       String text = errors.isBlank() ? output : errors;
       return text.strip().lines().reduce((a, b) -> b).orElse("exit code " + exitCode);
     }
   }
 
-  /** A program that ran and failed. The message has its name, its exit code and its words. */
+  /**
+   * Thrown when a command exits with an error. The message has the command line, exit code and
+   * output.
+   */
   public static final class FailedException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -57,21 +62,21 @@ public final class Program {
     }
   }
 
-  /** A program was killed because it took too long. It may have had its effect nevertheless. */
+  /** Thrown when a command is killed after the timeout. It may still have taken effect. */
   public static final class TimedOutException extends IOException {
     private static final long serialVersionUID = 1;
 
     public TimedOutException(String program) {
-      super(program + " did not end within " + PATIENCE.toSeconds() + " s");
+      super(program + " timed out after " + PATIENCE.toSeconds() + " s");
     }
   }
 
-  /** Runs it and returns its standard output; throws if it fails. */
+  /** Runs a command and returns its standard output. Throws if it fails. */
   public static String run(String... command) throws IOException {
     return runWith("", command);
   }
 
-  /** As {@link #run}, with text for its standard input. */
+  /** Like {@link #run}, with text for standard input. */
   public static String runWith(String input, String... command) throws IOException {
     Result result = attempt(input, List.of(command));
     if (!result.isSuccess()) {
@@ -80,7 +85,10 @@ public final class Program {
     return result.output();
   }
 
-  /** Runs it and returns whatever came of it; throws only if it cannot be run or does not end. */
+  /**
+   * Runs a command and returns its result for any exit code. Throws only if it cannot be run or
+   * times out.
+   */
   public static Result attempt(String input, List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).start();
     try {
@@ -89,7 +97,7 @@ public final class Program {
       try (OutputStream in = process.getOutputStream()) {
         in.write(input.getBytes(StandardCharsets.UTF_8));
       } catch (IOException ended) {
-        // It ended without reading: its exit code and its words say why.
+        // The process exited without reading its input. Its exit code and output give the reason.
         if (process.isAlive() && !process.waitFor(1, TimeUnit.SECONDS)) {
           throw ended;
         }
@@ -102,7 +110,7 @@ public final class Program {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while running " + command.getFirst(), interrupted);
     } catch (CompletionException failed) {
-      throw new IOException("cannot read what " + command.getFirst() + " says", failed);
+      throw new IOException("cannot read the output of " + command.getFirst(), failed);
     } finally {
       process.destroyForcibly();
     }

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import kontiki.node.proxy.rules.Endpoint;
 
-/** Chooses endpoints in turn; a client keeps its own where that is asked for. Thread-safe. */
+/** Selects endpoints round-robin, with optional client IP session affinity. Thread-safe. */
 final class Chooser {
-  /** Clients that are remembered at most; the one that was away longest is forgotten. */
+  /** The limit on affinity entries. The least recently used one is evicted. */
   static final int CLIENTS_LIMIT = 65_535;
 
   private record Choice(Endpoint endpoint, long nanos) {}
@@ -30,7 +30,7 @@ final class Chooser {
     return endpoints.contains(endpoint);
   }
 
-  /** Every endpoint, in the order in which they are to be tried for a client. */
+  /** Returns all endpoints in the order in which to try them for a client. */
   synchronized List<Endpoint> order(InetAddress client, long nowNanos) {
     if (endpoints.isEmpty()) {
       return List.of();
@@ -46,7 +46,7 @@ final class Chooser {
     return order;
   }
 
-  /** The client was led there. */
+  /** Records that the client was forwarded to this endpoint. */
   synchronized void chosen(InetAddress client, Endpoint endpoint, long nowNanos) {
     if (affinitySeconds > 0) {
       choices.put(client, new Choice(endpoint, nowNanos));

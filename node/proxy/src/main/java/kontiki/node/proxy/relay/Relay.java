@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import kontiki.node.proxy.rules.Endpoint;
 
-/** Leads what comes to a port of this process on to endpoints. Thread-safe. */
+/** Forwards traffic from a port of this process to the endpoints of a Service. Thread-safe. */
 interface Relay extends AutoCloseable {
-  /** The port on loopback. */
+  /** Returns the loopback port. */
   int port();
 
-  /** Leads there from now on; what is under way goes on. */
+  /** Sets the endpoints for new connections. Existing connections continue. */
   void update(List<Endpoint> endpoints, int affinitySeconds);
 
   boolean isOpen();

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leads connections on, each on two virtual threads. An endpoint that takes no connection is passed
- * over. While too many are open, new ones wait.
+ * Forwards TCP connections, each on two virtual threads. An endpoint that does not accept the
+ * connection is skipped. At the connection limit, new connections wait.
  */
 final class TcpRelay implements Relay {
   static final int CONNECTIONS_LIMIT = 4096;
@@ -34,7 +34,7 @@ final class TcpRelay implements Relay {
   private final Semaphore free = new Semaphore(CONNECTIONS_LIMIT);
 
   /**
-   * @param clients has the connections that are open, which outlast the relay
+   * @param clients tracks the open connections, which outlive the relay
    */
   TcpRelay(SelectorProvider sockets, Set<SocketChannel> clients) throws IOException {
     this.sockets = sockets;
@@ -68,7 +68,7 @@ final class TcpRelay implements Relay {
         Thread.ofVirtual().name("relayed").start(() -> lead(client));
       }
     } catch (IOException closed) {
-      LOG.debug("a relay has ended: port={} reason={}", port, closed.getMessage());
+      LOG.debug("relay stopped: port={} reason={}", port, closed.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
@@ -78,7 +78,7 @@ final class TcpRelay implements Relay {
     clients.add(client);
     try (client) {
       InetAddress from = ((InetSocketAddress) client.getRemoteAddress()).getAddress();
-      // Who has closed the relay meanwhile did not find this one among the clients.
+      // A thread that closed the relay in the meantime did not see this client in the set.
       Optional<SocketChannel> found = isOpen() ? connect(from) : Optional.empty();
       if (found.isPresent()) {
         try (SocketChannel endpoint = found.get()) {
@@ -88,7 +88,7 @@ final class TcpRelay implements Relay {
         }
       }
     } catch (IOException broken) {
-      LOG.debug("a relayed connection broke: {}", broken.getMessage());
+      LOG.debug("relayed connection failed: {}", broken.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } finally {
@@ -109,14 +109,14 @@ final class TcpRelay implements Relay {
         chooser.chosen(client, endpoint, System.nanoTime());
         return Optional.of(channel);
       } catch (IOException refused) {
-        LOG.debug("an endpoint takes no connection: {}: {}", endpoint, refused.getMessage());
+        LOG.debug("cannot connect to endpoint {}: {}", endpoint, refused.getMessage());
         channel.close();
       }
     }
     return Optional.empty();
   }
 
-  /** Until one side has ended; the other one is told, and may go on to answer. */
+  /** Copies until end of stream, then half-closes the other side, which may still respond. */
   private static void copy(SocketChannel from, SocketChannel to) {
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_OCTETS);
     try {
@@ -138,7 +138,7 @@ final class TcpRelay implements Relay {
     try {
       channel.close();
     } catch (IOException failed) {
-      LOG.debug("a relayed connection did not close: {}", failed.getMessage());
+      LOG.debug("cannot close a relayed connection: {}", failed.getMessage());
     }
   }
 

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leads datagrams on: each client has a socket of its own towards its endpoint, until the endpoint
- * is gone or others need the room.
+ * Forwards UDP datagrams. Each client has its own socket to its endpoint, until the endpoint is
+ * removed or the flow is evicted.
  */
 final class UdpRelay implements Relay {
   static final int CLIENTS_LIMIT = 1024;
@@ -68,7 +68,7 @@ final class UdpRelay implements Relay {
         lead(client, buffer);
       }
     } catch (IOException closed) {
-      LOG.debug("a relay has ended: port={} reason={}", port, closed.getMessage());
+      LOG.debug("relay stopped: port={} reason={}", port, closed.getMessage());
     }
   }
 
@@ -79,7 +79,7 @@ final class UdpRelay implements Relay {
         flow.channel().write(datagram);
       }
     } catch (IOException unreachable) {
-      LOG.debug("a datagram was lost: {}", unreachable.getMessage());
+      LOG.debug("cannot forward a datagram: {}", unreachable.getMessage());
     }
   }
 
@@ -122,7 +122,7 @@ final class UdpRelay implements Relay {
         listener.send(buffer, client);
       }
     } catch (IOException gone) {
-      LOG.debug("a relayed flow has ended: {}", gone.getMessage());
+      LOG.debug("relayed flow closed: {}", gone.getMessage());
     }
   }
 

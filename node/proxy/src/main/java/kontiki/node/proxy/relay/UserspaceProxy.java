@@ -18,11 +18,11 @@ import kontiki.node.proxy.rules.ServicePort;
 import kontiki.node.proxy.rules.ServiceProxy;
 
 /**
- * The mode userspace: rules of the kernel lead to ports of this process on loopback, and this
- * process to the endpoints, which see the node's address. Whoever was not led there by these rules
- * does not reach them from other machines. Java speaks no SCTP: such services stay with the kernel.
- * So do all while there are network policies, to which a relayed connection is the node's own. For
- * one thread.
+ * The userspace proxy mode. Kernel rules redirect traffic to loopback ports of this process, which
+ * forwards it to the endpoints; these see the node's address as the source. Other hosts can reach
+ * the ports only through those rules. SCTP Services stay in the kernel, because Java does not
+ * support SCTP. All Services do while network policies exist, because policies would see a relayed
+ * connection as the node's own. Not thread-safe.
  */
 public final class UserspaceProxy implements ServiceProxy {
   private final ServiceProxy kernel;
@@ -32,9 +32,9 @@ public final class UserspaceProxy implements ServiceProxy {
   private boolean showsClients;
 
   /**
-   * Relays in the network namespace of these sockets.
+   * Creates a proxy whose relays run in the network namespace of the given provider.
    *
-   * @param kernel leads connections to the relays
+   * @param kernel redirects connections to the relays
    */
   public UserspaceProxy(ServiceProxy kernel, SelectorProvider sockets) {
     this.kernel = kernel;

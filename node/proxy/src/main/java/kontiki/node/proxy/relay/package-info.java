@@ -1,3 +1,3 @@
-/** The proxy mode userspace: this process leads each connection itself. */
+/** The userspace proxy mode, in which this process forwards each connection itself. */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.proxy.relay;

@@ -5,10 +5,10 @@ import kontiki.node.proxy.input.Addresses;
 import kontiki.node.proxy.input.Cidr;
 
 /**
- * What a load balancer has given a service.
+ * The load balancer settings of a Service.
  *
- * @param addresses addresses under which it is reached
- * @param sourceRanges who may use them; empty: everyone
+ * @param addresses its load balancer IPs
+ * @param sourceRanges the allowed client CIDRs; empty allows all
  */
 public record Balancer(List<String> addresses, List<String> sourceRanges) {
   public static final Balancer NONE = new Balancer(List.of(), List.of());

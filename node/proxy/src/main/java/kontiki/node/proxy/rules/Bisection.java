@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the objects whose rules a program refuses, by checking ever smaller groups. */
+/** Finds the objects whose rules nft or iptables rejects, by checking ever smaller groups. */
 public final class Bisection {
   /** Checks the rules of some objects without applying them. */
   public interface Check<T> {
-    /** The program's error; empty if it accepts them. */
+    /** Returns the error, or empty if the rules are accepted. */
     Optional<String> error(List<T> objects) throws IOException;
   }
 
   private Bisection() {}
 
   /**
-   * The error of each object that is refused by itself.
+   * Returns the error of each object that is rejected on its own.
    *
-   * @throws RulesRefusedException the given one, if no object is at fault
+   * @throws RulesRefusedException the given exception, if no object is at fault
    */
   public static <T> IdentityHashMap<T, String> refused(
       List<T> objects, Check<T> check, RulesRefusedException failure) throws IOException {

@@ -19,19 +19,19 @@ import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which tracked flows to forget after the rules have changed: rules see only the first
- * packet of a flow. A UDP flow lives as long as somebody keeps sending. A TCP connection that
- * nobody has answered is asked for again and again, for two minutes, at the address that was chosen
- * at first, even if its pod is gone; forgotten, it goes where the rules say now. Pure.
+ * Decides which conntrack entries to delete after the rules change, since NAT rules see only the
+ * first packet of a flow. A UDP flow lives as long as the client keeps sending. A TCP SYN is
+ * retransmitted to the original endpoint for two minutes, even if that pod is gone. Once the entry
+ * is deleted, the flow follows the new rules. Pure.
  */
 public final class ConntrackPlan {
-  /** Each call reads all flows: more addresses than these are not named one by one. */
+  /** Each call scans all flows, so above this many addresses a single call covers them all. */
   static final int MOST_NAMED = 8;
 
   private static final List<String> UNANSWERED =
       List.of("-D", "-p", "tcp", "--state", "SYN_SENT", "--dst-nat");
 
-  /** On which terms, and to whom, flows to one destination are led. */
+  /** The traffic policy, source ranges and endpoints of one destination. */
   private record Lead(boolean isLocal, List<String> sources, List<Endpoint> endpoints) {
     boolean hasTermsOf(Lead other) {
       return isLocal == other.isLocal && sources.equals(other.sources);
@@ -41,16 +41,16 @@ public final class ConntrackPlan {
   private ConntrackPlan() {}
 
   /**
-   * Arguments for {@code conntrack}, one list a call, in a stable order: UDP flows by their
-   * original destination whose endpoint is gone, or which the service leads for the first time, on
-   * other terms or no more; TCP connections to endpoints that are gone and have not answered.
+   * Returns the arguments of each {@code conntrack} call, in a stable order. The calls delete UDP
+   * flows, by original destination, whose endpoint was removed or whose destination was added,
+   * removed or given another policy, and TCP connections in SYN_SENT to removed endpoints.
    */
   public static List<List<String>> between(
       Collection<ServicePort> before, Collection<ServicePort> after) {
     List<List<String>> calls = new ArrayList<>();
     for (IpFamily family : IpFamily.values()) {
       for (List<String> call : ofFamily(of(family, before), of(family, after))) {
-        // The program looks at one family, and at IPv4 unless it is told.
+        // conntrack handles one IP family per call, and defaults to IPv4.
         calls.add(family == IpFamily.IPV4 ? call : with(with(call, "--family"), "ipv6"));
       }
     }
@@ -85,7 +85,9 @@ public final class ConntrackPlan {
     return calls;
   }
 
-  /** Those of the first that are not the same in the second, by id. */
+  /**
+   * Returns the ports of the first collection that are missing or different in the second, by ID.
+   */
   private static SortedMap<String, ServicePort> changed(
       Collection<ServicePort> these, Collection<ServicePort> others) {
     Map<String, ServicePort> byId = HashMap.newHashMap(others.size());
@@ -117,7 +119,7 @@ public final class ConntrackPlan {
     return calls;
   }
 
-  /** The addresses that have a port to which nobody is led any more. */
+  /** Returns the addresses of the endpoints that were removed or changed their port. */
   private static List<String> gone(List<Endpoint> before, List<Endpoint> after) {
     Set<String> kept = after.stream().map(ConntrackPlan::place).collect(Collectors.toSet());
     return before.stream()
@@ -131,7 +133,7 @@ public final class ConntrackPlan {
     return endpoint.address() + " " + endpoint.port();
   }
 
-  /** Where anybody may be led. */
+  /** Returns every endpoint that can receive traffic. */
   private static List<Endpoint> used(ServicePort service) {
     return service.internalLocal() || service.externalLocal()
         ? Stream.concat(service.clusterEndpoints().stream(), service.localEndpoints().stream())
@@ -139,7 +141,10 @@ public final class ConntrackPlan {
         : service.clusterEndpoints();
   }
 
-  /** The destinations of a service of UDP that lead somewhere, as conntrack is told them. */
+  /**
+   * Returns the routes of a UDP Service that have endpoints, keyed by the conntrack arguments for
+   * their destination.
+   */
   private static Map<List<String>, Lead> leads(@Nullable ServicePort service) {
     Map<List<String>, Lead> leads = new LinkedHashMap<>();
     if (service == null || service.protocol() != Protocol.UDP) {

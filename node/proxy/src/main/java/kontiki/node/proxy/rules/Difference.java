@@ -5,9 +5,12 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 
-/** The objects that only one of two lists has: the same ones count, not equal ones. Pure. */
+/** The objects that are in only one of two lists, compared by identity. Pure. */
 public record Difference<T>(List<T> gone, List<T> come) {
-  /** Quick for lists that begin and end alike. Neither may have an object twice. */
+  /**
+   * Compares two lists, neither of which may contain an object twice. Fast if they share a long
+   * prefix and suffix.
+   */
   public static <T> Difference<T> between(List<T> before, List<T> after) {
     int first = 0;
     int oldEnd = before.size();

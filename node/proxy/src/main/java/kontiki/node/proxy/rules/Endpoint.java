@@ -3,11 +3,11 @@ package kontiki.node.proxy.rules;
 import kontiki.node.proxy.input.Addresses;
 
 /**
- * One address behind a service port. Conditions are those of discovery.k8s.io/v1 EndpointSlice.
+ * One endpoint of a Service port, with the conditions of a discovery.k8s.io/v1 EndpointSlice.
  *
  * @param local whether it is on this node
- * @param serving whether it answers, be it terminating or not
- * @param distant whether hints lead this node to others, which are ready
+ * @param serving whether it accepts traffic, even while terminating
+ * @param distant whether topology hints direct this node to other, ready endpoints
  */
 public record Endpoint(
     String address,
@@ -22,7 +22,7 @@ public record Endpoint(
     Addresses.require(address);
   }
 
-  /** One without hints. */
+  /** Creates an endpoint without topology hints. */
   public Endpoint(
       String address,
       int port,
@@ -33,12 +33,12 @@ public record Endpoint(
     this(address, port, local, ready, serving, terminating, false);
   }
 
-  /** The same where hints lead this node to others. */
+  /** Returns a copy that is marked as excluded by topology hints. */
   public Endpoint passedOver() {
     return new Endpoint(address, port, local, ready, serving, terminating, true);
   }
 
-  /** Whether new connections may go here while no endpoint is ready. */
+  /** Returns whether this endpoint may get new connections while none is ready. */
   boolean isLastResort() {
     return serving && terminating;
   }

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mode iptables: chains of rules, for machines whose other rules are made with iptables too.
- * Each table changes as a whole or not at all, and only in the chains that differ. For one thread.
+ * The iptables proxy mode, for hosts whose other rules also use iptables. Each table is updated
+ * atomically, and only in the chains that differ. Not thread-safe.
  */
 public final class IptablesProxy implements ServiceProxy {
   private static final Logger LOG = LoggerFactory.getLogger(IptablesProxy.class);
@@ -43,7 +43,7 @@ public final class IptablesProxy implements ServiceProxy {
     if (next.equals(before)) {
       return;
     }
-    // At first all chains are written anew, over those that an earlier process left.
+    // The first sync rewrites all chains, replacing those of an earlier process.
     List<String> left = before == null ? listing(table) : List.of();
     SortedMap<String, List<String>> old = before == null ? chains(left) : before;
     List<String> changed =
@@ -72,7 +72,7 @@ public final class IptablesProxy implements ServiceProxy {
     seen.remove(table);
   }
 
-  /** The names of the chains in a listing, with a rule that none has. */
+  /** Returns the chains in a listing, each with a placeholder rule that equals no real one. */
   private static SortedMap<String, List<String>> chains(List<String> listing) {
     SortedMap<String, List<String>> chains = new TreeMap<>();
     listing.stream()
@@ -81,7 +81,7 @@ public final class IptablesProxy implements ServiceProxy {
     return chains;
   }
 
-  /** Creates a chain, or empties it. */
+  /** Creates or flushes a chain. */
   private static void declare(StringBuilder text, String chain) {
     text.append(':').append(chain).append(" - [0:0]\n");
   }
@@ -121,14 +121,14 @@ public final class IptablesProxy implements ServiceProxy {
       List<String> there = listing(table);
       SortedMap<String, List<String>> wanted = applied.getOrDefault(table, new TreeMap<>());
       List<String> before = seen.putIfAbsent(table, there);
-      // At the first look after a change the number of rules has to do.
+      // The first check after a change has no listing to compare with, so it compares only the
+      // number of rules.
       long rules =
           wanted.values().stream().mapToLong(List::size).sum()
               + wanted.size()
               + IptablesRules.JUMPS.getOrDefault(table, List.of()).size();
       if (before == null ? there.size() != rules : !there.equals(before)) {
-        LOG.warn(
-            "rules of iptables were changed by somebody else, putting them back: table={}", table);
+        LOG.warn("iptables rules were modified externally, restoring them: table={}", table);
         applied.remove(table);
         apply(table, wanted);
       }
@@ -160,11 +160,11 @@ public final class IptablesProxy implements ServiceProxy {
     seen.remove(table);
   }
 
-  /** The lines about our chains, without what they have counted. */
+  /** Returns the iptables-save lines for Kontiki's chains, without counters. */
   private List<String> listing(String table) throws IOException {
     Program.Result saved = node.attempt("iptables-save", "-t", table);
     if (!saved.isSuccess()) {
-      throw new IOException("iptables does not say what it has: " + saved.lastLine());
+      throw new IOException("iptables-save failed: " + saved.lastLine());
     }
     return saved
         .output()

@@ -17,12 +17,11 @@ import kontiki.node.proxy.rules.ServicePlan.Refusal;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
- * Writes the plans for services as chains of iptables, as kube-proxy's mode of this name has them.
- * Pure, and equal for equal plans. One instance writes one set of rules; it is not shared between
- * threads.
+ * Translates Service plans into iptables chains like those of kube-proxy's iptables mode. Pure and
+ * deterministic. Each instance builds one rule set and is not thread-safe.
  */
 public final class IptablesRules {
-  /** How the names of all chains begin; nobody else writes to them. */
+  /** The name prefix reserved for Kontiki's chains. */
   static final String PREFIX = "KONTIKI-";
 
   private static final String SERVICES = PREFIX + "SERVICES";
@@ -38,7 +37,7 @@ public final class IptablesRules {
   private static final String BIT = "0x4000";
   private static final int HASH_DIGITS = 16;
 
-  /** The chains of the kernel that lead to these, by table: {@code -A} is left out. */
+  /** The jumps from the built-in chains, by table, without {@code -A}. */
   static final SortedMap<String, List<String>> JUMPS =
       new TreeMap<>(
           Map.of(
@@ -61,7 +60,7 @@ public final class IptablesRules {
     this.ranges = ranges;
   }
 
-  /** The rules of each chain, without {@code -A} and its name, by table and chain. */
+  /** Returns the rules by table and chain, without {@code -A} and the chain name. */
   public static SortedMap<String, SortedMap<String, List<String>>> of(
       Collection<ServicePlan> services, Ranges ranges) {
     IptablesRules rules = new IptablesRules(ranges);
@@ -93,10 +92,10 @@ public final class IptablesRules {
     filter.put(REJECT, List.of("-p tcp -j REJECT --reject-with tcp-reset", "-j REJECT"));
     rule(filter, REFUSE, "-d " + ranges.services() + " -g " + REJECT);
     List<String> input = new ArrayList<>();
-    // route_localnet lets neighbours send to 127.0.0.1: only what was rewritten may arrive.
+    // route_localnet lets neighbors send to 127.0.0.1, so accept only DNATed packets.
     input.add("! -i lo -d 127.0.0.0/8 " + NEW + " -m conntrack ! --ctstate DNAT -j DROP");
     if (!ranges.names().isEmpty()) {
-      // Pods of another CNI plugin come by other links.
+      // Pods of a third-party CNI plugin use other interfaces.
       for (String from : List.of("-i lo", "-i " + PodNetwork.BRIDGE, "-s " + ranges.cluster())) {
         for (String protocol : List.of("udp", "tcp")) {
           input.add(from + " -d " + ranges.names() + " -p " + protocol + " --dport 53 -j RETURN");
@@ -110,7 +109,7 @@ public final class IptablesRules {
     filter.put(
         PREFIX + "OUTPUT",
         Stream.concat(
-                // What is not DNS is refused where it comes in.
+                // Non-DNS traffic is rejected in the input chain.
                 ranges.names().isEmpty()
                     ? Stream.of()
                     : Stream.of("-o lo -d " + ranges.names() + " -j RETURN"),
@@ -178,7 +177,7 @@ public final class IptablesRules {
     if (plan.has(Door.EXTERNAL) || plan.has(Door.GUARDED)) {
       List<String> rules = new ArrayList<>();
       if (service.externalLocal()) {
-        // Pods and the node itself are inside: the policy for traffic from outside is not theirs.
+        // externalTrafficPolicy does not apply to traffic from pods or from the node itself.
         rules.add("-s " + ranges.cluster() + " " + cluster);
         rules.add(FROM_HERE + "-j " + MARK);
         rules.add(FROM_HERE + cluster);
@@ -250,7 +249,7 @@ public final class IptablesRules {
     return name("SEP", service.id() + "/" + endpoint.address() + "/" + endpoint.port());
   }
 
-  /** At most 28 characters, as iptables takes them. Base 36 fits 82 bits of the hash into them. */
+  /** iptables limits chain names to 28 characters. Base 36 fits 82 bits of the hash into them. */
   private static String name(String kind, String id) {
     String hash = new BigInteger(Sha256.hex(id), 16).toString(Character.MAX_RADIX);
     return PREFIX + kind + "-" + hash.substring(hash.length() - HASH_DIGITS);

@@ -9,22 +9,22 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The mode ipvs: the kernel's load balancer chooses the endpoint. Rules of nftables say who may
- * come in by which address, and lead to a virtual server on loopback: that of the service
- * 10.96.0.1:443 is 127.96.0.1:443, and 127.224.0.1:443 for traffic that stays on the node. SCTP
- * stays with nftables. For one thread.
+ * The ipvs proxy mode, in which IPVS selects the endpoint. nftables rules decide which clients may
+ * use each address, and redirect them to a virtual server on loopback. For the Service
+ * 10.96.0.1:443 that is 127.96.0.1:443, or 127.224.0.1:443 for node-local traffic. SCTP is handled
+ * by nftables alone. Not thread-safe.
  */
 public final class IpvsProxy implements ServiceProxy {
-  /** Turns the second number of an address into another one for the endpoints of this node. */
+  /** XORed into the second octet to get the virtual server for node-local endpoints. */
   private static final int HERE = 128;
 
   private final ServiceProxy doors;
   private final IpvsServers servers;
 
   /**
-   * A proxy for a node.
+   * Creates the proxy.
    *
-   * @param doors leads connections to the virtual servers
+   * @param doors redirects connections to the virtual servers
    */
   public IpvsProxy(ServiceProxy doors, IpvsServers servers) {
     this.doors = doors;

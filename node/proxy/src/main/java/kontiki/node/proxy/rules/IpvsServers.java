@@ -16,16 +16,16 @@ import kontiki.node.proxy.program.Program;
 import kontiki.node.proxy.program.Surroundings;
 
 /**
- * The virtual servers of IPVS on loopback; those at other addresses are somebody else's. Whoever is
- * connected to an endpoint that goes stays there until it ends. For one thread.
+ * Manages the IPVS virtual servers on loopback, and leaves those at other addresses alone.
+ * Connections to a removed endpoint are drained. Not thread-safe.
  */
 public final class IpvsServers {
   private static final Path KERNEL = Path.of("/proc/net/ip_vs");
   private static final String OWN = "127.";
 
   /**
-   * Connections are known to conntrack, too, which gives answers the service's address. Who begins
-   * anew gets another endpoint when the last one is gone.
+   * Enables conntrack for IPVS connections, so that replies get the Service's address. A client
+   * that reconnects gets another endpoint if its previous one is gone.
    */
   private static final String SETTINGS =
       "cd /proc/sys/net/ipv4/vs && echo 1 >conntrack && echo 1 >expire_nodest_conn"
@@ -34,7 +34,7 @@ public final class IpvsServers {
   /**
    * A virtual server.
    *
-   * @param affinitySeconds how long a client stays with an endpoint; 0: not at all
+   * @param affinitySeconds the session affinity timeout; 0 disables affinity
    * @param endpoints address:port
    */
   record Server(int affinitySeconds, List<String> endpoints) {
@@ -47,10 +47,10 @@ public final class IpvsServers {
     }
   }
 
-  /** An endpoint as the kernel has it: without a weight it gets no new connections. */
+  /** An endpoint in the kernel. With weight 0 it gets no new connections. */
   private record Present(boolean hasWeight, boolean isUsed) {}
 
-  /** What the kernel has at an address. */
+  /** A virtual server in the kernel. */
   private record Listed(String options, SortedMap<String, Present> endpoints) {}
 
   private final Surroundings node;
@@ -61,27 +61,27 @@ public final class IpvsServers {
     this.node = node;
   }
 
-  /** What this machine lacks for it, and what to do; empty if it lacks nothing. */
+  /** Returns what this host lacks for IPVS and how to fix it, or empty if IPVS is available. */
   public static Optional<String> missing() {
     try {
       if (!Files.exists(KERNEL)) {
         Program.attempt("", List.of("sh", "-c", "modprobe ip_vs"));
       }
       if (!Files.exists(KERNEL)) {
-        return Optional.of("the kernel of this machine has no IPVS: use one that has it");
+        return Optional.of("the kernel of this host has no IPVS: use a kernel that supports it");
       }
       return Program.attempt("", List.of("sh", "-c", "command -v ipvsadm")).isSuccess()
           ? Optional.empty()
-          : Optional.of("ipvsadm is missing: install the package of that name");
+          : Optional.of("ipvsadm is missing: install the ipvsadm package");
     } catch (IOException noShell) {
       throw new UncheckedIOException(noShell);
     }
   }
 
-  /** Has these servers and no others, by protocol and address as ipvsadm writes them. */
+  /** Configures exactly these servers, keyed by protocol and address in ipvsadm syntax. */
   void apply(SortedMap<String, Server> servers) throws IOException {
     if (!isReady) {
-      node.run("ipvsadm", "-Ln"); // loads the module where it is not
+      node.run("ipvsadm", "-Ln"); // That call loads the kernel module if necessary.
       node.run("sh", "-c", SETTINGS);
       isReady = true;
     }
@@ -89,7 +89,7 @@ public final class IpvsServers {
     verify();
   }
 
-  /** Puts back what somebody has removed, and removes endpoints that nobody uses any more. */
+  /** Restores entries that were removed externally, and deletes drained endpoints. */
   void verify() throws IOException {
     String commands = commands(node.run("ipvsadm", "-Ln"), wanted);
     if (!commands.isEmpty()) {
@@ -97,7 +97,7 @@ public final class IpvsServers {
     }
   }
 
-  /** Removes them all, at once. */
+  /** Removes all virtual servers without draining. */
   public void remove() throws IOException {
     wanted = new TreeMap<>();
     if (Files.exists(KERNEL) && node.attempt("sh", "-c", "command -v ipvsadm").isSuccess()) {
@@ -107,7 +107,9 @@ public final class IpvsServers {
     }
   }
 
-  /** What turns a listing into these servers, for {@code ipvsadm --restore}. */
+  /**
+   * Returns the {@code ipvsadm --restore} commands that turn a listing into the desired servers.
+   */
   static String commands(String listing, SortedMap<String, Server> wanted) {
     StringBuilder commands = new StringBuilder();
     SortedMap<String, Listed> there = listed(listing);
@@ -129,7 +131,7 @@ public final class IpvsServers {
       List<String> leaving = new ArrayList<>();
       for (Map.Entry<String, Present> one : server.endpoints().entrySet()) {
         if (!kept.contains(one.getKey())) {
-          // A flow of UDP has no end by which it would leave.
+          // UDP flows never close, so only TCP endpoints are drained.
           boolean isHeld = one.getValue().isUsed() && address.startsWith("-t");
           if (!isHeld) {
             add(commands, "-d", address + " -r " + one.getKey());
@@ -152,7 +154,7 @@ public final class IpvsServers {
     commands.append(verb).append(' ').append(rest).append('\n');
   }
 
-  /** Reads what {@code ipvsadm -Ln} says of the servers on loopback. */
+  /** Parses the loopback servers from the output of {@code ipvsadm -Ln}. */
   private static SortedMap<String, Listed> listed(String listing) {
     SortedMap<String, Listed> servers = new TreeMap<>();
     Listed server = null;

@@ -2,7 +2,7 @@ package kontiki.node.proxy.rules;
 
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** How nftables calls what belongs to one family of addresses. */
+/** The nftables keywords for one IP family. */
 public enum NftFamily {
   IP("ip", "ipv4_addr"),
   IP6("ip6", "ipv6_addr");
@@ -15,7 +15,7 @@ public enum NftFamily {
     this.addressType = addressType;
   }
 
-  /** That of an address or of a range. */
+  /** Returns the family of an address or CIDR. */
   public static NftFamily of(String address) {
     return of(IpFamily.of(address));
   }
@@ -24,12 +24,12 @@ public enum NftFamily {
     return family == IpFamily.IPV4 ? IP : IP6;
   }
 
-  /** The family of its tables, which is also how rules begin that look at its headers. */
+  /** Returns the table family, which is also the keyword for header matches. */
   public String word() {
     return word;
   }
 
-  /** The type of its addresses in sets and maps. */
+  /** Returns the address type for sets and maps. */
   public String addressType() {
     return addressType;
   }

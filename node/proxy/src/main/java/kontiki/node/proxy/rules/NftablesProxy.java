@@ -10,8 +10,8 @@ import kontiki.node.proxy.program.Surroundings;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * The mode nftables: the kernel leads each connection, by one table for each family of addresses
- * that the cluster has. What an earlier run left in another one goes.
+ * The nftables proxy mode. The kernel forwards all connections, with one table for each IP family
+ * of the cluster. A table that an earlier run left for another family is removed.
  */
 public final class NftablesProxy implements ServiceProxy {
   private final Map<IpFamily, NftablesTable> tables = new EnumMap<>(IpFamily.class);
@@ -20,9 +20,9 @@ public final class NftablesProxy implements ServiceProxy {
   private boolean isAlone;
 
   /**
-   * A proxy for a node.
+   * Creates the proxy.
    *
-   * @param ranges one of each family that the cluster has
+   * @param ranges the cluster's CIDRs, one entry per IP family
    */
   public NftablesProxy(Surroundings node, List<Ranges> ranges) {
     this.ranges = List.copyOf(ranges);
@@ -34,7 +34,8 @@ public final class NftablesProxy implements ServiceProxy {
       IpFamily family = IpFamily.of(each.cluster());
       if (!tables.containsKey(family)) {
         throw new IllegalArgumentException(
-            "the kernel of this node has no IPv6, and the cluster has pods at " + each.cluster());
+            "the kernel of this node has no IPv6, but the cluster has the pod CIDR "
+                + each.cluster());
       }
       rules.put(family, new ServiceRules(each));
     }

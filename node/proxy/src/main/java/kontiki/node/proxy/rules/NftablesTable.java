@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries rule sets out on the kernel, each as one transaction. The first one replaces the whole
- * table; later ones change only what differs, and replace it if that is refused or somebody has
- * changed the table. For one thread.
+ * Applies rule sets to one nftables table, each in one transaction. The first replaces the whole
+ * table. Later ones apply only the difference, and replace the table if that is rejected or the
+ * table was modified externally. Not thread-safe.
  */
 public final class NftablesTable {
 
@@ -23,14 +23,14 @@ public final class NftablesTable {
   private final String name;
   private @Nullable RuleSet applied;
 
-  /** The table as it was at the first look after the last change; empty before that. */
+  /** The listing from the first check after the last change; empty until that check. */
   private String seen = "";
 
   /**
-   * A table of the network namespace that the command runs in.
+   * Manages a table in the network namespace in which the command runs.
    *
    * @param nft the command, such as {@code nft}
-   * @param name of the table, which nobody else writes to
+   * @param name the table's name; nothing else may write to the table
    */
   public NftablesTable(List<String> nft, NftFamily family, String name) {
     this.nft = List.copyOf(nft);
@@ -38,12 +38,12 @@ public final class NftablesTable {
     this.name = name;
   }
 
-  /** One for IPv4. */
+  /** Manages an IPv4 table. */
   public NftablesTable(List<String> nft, String name) {
     this(nft, NftFamily.IP, name);
   }
 
-  /** Makes the kernel's table equal to the rule set. */
+  /** Updates the kernel's table to match the rule set. */
   public void apply(RuleSet next) throws IOException {
     RuleSet before = applied;
     if (before != null) {
@@ -62,9 +62,9 @@ public final class NftablesTable {
   }
 
   /**
-   * Looks whether the table is still as it was left, and puts it back if it is not. To list a large
-   * one takes a second, so that is not done at each change: at the first look after one it is
-   * enough that nothing is missing and nothing is more.
+   * Restores the table if it was modified externally. Listing a large table takes a second, so it
+   * is not listed on each change; the first check after a change compares only the number of
+   * objects.
    */
   public void verify() throws IOException {
     RuleSet current = applied;
@@ -75,15 +75,13 @@ public final class NftablesTable {
     boolean isAsLeft = seen.isEmpty() ? current.size() == size(there) : there.equals(seen);
     seen = there;
     if (!isAsLeft) {
-      LOG.warn(
-          "nftables table was changed by somebody else, putting it back: table={}",
-          current.table());
+      LOG.warn("nftables table was modified externally, restoring it: table={}", current.table());
       replace(current);
       seen = listing();
     }
   }
 
-  /** The error that nft has for a rule set; empty if it would accept it. Nothing is changed. */
+  /** Checks a rule set without applying it. Returns nft's error, or empty if it is valid. */
   public Optional<String> check(RuleSet rules) throws IOException {
     Program.Result result = Program.attempt(rules.replacement(), command("--check", "-f", "-"));
     return result.isSuccess() ? Optional.empty() : Optional.of(result.firstError());
@@ -112,7 +110,7 @@ public final class NftablesTable {
     seen = "";
   }
 
-  /** How many chains, rules, sets, maps and map elements a listing has. */
+  /** Counts the chains, rules, sets, maps and map elements in a listing. */
   private static long size(String listing) {
     long size = 0;
     boolean inElements = false;
@@ -137,7 +135,7 @@ public final class NftablesTable {
     }
   }
 
-  /** The table as the kernel has it, without what affinity sets have learned. */
+  /** Lists the table from the kernel, without the dynamic affinity sets. */
   private String listing() throws IOException {
     Program.Result result =
         Program.attempt("", command("-s", "-a", "list", "table", family.word(), name));

@@ -12,11 +12,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the total size of a node's rules, at the expense of the largest namespaces. If loading the
- * rules times out, the limit falls to half of their size, and then doubles from time to time. For
- * one thread.
+ * rules times out, the limit drops to half of their size, and then doubles periodically. Not
+ * thread-safe.
  */
 public final class NodeLimit {
-  /** A timeout with rules below this fraction of the maximum has another cause than their size. */
+  /** A timeout with rules below this fraction of the maximum is not caused by their size. */
   private static final int MIN_FRACTION = 16;
 
   private static final Duration RAISE_INTERVAL = Duration.ofMinutes(10);
@@ -44,9 +44,9 @@ public final class NodeLimit {
   }
 
   /**
-   * The size that each namespace may have; {@link Long#MAX_VALUE} if all fit.
+   * Returns the size limit per namespace, or {@link Long#MAX_VALUE} if all fit.
    *
-   * @param total less than the sum of the sizes if namespaces have rules in common
+   * @param total less than the sum of the sizes if namespaces share rules
    */
   public long share(long total, Collection<Long> sizes) {
     planned = Math.min(total, limit);
@@ -62,7 +62,9 @@ public final class NodeLimit {
     return Long.MAX_VALUE;
   }
 
-  /** Loads rules. After a timeout it tries only once more, because other work waits meanwhile. */
+  /**
+   * Loads the rules. Retries only once after a timeout, because other work is blocked meanwhile.
+   */
   public <T> T load(Load<T> load) throws IOException {
     if (limit < max && !clock.instant().isBefore(changedAt.plus(RAISE_INTERVAL))) {
       change(Math.min(max, 2 * limit));

@@ -3,7 +3,7 @@ package kontiki.node.proxy.rules;
 import kontiki.node.proxy.input.Problem;
 import org.jspecify.annotations.Nullable;
 
-/** A transport protocol of a service port, by the name that nftables gives it. */
+/** The transport protocol of a Service port. */
 public enum Protocol {
   TCP("tcp"),
   UDP("udp"),
@@ -16,9 +16,9 @@ public enum Protocol {
   }
 
   /**
-   * That of a name in the API, where an absent one means TCP.
+   * Parses an API protocol name, which defaults to TCP.
    *
-   * @throws IllegalArgumentException if there is no such protocol
+   * @throws IllegalArgumentException if the protocol is unknown
    */
   public static Protocol of(@Nullable String name) {
     return switch (name) {
@@ -30,7 +30,7 @@ public enum Protocol {
     };
   }
 
-  /** The name in nftables and conntrack. */
+  /** Returns the name used by nftables and conntrack. */
   public String word() {
     return word;
   }

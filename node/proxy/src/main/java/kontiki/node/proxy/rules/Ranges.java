@@ -7,15 +7,15 @@ import kontiki.node.proxy.input.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Where pods and services of one family of addresses live.
+ * The pod and Service CIDRs of a cluster in one IP family.
  *
- * @param cluster CIDR of all pods
- * @param services CIDR of the services' addresses
- * @param names an address of that range at which the node itself answers DNS, unless a service
- *     there has endpoints; empty if there is none
+ * @param cluster the pod CIDR
+ * @param services the Service CIDR
+ * @param names the IP in the Service CIDR on which the node serves DNS, unless a Service with that
+ *     IP has endpoints; empty if there is none
  */
 public record Ranges(String cluster, String services, String names) {
-  /** Those of each family that a cluster has, from ranges with commas between them. */
+  /** Parses comma-separated CIDRs into one instance per IP family. */
   public static List<Ranges> all(String cluster, String services, String names) {
     List<Ranges> all = new ArrayList<>();
     for (IpFamily family : IpFamily.values()) {
@@ -23,7 +23,7 @@ public record Ranges(String cluster, String services, String names) {
       List<String> ofServices = family.among(List.of(services.split(",", -1)));
       if (pods.size() != ofServices.size() || pods.size() > 1) {
         throw new IllegalArgumentException(
-            "the ranges of pods (%s) and of services (%s) must be one of each family alike"
+            "the pod CIDRs (%s) and Service CIDRs (%s) must have the same IP families, with one CIDR each"
                 .formatted(cluster, services));
       }
       if (!pods.isEmpty()) {
@@ -34,7 +34,7 @@ public record Ranges(String cluster, String services, String names) {
     return List.copyOf(all);
   }
 
-  /** The addresses of pods, ClusterIPs and DNS, which nothing else may use. */
+  /** Returns the CIDRs of pods, ClusterIPs and DNS, which nothing else may use. */
   public static List<Cidr> reserved(List<Ranges> all) {
     List<Cidr> reserved = new ArrayList<>();
     for (Ranges ranges : all) {

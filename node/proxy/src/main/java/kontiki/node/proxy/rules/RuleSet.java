@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One nftables table as data: sets and maps by name, chains by name. It renders the text that
- * replaces a table, or the text that turns an earlier rule set into this one. Both are one
- * transaction to {@code nft -f}: they happen as a whole or not at all. Immutable.
+ * The content of one nftables table: its sets, maps and chains by name. Renders a script that
+ * replaces the table, or one that updates it from an earlier rule set. {@code nft -f} applies
+ * either script atomically. Immutable.
  *
- * @param sets definitions of sets, which never change; the kernel fills those for session affinity
- * @param maps verdict maps
+ * @param sets the set definitions, which never change; the kernel fills the session affinity sets
+ * @param maps the verdict maps
  */
 public record RuleSet(
     String family,
@@ -27,20 +27,20 @@ public record RuleSet(
   /**
    * A map from keys to verdicts.
    *
-   * @param elements verdicts by key, both as nftables writes them
+   * @param elements the verdicts by key, both in nftables syntax
    */
   public record VerdictMap(String definition, SortedMap<String, String> elements) {}
 
   /**
    * A chain.
    *
-   * @param hook where the kernel calls it, such as {@code type nat hook output priority -100;};
-   *     empty for a chain that others call
+   * @param hook the hook of a base chain, such as {@code type nat hook output priority -100;};
+   *     empty for a regular chain
    */
   public record Chain(String hook, List<String> rules) {}
 
   /**
-   * How many things it has: the table, constant sets, maps with their elements, chains with their
+   * Counts the table, its constant sets, its maps and their elements, and its chains and their
    * rules.
    */
   long size() {
@@ -50,7 +50,7 @@ public record RuleSet(
         + chains.values().stream().mapToLong(chain -> 1 + chain.rules().size()).sum();
   }
 
-  /** The transaction that puts this table in the place of whatever has its name. */
+  /** Returns the transaction that replaces any existing table of this name. */
   public String replacement() {
     StringBuilder text = new StringBuilder();
     String name = family + " " + table;
@@ -89,12 +89,12 @@ public record RuleSet(
   }
 
   /**
-   * The transaction that turns {@code earlier} into this rule set, empty if they are equal. What
-   * does not change is not touched: sets keep what the kernel has learned.
+   * Returns the transaction that turns {@code earlier} into this rule set, or an empty string if
+   * they are equal. Unchanged objects are not touched, so dynamic sets keep their elements.
    */
   public String changeFrom(RuleSet earlier) {
     if (!earlier.family.equals(family) || !earlier.table.equals(table)) {
-      throw new IllegalArgumentException("another table: " + earlier.table);
+      throw new IllegalArgumentException("cannot compare with a different table: " + earlier.table);
     }
     Change change = new Change(family + " " + table + " ");
     sets.forEach((name, definition) -> change.set(name, definition, earlier.sets.get(name)));
@@ -106,7 +106,7 @@ public record RuleSet(
     maps.forEach((name, map) -> change.elements(name, map, earlier.maps.get(name)));
     List<String> gone =
         earlier.chains.keySet().stream().filter(name -> !chains.containsKey(name)).toList();
-    // Rules hold maps, and these hold chains.
+    // Delete in dependency order: rules refer to maps, and maps refer to chains.
     gone.forEach(name -> change.add("flush chain", name, ""));
     earlier.maps.keySet().stream()
         .filter(name -> !maps.containsKey(name))
@@ -118,7 +118,7 @@ public record RuleSet(
     return change.text.toString();
   }
 
-  /** Gathers the lines of a change, in the order in which the kernel accepts them. */
+  /** Collects the commands of an update, in an order that the kernel accepts. */
   private record Change(String where, StringBuilder text) {
     Change(String where) {
       this(where, new StringBuilder());
@@ -132,7 +132,7 @@ public record RuleSet(
       if (before == null) {
         add("add set", name, " { " + definition + " }");
       } else if (!before.equals(definition)) {
-        throw new IllegalStateException("a set never changes its definition: " + name);
+        throw new IllegalStateException("the definition of a set must not change: " + name);
       }
     }
 
@@ -157,7 +157,7 @@ public record RuleSet(
       chain.rules().forEach(rule -> add("add rule", name, " " + rule));
     }
 
-    /** Both are in the order of their keys: one walk finds what differs. */
+    /** Both maps are sorted by key, so one pass finds the differences. */
     void elements(String name, VerdictMap map, @Nullable VerdictMap before) {
       if (map == before) {
         return;

@@ -2,7 +2,7 @@ package kontiki.node.proxy.rules;
 
 import java.io.IOException;
 
-/** A program ran and refused a set of rules. The kernel still has the earlier ones. */
+/** Thrown when nft or iptables rejects a rule set. The kernel keeps the previous rules. */
 public final class RulesRefusedException extends IOException {
   private static final long serialVersionUID = 1;
 

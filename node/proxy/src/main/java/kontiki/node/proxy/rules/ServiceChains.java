@@ -13,14 +13,14 @@ import kontiki.node.proxy.rules.ServicePlan.Door;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
- * The chains of services that need more than a random choice, as kube-proxy's nftables mode has
- * them (KEP-3866), and the sets that remember clients. For one thread.
+ * Builds the chains and affinity sets of Services that need more than a random endpoint selection,
+ * like kube-proxy's nftables mode (KEP-3866). Not thread-safe.
  */
 final class ServiceChains {
-  /** Clients that one affinity set remembers at most; more are spread anew. */
+  /** The capacity of one affinity set. Further clients are balanced without affinity. */
   static final int AFFINITY_CLIENTS_LIMIT = 65_535;
 
-  /** How the names of those sets begin. */
+  /** The name prefix of affinity sets. */
   static final String AFFINITY = "affinity";
 
   private static final int NAME_LIMIT = 96;
@@ -49,17 +49,17 @@ final class ServiceChains {
     return chains;
   }
 
-  /** A chain that others call. */
+  /** Adds a regular chain. */
   void put(String name, String... rules) {
     hook(name, "", rules);
   }
 
-  /** A chain that the kernel calls. */
+  /** Adds a base chain. */
   void hook(String name, String hook, String... rules) {
     chains.put(name, new Chain(hook, List.of(rules)));
   }
 
-  /** The chain behind a door of a service. */
+  /** Returns the name of an entry chain of a Service. */
   String name(Door door, ServicePort service) {
     return switch (door) {
       case INTERNAL -> name("service", service);
@@ -68,7 +68,7 @@ final class ServiceChains {
     };
   }
 
-  /** Adds every chain that the doors of a service lead to. */
+  /** Adds a Service's entry chains and every chain that they jump to. */
   void add(ServicePlan plan) {
     ServicePort service = plan.service();
     boolean isExternal = plan.has(Door.EXTERNAL) || plan.has(Door.GUARDED);
@@ -124,7 +124,7 @@ final class ServiceChains {
       return new String[] {"jump mark-it;", "goto " + cluster + ";"};
     }
     List<String> rules = new ArrayList<>();
-    // Pods and the node itself are inside: the policy for traffic from outside is not theirs.
+    // externalTrafficPolicy does not apply to traffic from pods or from the node itself.
     rules.add(ip + " saddr " + clusterRange + " goto " + cluster + ";");
     rules.add("fib saddr type local jump mark-it;");
     rules.add("fib saddr type local goto " + cluster + ";");
@@ -191,15 +191,15 @@ final class ServiceChains {
     return bounded(kind, service.id(), "");
   }
 
-  /** An affinity set's definition holds its time: another time is another set. */
+  /** The timeout is part of an affinity set's definition, so it is also part of the name. */
   private static String name(String kind, ServicePort service, Endpoint endpoint) {
-    // nftables takes no colon in a name.
+    // nftables does not allow colons in names.
     String rest = "/" + endpoint.address().replace(':', '-') + "/" + endpoint.port();
     String time = kind.equals(AFFINITY) ? "/" + service.affinitySeconds() : "";
     return bounded(kind, service.id(), rest + time);
   }
 
-  /** A name that nftables takes, unique by its hash and readable for people. */
+  /** Returns a readable name within the nftables length limit, made unique by a hash. */
   private static String bounded(String kind, String id, String rest) {
     String whole = id + rest;
     String hash = Sha256.hex(whole);

@@ -9,20 +9,20 @@ import kontiki.node.proxy.rules.ServicePlan.Door;
 import kontiki.node.proxy.rules.ServicePlan.Entrance;
 import kontiki.node.proxy.rules.ServicePlan.Refusal;
 
-/** What one service adds to the nftables table. Pure. */
+/** Computes the map elements, chains and sets that one Service adds to the nftables table. Pure. */
 final class ServiceEntries {
-  /** A larger service gets a chain of its own: thousands of shared maps would slow nft down. */
+  /** A larger Service gets its own chain, because thousands of shared maps would slow nft down. */
   private static final int SHARED_ENDPOINTS_LIMIT = 64;
 
   /** An element of a map of {@link ServiceFrame}. */
   record Element(String map, String key, String value) {}
 
   /**
-   * Everything of one service.
+   * The entries of one Service.
    *
-   * @param hairpins pairs of addresses, of endpoints that may reach themselves; others may have
-   *     them as well
-   * @param picks the shared chains that pick its endpoint
+   * @param hairpins the address pairs of endpoints that may connect to themselves; other Services
+   *     may share them
+   * @param picks the shared chains that select its endpoint
    */
   record Entries(
       List<Element> elements,
@@ -89,7 +89,7 @@ final class ServiceEntries {
     return new Entries(elements, hairpins, picks, chains.chains(), chains.sets());
   }
 
-  /** Whether a random number is all that is needed to find the endpoint. */
+  /** Returns whether a random selection is all that is needed to find the endpoint. */
   private boolean isSimple(ServicePlan plan, Entrance entrance, Door door) {
     if (plan.service().affinitySeconds() > 0) {
       return false;

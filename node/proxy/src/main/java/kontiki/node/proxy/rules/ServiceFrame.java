@@ -13,23 +13,26 @@ import kontiki.node.proxy.rules.RuleSet.Chain;
 import kontiki.node.proxy.rules.RuleSet.VerdictMap;
 import kontiki.node.proxy.rules.ServiceEntries.Element;
 
-/** What the nftables table has whatever the services are. Pure. */
+/**
+ * Builds the base chains and maps of the Service table, which are independent of any one Service.
+ * Pure.
+ */
 final class ServiceFrame {
-  /** Prefix of the map with each service's n-th endpoint by address; n follows. */
+  /** The prefix of the map that holds each Service's n-th endpoint by address; n follows. */
   static final String BY_ADDRESS = "endpoints-";
 
-  /** The same by node port. */
+  /** The prefix of the corresponding map by node port. */
   static final String BY_PORT = "node-endpoints-";
 
-  /** Prefix of the maps that say among how many endpoints a service is balanced. */
+  /** The prefix of the maps that dispatch a Service by its number of endpoints. */
   static final String BALANCED = "balanced-";
 
-  /** Prefix of the chains that pick one of n endpoints; the maps' prefix and n follow. */
+  /** The prefix of the chains that pick one of n endpoints; the map prefix and n follow. */
   static final String PICK = "pick-";
 
   static final String HAIRPIN_VERDICT = "goto masquerade-it";
 
-  /** The bit of a packet's mark that asks for masquerading, as kube-proxy uses it. */
+  /** The packet mark bit that requests masquerading, as in kube-proxy. */
   private static final String MASQUERADE_BIT = "0x4000";
 
   private static final String HAIRPINS = "hairpins";
@@ -37,7 +40,7 @@ final class ServiceFrame {
   private static final String PORT_KEY = "meta l4proto . th dport";
   private static final String HERE = "fib daddr type local ";
 
-  /** How the chains of maps of endpoints are called, before the map's name. */
+  /** The prefix of the DNAT chain for an endpoint map; the map's name follows. */
   static final String LEAD = "lead-";
 
   private static final List<String> ALWAYS =
@@ -72,12 +75,15 @@ final class ServiceFrame {
     return new Element(HAIRPINS, pair, HAIRPIN_VERDICT);
   }
 
-  /** The chain that picks one of so many endpoints from the maps with this prefix. */
+  /**
+   * Returns the name of the chain that picks one of this many endpoints from the maps with this
+   * prefix.
+   */
   static String pick(String prefix, int endpoints) {
     return PICK + prefix + endpoints;
   }
 
-  /** The type of a map, by its name. */
+  /** Returns the type definition of the named map. */
   String definition(String map) {
     String address = family.addressType();
     if (map.equals(HAIRPINS)) {
@@ -97,8 +103,9 @@ final class ServiceFrame {
   }
 
   /**
-   * The chains that forward a connection to an endpoint of its service. The random number selects a
-   * map and is never part of a key: nft 1.0.2 (Ubuntu 22.04) rejects numgen in a concatenation.
+   * Returns the chains that forward a connection to an endpoint of its Service. The random number
+   * selects a map and is never part of a key, because nft 1.0.2 (Ubuntu 22.04) rejects numgen in a
+   * concatenation.
    *
    * @param picks the chains of {@link #pick} that are in use
    */
@@ -166,26 +173,26 @@ final class ServiceFrame {
     filter(
         chains,
         "input",
-        // route_localnet lets neighbours send to 127.0.0.1: only what was rewritten may arrive.
+        // route_localnet lets neighbors send to 127.0.0.1, so accept only DNATed packets.
         family == NftFamily.IP
             ? "iifname != \"lo\" ip daddr 127.0.0.0/8 ct state new ct status & dnat == 0 drop;"
             : "",
         named("iifname { \"lo\", \"" + PodNetwork.BRIDGE + "\" } %s " + DNS + " accept;"),
-        // Pods of another CNI plugin come by other links.
+        // Pods of a third-party CNI plugin use other interfaces.
         named(ip + " saddr " + cluster + " %s " + DNS + " accept;"),
         "ct state new jump refuse;");
     filter(chains, "forward", "ct state new jump refuse;", toServices + " drop;");
     filter(
         chains,
         "output",
-        // Here it has no say: what is not DNS is refused where it comes in.
+        // Non-DNS traffic is rejected in the input chain instead.
         named("oifname \"lo\" %s accept;"),
         "ct state new jump refuse;",
         toServices + " drop;");
     return chains.chains();
   }
 
-  /** A rule about the address of the node's name server, or nothing. */
+  /** Fills in the node's DNS address, or returns an empty string if the node serves no DNS. */
   private String named(String rule) {
     return ranges.names().isEmpty() ? "" : rule.formatted(ip + " daddr " + ranges.names());
   }

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How connections to one service port are led, whatever carries it out: the same for every proxy
- * mode. Pure and immutable.
+ * Describes how connections to one Service port are forwarded, independently of the proxy mode.
+ * Pure and immutable.
  *
- * @param cluster where those go that may leave the node
- * @param local where those go that may not
- * @param entrances every address and port at which the service is asked for
- * @param beyond addresses of pods to which the endpoints lead, where they are none themselves
+ * @param cluster the endpoints for traffic that may leave the node
+ * @param local the endpoints for traffic that must stay on the node
+ * @param entrances every address and port of the Service
+ * @param beyond the pod IPs behind the endpoints, if these are relays
  */
 public record ServicePlan(
     ServicePort service,
@@ -20,28 +20,28 @@ public record ServicePlan(
     List<Entrance> entrances,
     List<String> beyond) {
 
-  /** What becomes of a connection that may come in. */
+  /** The chain that first handles a connection to a frontend. */
   enum Door {
-    /** By internalTrafficPolicy; who is no pod gets the node's address. */
+    /** Applies internalTrafficPolicy, and masquerades clients that are not pods. */
     INTERNAL,
-    /** By externalTrafficPolicy. */
+    /** Applies externalTrafficPolicy. */
     EXTERNAL,
-    /** The same, for those in the source ranges of the load balancer alone. */
+    /** Like EXTERNAL, but only for clients in the load balancer's source ranges. */
     GUARDED
   }
 
-  /** What becomes of one that no door takes. */
+  /** The action for a connection that no entry chain forwards. */
   enum Refusal {
-    /** It is told so. */
+    /** Rejects it with an error. */
     REJECT,
-    /** It is not: somebody else answers, or nobody, as the API says. */
+    /** Drops it silently, as the API specifies. Another node may serve it. */
     DROP
   }
 
   /**
-   * An address and port.
+   * An address and port of the Service.
    *
-   * @param address empty for a port of the node, at all addresses of the node
+   * @param address empty for a node port, which is open on all of the node's addresses
    */
   record Entrance(
       Optional<String> address, int port, Optional<Door> door, Optional<Refusal> refusal) {}
@@ -53,7 +53,7 @@ public record ServicePlan(
     beyond = List.copyOf(beyond);
   }
 
-  /** The plan for a service port. */
+  /** Computes the plan for a Service port. */
   public static ServicePlan of(ServicePort service) {
     List<Endpoint> cluster = service.clusterEndpoints();
     List<Endpoint> local = service.localEndpoints();
@@ -88,17 +88,17 @@ public record ServicePlan(
     return new ServicePlan(service, cluster, local, entrances, List.of());
   }
 
-  /** Nothing at all: refused at once. Only elsewhere: silently dropped. */
+  /** Rejects if the Service has no endpoints at all, and drops otherwise. */
   private static Optional<Refusal> refusal(List<Endpoint> cluster) {
     return Optional.of(cluster.isEmpty() ? Refusal.REJECT : Refusal.DROP);
   }
 
-  /** The same with relays in the place of the endpoints, which choose for themselves. */
+  /** Returns this plan with relays in place of the endpoints. The relays select the endpoint. */
   public ServicePlan through(Optional<Endpoint> clusterRelay, Optional<Endpoint> localRelay) {
     return through(clusterRelay, localRelay, List.of());
   }
 
-  /** The same with relays that leave the client's address as it is, and lead to these pods. */
+  /** Returns this plan with relays that preserve the client IP and forward to these pods. */
   ServicePlan through(
       Optional<Endpoint> clusterRelay, Optional<Endpoint> localRelay, List<String> pods) {
     return new ServicePlan(
@@ -109,7 +109,7 @@ public record ServicePlan(
         pods);
   }
 
-  /** Where connections by {@link Door#INTERNAL} go. */
+  /** Returns the endpoints for {@link Door#INTERNAL}. */
   List<Endpoint> internal() {
     return service.internalLocal() ? local : cluster;
   }

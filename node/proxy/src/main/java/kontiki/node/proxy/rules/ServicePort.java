@@ -9,16 +9,16 @@ import kontiki.node.proxy.input.Problem;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * One port of a service with what stands behind it in one family of addresses: everything the rules
- * need, and nothing else. Its texts are checked, so they can be written into commands.
+ * One Service port and its endpoints in one IP family, with only the data that the rules need. All
+ * strings are validated, so they can be written into commands.
  *
- * @param id namespace/name/protocol/port name: unique in a cluster and family
- * @param clusterAddresses its cluster addresses
- * @param externalAddresses the service's externalIPs, which everybody may use
+ * @param id namespace/name/protocol/port name, unique per cluster and IP family
+ * @param clusterAddresses the ClusterIPs
+ * @param externalAddresses the externalIPs, which any client may use
  * @param nodePort 0 if there is none
- * @param internalLocal internalTrafficPolicy Local
- * @param externalLocal externalTrafficPolicy Local
- * @param affinitySeconds how long a client stays with an endpoint; 0: not at all
+ * @param internalLocal whether internalTrafficPolicy is Local
+ * @param externalLocal whether externalTrafficPolicy is Local
+ * @param affinitySeconds the session affinity timeout; 0 disables affinity
  */
 public record ServicePort(
     String id,
@@ -40,7 +40,7 @@ public record ServicePort(
 
   public ServicePort {
     if (!ID.matcher(id).matches()) {
-      throw new IllegalArgumentException(Problem.quote(id) + " is not the name of a port");
+      throw new IllegalArgumentException(Problem.quote(id) + " is not a valid Service port name");
     }
     clusterAddresses.forEach(Addresses::require);
     externalAddresses.forEach(Addresses::require);
@@ -49,12 +49,12 @@ public record ServicePort(
     endpoints = endpoints.stream().sorted(ORDER).toList();
   }
 
-  /** The family of all its addresses. */
+  /** Returns the IP family of its addresses. */
   public IpFamily family() {
     return clusterAddresses.isEmpty() ? IpFamily.IPV4 : IpFamily.of(clusterAddresses.getFirst());
   }
 
-  /** The same with only some of its external and load balancer addresses. */
+  /** Returns a copy with only the matching externalIPs and load balancer IPs. */
   public ServicePort keeping(Predicate<String> external, Predicate<String> balanced) {
     return new ServicePort(
         id,
@@ -71,7 +71,7 @@ public record ServicePort(
         endpoints);
   }
 
-  /** The same for one who sees to affinity itself. */
+  /** Returns a copy without session affinity, for a relay that implements affinity itself. */
   ServicePort withoutAffinity() {
     return new ServicePort(
         id,
@@ -87,24 +87,24 @@ public record ServicePort(
         endpoints);
   }
 
-  /** The endpoints of any node that new connections go to. */
+  /** Returns the endpoints on any node that get new connections. */
   public List<Endpoint> clusterEndpoints() {
     return usable(endpoint -> !endpoint.distant());
   }
 
-  /** The endpoints of this node that new connections go to. */
+  /** Returns the endpoints on this node that get new connections. */
   public List<Endpoint> localEndpoints() {
     return usable(Endpoint::local);
   }
 
-  /** Where connections to the cluster address go. */
+  /** Returns the endpoints for connections to the ClusterIP. */
   public List<Endpoint> internalEndpoints() {
     return internalLocal ? localEndpoints() : clusterEndpoints();
   }
 
   /**
-   * The ready ones; if there is none, those that still serve while they end (KEP-1669, proxy
-   * terminating endpoints).
+   * Returns the ready endpoints, or if there are none, those that are terminating but still serving
+   * (KEP-1669).
    */
   private List<Endpoint> usable(Predicate<Endpoint> here) {
     List<Endpoint> ready = endpoints.stream().filter(here).filter(Endpoint::ready).toList();

@@ -4,31 +4,34 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Carries plans for services out on a node: one of the proxy modes. For one thread. */
+/** Applies Service plans on a node. Each proxy mode implements it. Not thread-safe. */
 public interface ServiceProxy {
   /**
-   * Leads connections by these plans and no others.
+   * Replaces the current rules with those for these plans.
    *
-   * @throws RulesRefusedException if a program refuses the rules
+   * @throws RulesRefusedException if nft or iptables rejects the rules
    */
   void apply(List<ServicePlan> services) throws IOException;
 
-  /** The error that {@link #apply} would be refused with; empty if none. Nothing is changed. */
+  /**
+   * Checks the plans without applying them. Returns the error that {@link #apply} would get, if
+   * any.
+   */
   Optional<String> check(List<ServicePlan> services) throws IOException;
 
   /**
-   * Says whether endpoints must get the packets of the clients themselves, as network policies need
-   * it, from the next {@link #apply} on. Where the kernel leads connections they always do.
+   * Sets whether endpoints must see the client's IP, as network policies require, from the next
+   * {@link #apply} on. The kernel modes ignore it, since they relay no connections.
    *
-   * @return whether connections go another way by that
+   * @return whether this changes the path of connections
    */
   default boolean showClients(boolean needed) {
     return false;
   }
 
-  /** Looks whether what it made is still there, and puts it back if it is not. */
+  /** Restores the rules if they were modified externally. */
   void verify() throws IOException;
 
-  /** Removes everything that this mode ever made here, whoever ran it. */
+  /** Removes all rules of this mode, including those of an earlier process. */
   void remove() throws IOException;
 }

@@ -14,19 +14,19 @@ import kontiki.node.proxy.rules.RuleSet.Chain;
 import kontiki.node.proxy.rules.RuleSet.VerdictMap;
 
 /**
- * Writes the plans for services as one nftables table, and keeps it while they change: equal for
- * equal plans, in whatever steps these came, but a step costs what it changes. For one thread; what
- * it hands out never changes.
+ * Builds the nftables table for Service plans and updates it incrementally. Equal plans give an
+ * equal table regardless of the order of updates, and an update costs only as much as it changes.
+ * Not thread-safe; the returned rule sets never change.
  *
- * <p>Most services are entries of a few maps: a random number selects a map, in which the kernel
- * finds the endpoint by destination, protocol and port, as fast among ten thousand services as with
- * one. What needs more than that (affinity, traffic that stays on the node, source ranges) has
- * chains of its own. What still carries an address of the service range afterwards belongs to
- * nobody: it is rejected, never forwarded.
+ * <p>Most Services are entries in a few maps. A random number selects a map, in which the kernel
+ * looks up the endpoint by destination, protocol and port, as fast with ten thousand Services as
+ * with one. Services with session affinity, a Local traffic policy or source ranges get their own
+ * chains. A packet that still has a destination in the Service CIDR afterwards matches no Service,
+ * and is rejected rather than forwarded.
  */
 public final class ServiceRules {
 
-  /** The table's name; nobody else writes to it. */
+  /** The nftables table reserved for Services. */
   public static final String TABLE = "kontiki-proxy";
 
   private final ServiceEntries entries;
@@ -39,10 +39,13 @@ public final class ServiceRules {
   private SortedMap<String, Chain> chains = new TreeMap<>();
   private SortedMap<String, String> sets = new TreeMap<>();
 
-  /** Maps that nobody else has seen yet. */
+  /** The maps created or copied in this update, which no caller has seen yet. */
   private final Set<String> fresh = new HashSet<>();
 
-  /** Two services want the same address and port: who goes may not take it from the other. */
+  /**
+   * Whether two Services claim the same address and port. Removing one must not delete the other's
+   * entry.
+   */
   private boolean isDisputed;
 
   public ServiceRules(Ranges ranges) {
@@ -52,12 +55,12 @@ public final class ServiceRules {
     clear();
   }
 
-  /** The rules for these plans. */
+  /** Builds the rules for these plans from scratch. */
   public static RuleSet of(Collection<ServicePlan> services, Ranges ranges) {
     return new ServiceRules(ranges).update(services);
   }
 
-  /** The rules for these plans, which follow those of the last call. */
+  /** Returns the rules for these plans, computed incrementally from the previous call. */
   public RuleSet update(Collection<ServicePlan> services) {
     boolean isAnew = isDisputed || plans.isEmpty();
     if (isAnew) {
@@ -78,7 +81,7 @@ public final class ServiceRules {
     fresh.clear();
     List<ServicePlan> next = List.copyOf(services);
     Difference<ServicePlan> difference = Difference.between(plans, next);
-    // A step that fails is followed by one from the beginning.
+    // If this update fails, the next one rebuilds from scratch.
     plans = List.of();
     Set<ServicePlan> gone = new HashSet<>(difference.gone());
     List<ServicePlan> added = new ArrayList<>();
@@ -88,7 +91,7 @@ public final class ServiceRules {
       }
     }
     gone.forEach(this::remove);
-    // Of two that want the same, always the same one gets it.
+    // Sort, so that the same Service always wins a conflict.
     added.sort(Comparator.comparing(plan -> plan.service().id()));
     added.forEach(this::add);
     plans = next;
@@ -151,7 +154,9 @@ public final class ServiceRules {
     made.sets().keySet().forEach(sets::remove);
   }
 
-  /** The elements of a map, to be changed: a copy of those that were handed out. */
+  /**
+   * Returns the elements of a map for modification, copying them first if a caller has seen them.
+   */
   private SortedMap<String, String> elements(ServiceEntries.Element element) {
     VerdictMap there = maps.get(element.map());
     if (there == null || fresh.add(element.map())) {

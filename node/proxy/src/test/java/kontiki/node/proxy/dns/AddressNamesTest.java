@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AddressNamesTest {
-  /** As the specification has them, and as people write them. */
+  /** Covers the forms in the specification and those in common use. */
   @ParameterizedTest
   @CsvSource({"10.244.1.2, 10-244-1-2", "fd00::7, fd00--7", "fd00:0:0:1::a, fd00-0-0-1--a"})
   void anAddressIsALabelInItsShortestForm(String address, String label) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DnsSettingsTest {
-  /** The example of Kubernetes' documentation. */
+  /** The example from the Kubernetes documentation. */
   @Test
   void readsWhatKubernetesKnows() {
     DnsSettings settings =

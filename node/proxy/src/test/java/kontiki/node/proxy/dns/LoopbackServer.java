@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import kontiki.node.proxy.program.Program;
 
-/** A whole name server on one port of the loopback interface, and a real client for it. */
+/** A complete DNS server on a loopback port, with a real client for it. */
 record LoopbackServer(UdpServer udp, TcpServer tcp) implements AutoCloseable {
 
   static LoopbackServer start(Zone zone, Upstream upstream) throws IOException {
@@ -38,7 +38,7 @@ record LoopbackServer(UdpServer udp, TcpServer tcp) implements AutoCloseable {
     return udp.address();
   }
 
-  /** What {@code dig} prints for these arguments. */
+  /** Returns the output of {@code dig} for these arguments. */
   String dig(String arguments) throws IOException {
     String command = "dig -r @127.0.0.1 -p " + address().getPort() + " +time=20 +tries=1 ";
     return Program.run((command + arguments).split(" "));

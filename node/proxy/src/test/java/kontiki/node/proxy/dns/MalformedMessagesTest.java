@@ -11,7 +11,7 @@ import java.util.Random;
 import kontiki.node.proxy.dns.Query.Edns;
 import org.junit.jupiter.api.Test;
 
-/** Whatever octets come, the answer is one to them, or there is none. */
+/** Checks that arbitrary input gets either a matching response or none. */
 class MalformedMessagesTest {
 
   private static final int ROUNDS = 50_000;
@@ -75,7 +75,7 @@ class MalformedMessagesTest {
         assertThat(reply.to(Query.read(sent), 3)).startsWith(sent[0], sent[1]);
         read++;
       } catch (MalformedMessageException refused) {
-        // It is the only way to refuse.
+        // This is the only exception allowed.
       }
     }
     assertThat(read).isPositive();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import kontiki.node.proxy.dns.ServiceNames.Host;
 import kontiki.node.proxy.dns.ServiceNames.Port;
 
-/** A cluster's names that tests talk about. */
+/** Sample Services and zones for the DNS tests. */
 final class Names {
 
   static final Zone.Place PLACE =

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The server on loopback, asked by dig of BIND 9. */
+/** Queries the server on loopback with BIND 9's dig. */
 class ServerTest {
 
   private static final int MANY = 200;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Names that another server has: here one that serves the zone example.com. */
+/** Tests forwarding to an upstream server that serves the zone example.com. */
 class UpstreamTest {
 
   private static final String WEB = "web.default.svc.example.com";
@@ -107,7 +107,7 @@ class UpstreamTest {
     }
   }
 
-  /** How many questions have come to a socket that answers none. */
+  /** Counts the queries received by a socket that never responds. */
   private static int questions(DatagramChannel silent) throws IOException {
     int count = 0;
     while (silent.receive(ByteBuffer.allocate(512)) != null) {
@@ -147,7 +147,7 @@ class UpstreamTest {
     assertThat(DnsFlags.servers("192.0.2.1, 192.0.2.2", address("10.96.0.10")).get()).hasSize(2);
   }
 
-  /** One whose node has nobody to ask. */
+  /** Starts a server on a node without upstream servers. */
   private LoopbackServer configured(DnsSettings settings) throws IOException {
     return LoopbackServer.start(
         Names.zone(Names.WEB_SERVICE),

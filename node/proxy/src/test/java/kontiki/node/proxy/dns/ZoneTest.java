@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The records of the specification, and what is said where there is none. */
+/** Tests the records of the Kubernetes DNS specification, and negative responses. */
 class ZoneTest {
 
   private static final Zone ZONE =

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class PodNetworkSettingTest {
 
-  /** The API server may be down, have no store, or not have read its roles yet. */
+  /** The API server may be down, have no datastore, or not have loaded its RBAC roles yet. */
   @ParameterizedTest
   @EnumSource(names = {"FORBIDDEN", "LOST_REQUEST", "SERVER_ERROR"})
   void aNodeThatWasRefusedAtFirstFollowsTheClusterAllTheSame(MemoryApi.Fault fault)

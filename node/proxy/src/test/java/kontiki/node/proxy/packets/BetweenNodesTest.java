@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What goes over the wire between two nodes in each mode of the pod network. */
+/** Inspects the packets between two nodes in each pod network mode. */
 class BetweenNodesTest {
   private static final String SECRET = "what one pod tells another";
   private static final String LAST = "this is all";
@@ -44,7 +44,7 @@ class BetweenNodesTest {
 
   @TempDir private Path folder;
 
-  /** What the nodes have published, by their names. */
+  /** The published key annotations, by node name. */
   private final Map<String, String> annotations = new HashMap<>();
 
   private PkiDirectory pki;
@@ -86,7 +86,7 @@ class BetweenNodesTest {
         lab.node(number), folder.resolve("cni" + number), folder.resolve("ipam" + number), keys);
   }
 
-  /** Pods have an address of each family, and nodes reach each other by one of them. */
+  /** Pods are dual-stack, and the nodes reach each other over one IP family. */
   private PodNetworkPlan plan(TwoNodes lab, int number, PodNetworkMode mode, IpFamily outer) {
     List<NodeNetwork> nodes = new ArrayList<>();
     for (int each = 1; each <= 2; each++) {
@@ -130,7 +130,10 @@ class BetweenNodesTest {
     }
   }
 
-  /** A pod asks the other one; the packets of the first node's link meanwhile. */
+  /**
+   * Sends a request from one pod to the other, and returns the packets captured on the first node's
+   * interface.
+   */
   private static List<Packet> exchange(TwoNodes lab) throws Exception {
     try (Capture capture = new Capture(lab.nodes.getFirst(), "eth0")) {
       assertThat(lab.tcp(lab.pods.getFirst(), TwoNodes.podAddress(2), 8080, PATIENCE_MILLIS))
@@ -179,7 +182,7 @@ class BetweenNodesTest {
     }
   }
 
-  /** A node accepts what a VXLAN packet holds, whatever source address that has. */
+  /** A node accepts the payload of a VXLAN packet regardless of its source address. */
   @Test
   void aPodCannotSendIntoTheTunnel() throws Exception {
     try (TwoNodes lab = new TwoNodes(false)) {
@@ -240,7 +243,8 @@ class BetweenNodesTest {
       for (String pod : pods) {
         lab.serveTcp(lab.pods.get(1), SECRET, pod, 8080);
       }
-      // Keys are known from the second time on; and what is there is right for whoever looks again.
+      // Keys are known from the second apply on, and a repeated apply must accept the existing
+      // state.
       for (int round = 1; round <= 3; round++) {
         for (int number = 1; number <= 2; number++) {
           network(lab, number).apply(plan(lab, number, mode, outer));
@@ -306,7 +310,7 @@ class BetweenNodesTest {
       apply(lab, PodNetworkMode.ROUTES);
       assertThat(lab.traces(1)).isEqualTo(routed);
 
-      // Whoever died in between had made the link, and changed no route yet.
+      // Simulates a crash after the interface was created, but before any route was changed.
       lab.node(1)
           .run(
               "ip", "link", "add", "kontiki-vxlan", "type", "vxlan", "id", "75", "dstport", "8472");

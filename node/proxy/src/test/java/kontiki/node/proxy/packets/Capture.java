@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What goes over one link of a namespace, from the start until a packet says that this is all.
- * Reads what tcpdump writes (the format of libpcap, in the byte order of the machine).
+ * Captures the packets on one interface of a namespace, until a marker packet arrives. Parses
+ * tcpdump's output (libpcap format, in host byte order).
  */
 final class Capture implements AutoCloseable {
   private static final int IP_IN_ETHERNET = 14;
@@ -18,9 +18,9 @@ final class Capture implements AutoCloseable {
   private static final int SOURCE = 12;
   private static final int UDP = 17;
 
-  /** An IPv4 packet of the link, from its IP header on. */
+  /** A captured IPv4 packet, starting at the IP header. */
   record Packet(byte[] bytes) {
-    /** The port that a UDP packet goes to; 0 for others. */
+    /** Returns the UDP destination port, or 0 for other protocols. */
     int udpPort() {
       return bytes[PROTOCOL] == UDP ? ByteBuffer.wrap(bytes).getShort(22) & 0xffff : 0;
     }
@@ -42,7 +42,7 @@ final class Capture implements AutoCloseable {
   private final Process process;
   private final DataInputStream in;
 
-  /** Begins; the link's packets are seen from the return on. */
+  /** Starts capturing. Every packet sent after this returns is seen. */
   Capture(String namespace, String link) throws IOException {
     process =
         new ProcessBuilder(
@@ -51,11 +51,11 @@ final class Capture implements AutoCloseable {
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     in = new DataInputStream(process.getInputStream());
-    // It writes the header once it listens.
+    // tcpdump writes the header once it is listening.
     in.skipNBytes(24);
   }
 
-  /** Every packet up to the first one with this text, which is not among them. */
+  /** Returns all packets before the first one that contains this text. */
   List<Packet> until(String last) throws IOException {
     List<Packet> packets = new ArrayList<>();
     while (true) {

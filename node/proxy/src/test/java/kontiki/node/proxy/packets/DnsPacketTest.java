@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who reaches the name server of a node at the service's address, and who does not. */
+/** Tests which clients can reach the node's DNS server at the DNS Service IP. */
 class DnsPacketTest {
 
   private static final String ADDRESS = "10.96.0.10";
@@ -140,7 +140,7 @@ class DnsPacketTest {
     assertThat(Duration.between(start, Instant.now())).as("no timeout").isLessThan(ofSeconds(4));
   }
 
-  /** What glibc makes of a name in a pod with this resolv.conf. */
+  /** Resolves a name with glibc in a pod that has this resolv.conf. */
   private static String resolved(Path settings, String name) throws IOException {
     return Program.attempt(
             "",

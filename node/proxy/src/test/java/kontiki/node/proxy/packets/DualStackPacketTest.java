@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Services and network policies where pods have an address of each family. */
+/** Tests Services and network policies with dual-stack pods. */
 class DualStackPacketTest {
   private static final String A = second("10.244.1.2");
   private static final String B = second("10.244.1.3");
@@ -42,7 +42,7 @@ class DualStackPacketTest {
   private static final String OUTSIDE = second(Lab.OUTSIDE_ADDRESS);
   private static final String SERVICE = "fd00:10:96::80";
 
-  /** What each pod has on its link besides, by which no policy can name it. */
+  /** The pods' link-local addresses, which no policy can select. */
   private static final String LINK_LOCAL = "fe80::77";
 
   private static final List<Ranges> RANGES =
@@ -80,7 +80,7 @@ class DualStackPacketTest {
     }
   }
 
-  /** With the number of the link: by its name Java looks in another namespace. */
+  /** Uses the interface index, because Java would look up the name in another namespace. */
   private static String linkLocal() throws IOException {
     String link = Lab.run("ip -n " + lab.podB + " -o link show dev eth0");
     return LINK_LOCAL + "%" + link.substring(0, link.indexOf(':'));
@@ -171,7 +171,7 @@ class DualStackPacketTest {
             PolicyRules.Where.FORWARDED));
   }
 
-  /** As where pods have IPv4 alone: each link has an address of IPv6 all the same. */
+  /** Interfaces have an IPv6 link-local address even in an IPv4-only cluster. */
   @Test
   void whereThereArePoliciesNobodyGoesByTheAddressesOfLinks() throws Exception {
     NftablesTable table =

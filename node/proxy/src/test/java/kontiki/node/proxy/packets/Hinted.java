@@ -10,11 +10,13 @@ import java.util.List;
 import kontiki.node.proxy.ServiceView;
 import kontiki.node.proxy.rules.ServicePlan;
 
-/** The service of {@link ServiceContract} with hints, as the node n1 in the zone east sees it. */
+/**
+ * The Service of {@link ServiceContract} with topology hints, as seen from node n1 in zone east.
+ */
 final class Hinted {
   private Hinted() {}
 
-  /** An endpoint that is meant for a zone and a node; empty for none. */
+  /** Creates an endpoint with a zone hint and a node hint; an empty string omits the hint. */
   static Endpoint endpoint(String address, String zone, String node) {
     var hints =
         new EndpointBuilder()
@@ -30,7 +32,7 @@ final class Hinted {
     return hints.endHints().build();
   }
 
-  /** The plans; what comes from outside stays on the node. */
+  /** Returns the plans, with externalTrafficPolicy Local. */
   static List<ServicePlan> plans(Endpoint... endpoints) {
     Service service =
         new ServiceBuilder()

@@ -12,7 +12,7 @@ import kontiki.node.proxy.rules.NftablesProxy;
 import kontiki.node.proxy.rules.ServiceProxy;
 import org.junit.jupiter.api.Test;
 
-/** The contract in the mode iptables, and how one mode follows another. */
+/** Runs the Service contract in iptables mode, and tests switching between modes. */
 class IptablesPacketTest extends ServiceContract {
   IptablesPacketTest() {
     super(ProxyMode.IPTABLES);
@@ -26,7 +26,7 @@ class IptablesPacketTest extends ServiceContract {
       if (last == ProxyMode.IPVS && !hasIpvs) {
         continue;
       }
-      // Whoever was to clean up after a change of modes died.
+      // Simulates a crash before the cleanup that follows a mode change.
       new NftablesProxy(node, List.of(RANGES)).apply(plans(service(60, A, B)));
       new IptablesProxy(node, RANGES).apply(plans(service(60, A, B)));
       if (hasIpvs) {

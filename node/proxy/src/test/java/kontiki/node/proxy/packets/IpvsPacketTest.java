@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract in the mode ipvs. Where the kernel has none, {@code .ci/debian-kernel} runs it on
- * one that has.
+ * Runs the Service contract in ipvs mode. If the host's kernel lacks IPVS, {@code
+ * .ci/debian-kernel} runs it on one that has it.
  */
 class IpvsPacketTest extends ServiceContract {
   IpvsPacketTest() {
@@ -51,7 +51,9 @@ class IpvsPacketTest extends ServiceContract {
     assertThat(servers()).doesNotContain("127.");
   }
 
-  /** IPVS takes a packet for the node and sends it on from there: nothing is forwarded. */
+  /**
+   * IPVS takes a packet on the input hook and sends it on from there, bypassing the forward hook.
+   */
   @Test
   void networkPoliciesCountForWhatItLeads() throws Exception {
     proxy(ProxyMode.IPVS).apply(plans(service(0, A)));

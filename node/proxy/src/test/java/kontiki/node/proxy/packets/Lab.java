@@ -10,8 +10,8 @@ import kontiki.node.proxy.program.Surroundings;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * A node with two pods, and a machine outside of it that also has a pod of another node, all in
- * network namespaces.
+ * A test network made of network namespaces: a node with two pods, and an external host that also
+ * stands in for a pod of another node.
  */
 final class Lab extends Talk {
 
@@ -19,7 +19,7 @@ final class Lab extends Talk {
   static final String OUTSIDE_ADDRESS = "10.200.0.1";
   static final String REMOTE_POD = "10.244.2.2";
 
-  /** Whether everything has an address of IPv6 as well, which {@link #second} says. */
+  /** Whether every interface also has an IPv6 address, given by {@link #second}. */
   static final boolean IS_DUAL = Surroundings.families().contains(IpFamily.IPV6);
 
   final String node;
@@ -49,14 +49,14 @@ final class Lab extends Talk {
     }
   }
 
-  /** The address of IPv6 beside one of IPv4: fd00:10:244:1::2 beside 10.244.1.2. */
+  /** Maps an IPv4 address to its IPv6 counterpart, such as 10.244.1.2 to fd00:10:244:1::2. */
   static String second(String address) {
     String[] parts = address.split("\\.");
     String net = parts[2].equals("0") ? "" : ":" + parts[2];
     return "fd00:%s:%s%s::%s".formatted(parts[0], parts[1], net, parts[3]);
   }
 
-  /** Gives an interface the second address to one that it has. */
+  /** Adds the IPv6 counterpart of an IPv4 address to an interface. */
   static void addSecond(String name, String address, int bits, String link) throws IOException {
     run("ip -n %s addr add %s/%d dev %s nodad".formatted(name, second(address), bits, link));
   }
@@ -81,7 +81,7 @@ final class Lab extends Talk {
   private static void addNamespace(String name) throws IOException {
     run("ip netns add " + name);
     if (IS_DUAL) {
-      // For a second or two a link would ask whether others have its address, and reach nobody.
+      // Duplicate address detection would make an interface unusable for a second or two.
       run(
           "nsenter --net=/run/netns/"
               + name
@@ -118,7 +118,7 @@ final class Lab extends Talk {
     pod(podB, "10.244.1.3");
   }
 
-  /** Makes another pod on the node; the name of its network namespace. */
+  /** Adds a pod to the node, and returns the name of its network namespace. */
   String addPod(String address) throws IOException {
     String name = podA + more.size();
     more.add(name);
@@ -145,12 +145,12 @@ final class Lab extends Talk {
     return "nsenter --net=/run/netns/" + node + " -- ";
   }
 
-  /** A command inside the node, word by word. */
+  /** Returns the arguments that run a command in the node's namespace. */
   List<String> nodeCommand(String... words) {
     return command(node, words);
   }
 
-  /** A command inside a namespace, word by word. */
+  /** Returns the arguments that run a command in a namespace. */
   static List<String> command(String namespace, String... words) {
     List<String> command =
         new ArrayList<>(List.of("nsenter", "--net=/run/netns/" + namespace, "--"));

@@ -2,7 +2,7 @@ package kontiki.node.proxy.packets;
 
 import kontiki.node.proxy.policy.PolicyRules;
 
-/** The same policies where packets are looked at as they leave the node, as with IPVS. */
+/** Runs the policy tests with filtering on the postrouting hook, as in ipvs mode. */
 class LeavingPolicyTest extends PolicyTest {
   @Override
   PolicyRules.Where where() {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How long it takes from what the API server says to what the kernel does, with many services. */
+/** Measures the latency from an API change to the kernel's rules, with many Services. */
 @Tag("long")
 class ManyServicesTest {
   private static final int SERVICES = 10_000;
@@ -86,12 +86,12 @@ class ManyServicesTest {
         .build();
   }
 
-  /** Changes a slice, and waits until the proxy is at rest; how long the rules took. */
+  /** Updates a slice, waits until the proxy is idle, and returns how long the rules took. */
   private long change(RunningProxy running, EndpointSlice slice) throws Exception {
     long start = System.nanoTime();
     slices.mergePatch(slice.getMetadata().getName(), Map.of("endpoints", slice.getEndpoints()));
     long millis = running.millisUntilRules(start);
-    // More than ten changes a second are gathered.
+    // More than ten changes per second are batched.
     running.await(() -> System.nanoTime() - start > TimeUnit.MILLISECONDS.toNanos(millis + 100));
     return millis;
   }
@@ -133,7 +133,7 @@ class ManyServicesTest {
       long full = running.millisUntilRules(running.begunNanos);
       running.await(() -> running.proxy.behind().isEmpty());
       Surroundings node = new Surroundings(lab.nodeCommand());
-      // The table's handle is in the first line, and a new one with each replacement.
+      // The first line has the table's handle, which changes with each replacement.
       String[] listing = {"nft", "-a", "-t", "list", "table", "ip", ServiceRules.TABLE};
       String table = node.run(listing).lines().findFirst().orElseThrow();
       long[] changes = new long[CHANGES];
@@ -163,7 +163,10 @@ class ManyServicesTest {
     }
   }
 
-  /** Where a hundred connections to the large service arrive: one pod has all its addresses. */
+  /**
+   * Returns the endpoints that a hundred connections to the large Service reach. One pod has all of
+   * their addresses.
+   */
   private static Set<String> reached(Lab lab) throws Exception {
     Lab.run("ip -n " + lab.node + " route add 10.244.128.0/17 via " + Lab.OUTSIDE_ADDRESS);
     Lab.run("ip -n " + lab.outside + " route add local 10.244.128.0/17 dev lo");

@@ -11,10 +11,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs code inside a network namespace: on a thread of its own, so that sockets which the code
- * opens belong to the namespace and stay there whoever uses them later. The thread is back before
- * it wakes who waits for it: by that it may start a thread that carries virtual ones, which then
- * has its namespace for good.
+ * Runs code in a network namespace, on a dedicated thread. Sockets that the code opens stay in that
+ * namespace, whichever thread uses them later. The thread leaves the namespace before it wakes the
+ * caller, because waking may start a virtual thread carrier, which would inherit the namespace
+ * permanently.
  */
 final class Namespace {
 
@@ -31,7 +31,7 @@ final class Namespace {
   private static final MethodHandle CLOSE =
       function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
-  /** That of the process: of its first thread. */
+  /** The namespace of the process's main thread. */
   private static final String HOME = "/proc/self/ns/net";
 
   private Namespace() {}

@@ -10,7 +10,7 @@ import java.nio.channels.spi.AbstractSelector;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.Callable;
 
-/** The JDK's sockets, opened in a network namespace: there they stay, whoever uses them. */
+/** Opens the JDK's sockets in a network namespace, where they stay whichever thread uses them. */
 final class NamespaceSockets extends SelectorProvider {
   private final SelectorProvider real = SelectorProvider.provider();
   private final String namespace;

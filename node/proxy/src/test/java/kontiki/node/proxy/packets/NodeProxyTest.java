@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From what an API server says to the kernel of a node, through the proxy's loop. */
+/** Tests the path from the API server through the sync loop to a node's kernel. */
 class NodeProxyTest {
   private final MemoryApi server = new MemoryApi(InstantSource.system(), new Random(1));
   private final ApiClient api = new ApiClient(server);
@@ -89,7 +89,7 @@ class NodeProxyTest {
     try (Lab lab = new Lab();
         RunningProxy running = new RunningProxy(lab, api, folder)) {
       running.await(() -> running.proxy.behind().orElse("").contains("kontiki:network-policies"));
-      // The last part of a round.
+      // The last stage of a round.
       running.await(() -> running.programs().contains("ip -4 -o addr show"));
       Surroundings node = new Surroundings(lab.nodeCommand());
       assertThat(node.run("ip", "route")).contains("10.244.3.0/24 via 10.200.0.13");
@@ -239,7 +239,7 @@ class NodeProxyTest {
       Callable<String> learned =
           () -> {
             RouterAdvertisement.send(lab.podA);
-            // It follows the advertisement on the same link.
+            // This packet follows the advertisement on the same interface.
             assertThat(lab.tcp(lab.podA, "10.244.1.3", 80)).startsWith("b ");
             return Lab.run("ip -n " + lab.podB + " -6 route show proto ra");
           };

@@ -12,7 +12,7 @@ import kontiki.node.proxy.rules.ServicePort;
 import kontiki.node.proxy.rules.ServiceRules;
 import org.junit.jupiter.api.Test;
 
-/** The contract in the mode nftables, and how its table changes. */
+/** Runs the Service contract in nftables mode, and tests table updates. */
 class PacketTest extends ServiceContract {
   PacketTest() {
     super(ProxyMode.NFTABLES);
@@ -38,14 +38,14 @@ class PacketTest extends ServiceContract {
     table().apply(before);
     for (ServicePort[] step : steps) {
       RuleSet next = ServiceRules.of(plans(step), RANGES);
-      // It fails where nftables refuses the change.
+      // Fails if nftables rejects the update.
       Program.runWith(
           next.changeFrom(before), lab.nodeCommand("nft", "-f", "-").toArray(String[]::new));
       before = next;
       String stepped = listing();
       table().apply(ServiceRules.of(plans(step), RANGES));
       assertThat(sorted(stepped)).isEqualTo(sorted(listing()));
-      // The table was replaced as a whole, with the same content: changes may go on.
+      // The table was replaced with the same content, so incremental updates can continue.
     }
   }
 
@@ -74,7 +74,7 @@ class PacketTest extends ServiceContract {
   void whatSomebodyElseChangedIsPutBack() throws Exception {
     NftablesTable table = table();
     table.apply(ServiceRules.of(plans(service(0, A)), RANGES));
-    // Before the first look after a change, and after it.
+    // Covers both the first check after a change and later checks.
     for (int i = 0; i < 2; i++) {
       Program.run(
           lab.nodeCommand("nft", "flush", "chain", "ip", ServiceRules.TABLE, "nat-prerouting")
@@ -95,7 +95,7 @@ class PacketTest extends ServiceContract {
             .toArray(String[]::new));
   }
 
-  /** Chains are listed in the order in which they were made. */
+  /** nft lists chains in creation order. */
   private static List<String> sorted(String listing) {
     return listing.lines().map(String::strip).sorted().toList();
   }

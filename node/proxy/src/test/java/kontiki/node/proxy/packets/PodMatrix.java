@@ -19,14 +19,14 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import kontiki.node.proxy.rules.Protocol;
 
-/** Three namespaces with three pods each, which try each other at every port and protocol. */
+/** Probes every port and protocol between the pods of three namespaces with three pods each. */
 final class PodMatrix {
-  /** Who is let through answers in a moment; a busy machine gets longer. */
+  /** An allowed connection succeeds at once, but a busy host may need longer. */
   static final int ALLOWED_MILLIS = 10_000;
 
   static final int REFUSED_MILLIS = 300;
 
-  /** A pod, and the network namespace that it is in. */
+  /** A pod and its network namespace. */
   record Member(String space, String name, String address, String network) {
     boolean is(String full) {
       return full.equals(toString());
@@ -38,7 +38,7 @@ final class PodMatrix {
     }
   }
 
-  /** Where each pod listens. */
+  /** A port on which every pod listens. */
   record Port(Protocol protocol, int number) {
     boolean isTcp(int other) {
       return protocol == Protocol.TCP && number == other;
@@ -50,7 +50,7 @@ final class PodMatrix {
     }
   }
 
-  /** Whether a connection is let through. */
+  /** Decides whether a connection is expected to be allowed. */
   interface Reach {
     boolean allows(Member from, Member to, Port port);
   }
@@ -83,7 +83,7 @@ final class PodMatrix {
     }
   }
 
-  /** Tries all at once, and prints what came of it. A pod always reaches itself. */
+  /** Runs all probes concurrently and prints the results. A pod can always reach itself. */
   void assertReach(String title, Reach others) throws Exception {
     Reach expected = (from, to, port) -> from.equals(to) || others.allows(from, to, port);
     Map<Cell, Future<Boolean>> tries = new HashMap<>();
@@ -144,7 +144,7 @@ final class PodMatrix {
     }
   }
 
-  /** A datagram may be lost among so many: it is sent again. */
+  /** Retries, because a datagram may be lost among so many. */
   private static boolean answers(Member to, Port port, int millis) throws IOException {
     try (DatagramSocket client = new DatagramSocket()) {
       client.connect(new InetSocketAddress(to.address(), port.number()));

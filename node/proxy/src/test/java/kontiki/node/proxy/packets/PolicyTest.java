@@ -49,8 +49,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /**
- * Three namespaces with three pods each on one node: who reaches whom under network policies, with
- * the kernel's own nftables.
+ * Tests reachability under network policies with the kernel's nftables, on one node with three
+ * namespaces of three pods each.
  */
 class PolicyTest {
   private static final String RANGE = "10.244.1.0/24";
@@ -107,7 +107,7 @@ class PolicyTest {
         .toList();
   }
 
-  /** A policy in a namespace, as people write its {@code spec}, with ' for ". */
+  /** Creates a policy from the JSON of its {@code spec}, written with ' for ". */
   private static NetworkPolicy policy(String space, String spec) {
     String text =
         """
@@ -389,7 +389,7 @@ class PolicyTest {
     assertThat(lab.tcp(pod, Lab.NODE_ADDRESS, 6443, ALLOWED_MILLIS)).startsWith("node ");
   }
 
-  /** Connects to port 80 of a pod, marked as the gateway marks its connections. */
+  /** Connects to port 80 of a pod, with the gateway's DSCP mark. */
   private static String asGateway(String from, String address, int millis) throws Exception {
     return Namespace.in(
         from,

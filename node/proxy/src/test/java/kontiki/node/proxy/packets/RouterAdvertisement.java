@@ -15,7 +15,7 @@ import java.net.NetworkInterface;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Sends one IPv6 router advertisement (RFC 4861) on the link of a lab's pod. */
+/** Sends one IPv6 router advertisement (RFC 4861) from a pod of the test network. */
 final class RouterAdvertisement {
   private static final int AF_INET6 = 10;
   private static final int SOCK_RAW = 3;

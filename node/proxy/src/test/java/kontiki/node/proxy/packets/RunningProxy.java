@@ -29,7 +29,10 @@ import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServiceProxy;
 import kontiki.orchestrator.client.ApiClient;
 
-/** The proxy of a lab's node as its command runs it, but without DNS; it notes its programs. */
+/**
+ * Runs the proxy on the test network's node as the proxy command does, but without DNS, and records
+ * the commands that it runs.
+ */
 final class RunningProxy implements AutoCloseable {
   private static final CountDownLatch NEVER = new CountDownLatch(1);
   private static final String NOTING = "echo \"$*\" >>\"$0\"; exec \"$@\"";
@@ -110,7 +113,7 @@ final class RunningProxy implements AutoCloseable {
     }
   }
 
-  /** Waits until the kernel has got rules after this moment; how long after it that was. */
+  /** Waits until rules are applied after the given time, and returns the delay. */
   long millisUntilRules(long sinceNanos) throws InterruptedException {
     long took;
     do {

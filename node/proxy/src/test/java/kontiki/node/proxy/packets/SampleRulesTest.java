@@ -10,7 +10,7 @@ import kontiki.node.proxy.program.Program;
 import org.junit.jupiter.api.Test;
 
 class SampleRulesTest {
-  /** That is the nft of Ubuntu 22.04; it rejects integers of no fixed size in concatenations. */
+  /** Ubuntu 22.04 ships nft 1.0.2, which rejects variable-size integers in concatenations. */
   @Test
   void theRulesAvoidWhatNft102Rejects() {
     assertThat(SampleRules.nftScript())

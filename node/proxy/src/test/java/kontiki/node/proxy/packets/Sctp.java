@@ -10,7 +10,10 @@ import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.util.stream.Stream;
 
-/** A socket of SCTP over IPv4, from the C library: the JDK's needs a further one. */
+/**
+ * An IPv4 SCTP socket that calls libc directly, because the JDK's SCTP support needs an extra
+ * library.
+ */
 final class Sctp implements AutoCloseable {
   private static final int AF_INET = 2;
   private static final int SOCK_STREAM = 1;
@@ -19,7 +22,7 @@ final class Sctp implements AutoCloseable {
   private static final int SO_SNDTIMEO = 21;
   private static final int BACKLOG = 1024;
 
-  /** Of a sockaddr_in, and of a timeval. */
+  /** The size of both sockaddr_in and timeval. */
   private static final int OCTETS = 16;
 
   private final int socket = call("socket", AF_INET, SOCK_STREAM, IPPROTO_SCTP);
@@ -30,13 +33,13 @@ final class Sctp implements AutoCloseable {
     }
   }
 
-  /** Lets the kernel take associations. */
+  /** Listens for associations. */
   void listen(String address, int port) {
     assertThat(call("bind", socket, place(address, port), OCTETS)).isZero();
     assertThat(call("listen", socket, BACKLOG)).isZero();
   }
 
-  /** Whether an association comes about in time. */
+  /** Returns whether an association is established before the timeout. */
   boolean connects(String address, int port, int millis) {
     MemorySegment time =
         Arena.ofAuto().allocateFrom(ValueLayout.JAVA_LONG, millis / 1000, millis % 1000 * 1000L);

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Where packets to services go, in network namespaces and with the rules of the kernel: the same in
- * each mode of the proxy.
+ * The tests that every proxy mode must pass. They send real packets to Services through the
+ * kernel's rules, in network namespaces.
  */
 abstract class ServiceContract {
 
@@ -48,7 +48,7 @@ abstract class ServiceContract {
 
   static final Ranges RANGES = new Ranges("10.244.0.0/16", "10.96.0.0/16", "10.96.0.10");
 
-  /** A client asks again after one, three and seven seconds. */
+  /** A client retransmits its SYN after one, three and seven seconds. */
   private static final int PATIENT_MILLIS = 15_000;
 
   static Lab lab;
@@ -96,12 +96,15 @@ abstract class ServiceContract {
     return Stream.of(services).map(ServicePlan::of).toList();
   }
 
-  /** An answer as the mode gives it: where this process leads connections, pods see the node. */
+  /**
+   * Returns the expected response for this mode. In userspace mode, pods see the node as the
+   * client.
+   */
   private String seen(String answer) {
     return mode == ProxyMode.USERSPACE ? answer.split(" ")[0] : answer;
   }
 
-  /** IPVS lets nothing that comes from 127.0.0.1 leave the node. */
+  /** IPVS does not send packets from 127.0.0.1 off the node. */
   private boolean reachesFromLoopback() {
     return mode != ProxyMode.IPVS;
   }
@@ -140,7 +143,7 @@ abstract class ServiceContract {
         List.of(endpoints));
   }
 
-  /** The different answers of many connections. */
+  /** Returns the distinct responses to many connections. */
   private Set<String> answers(String from, String address, int port) throws Exception {
     Set<String> answers = new TreeSet<>();
     for (int i = 0; i < 24; i++) {
@@ -265,7 +268,7 @@ abstract class ServiceContract {
     assertThat(Lab.ask(client)).startsWith("b ");
   }
 
-  /** Applies it, and forgets what led to the one before. */
+  /** Applies the Service, and deletes the conntrack entries of its previous version. */
   private void follow(ServicePort before, ServicePort after) throws IOException {
     apply(after);
     for (List<String> call : ConntrackPlan.between(List.of(before), List.of(after))) {
@@ -275,12 +278,14 @@ abstract class ServiceContract {
     }
   }
 
-  /** As where a client comes just when a pod has ended: its packets vanish. */
+  /**
+   * Simulates a client that connects just after a pod has terminated, so that its packets are lost.
+   */
   @Test
   void aConnectionToAPodThatIsGoneIsLedToTheNextOne() throws Exception {
     assumeTrue(mode != ProxyMode.USERSPACE, "there this process connects, and gives up by itself");
     Endpoint gone = new Endpoint("10.244.1.99", 8080, true, true, true, false);
-    // The node knows for a while yet where it was.
+    // The node still has a neighbor entry for the pod.
     Lab.run("ip -n " + lab.node + " neigh replace 10.244.1.99 lladdr 02:00:00:00:00:99 dev cni0");
     ServicePort before = service(0, gone);
     apply(before);

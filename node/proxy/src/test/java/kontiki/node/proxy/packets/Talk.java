@@ -16,15 +16,17 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
- * Servers and clients in network namespaces. Servers answer with their own name and the address
- * that they see.
+ * Runs test servers and clients in network namespaces. Each server responds with its name and the
+ * client address that it sees.
  */
 class Talk implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 700;
 
   private final List<AutoCloseable> sockets = new ArrayList<>();
 
-  /** Starts a TCP server that answers each connection with its name and the client's address. */
+  /**
+   * Starts a TCP server that responds to each connection with its name and the client's address.
+   */
   void serveTcp(String namespace, String name, String address, int port) throws Exception {
     ServerSocketChannel server =
         Namespace.in(
@@ -43,12 +45,12 @@ class Talk implements AutoCloseable {
               }
             }
           } catch (IOException closed) {
-            // The lab is closed.
+            // The test network was closed.
           }
         });
   }
 
-  /** Starts a UDP server that answers each datagram with its name and the client's address. */
+  /** Starts a UDP server that responds to each datagram with its name and the client's address. */
   void serveUdp(String namespace, String name, String address, int port) throws Exception {
     DatagramChannel server =
         Namespace.in(
@@ -66,12 +68,12 @@ class Talk implements AutoCloseable {
               server.send(answer(name, client), client);
             }
           } catch (IOException closed) {
-            // The lab is closed.
+            // The test network was closed.
           }
         });
   }
 
-  /** Starts a server that takes associations, and says nothing. */
+  /** Starts an SCTP server that accepts associations and sends nothing. */
   void serveSctp(String namespace, String address, int port) throws Exception {
     Sctp server = Namespace.in(namespace, Sctp::new);
     sockets.add(server);
@@ -89,12 +91,12 @@ class Talk implements AutoCloseable {
     return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Connects and returns the answer, such as {@code a 10.244.1.3}. */
+  /** Connects and returns the response, such as {@code a 10.244.1.3}. */
   String tcp(String namespace, String address, int port) throws Exception {
     return tcp(namespace, address, port, TIMEOUT_MILLIS);
   }
 
-  /** The same with a patience of one's own. */
+  /** Connects with the given timeout and returns the response. */
   String tcp(String namespace, String address, int port, int millis) throws Exception {
     return Namespace.in(
         namespace,
@@ -107,7 +109,7 @@ class Talk implements AutoCloseable {
         });
   }
 
-  /** A UDP socket of the namespace, connected to the address. */
+  /** Opens a UDP socket in the namespace, connected to the address. */
   DatagramChannel udp(String namespace, String address, int port) throws Exception {
     DatagramChannel client =
         Namespace.in(
@@ -119,7 +121,7 @@ class Talk implements AutoCloseable {
     return client;
   }
 
-  /** Sends a datagram and returns the answer. */
+  /** Sends a datagram and returns the response. */
   static String ask(DatagramChannel client) throws IOException {
     client.write(ByteBuffer.wrap(new byte[] {'?'}));
     client.socket().setSoTimeout(TIMEOUT_MILLIS);

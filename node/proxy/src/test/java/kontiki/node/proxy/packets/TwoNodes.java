@@ -9,19 +9,19 @@ import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.program.Surroundings;
 
 /**
- * Two nodes with a pod each, and what is between them: one segment, or a router. All in network
- * namespaces. Pods have the links that the container engine would make.
+ * A test network made of network namespaces: two nodes with one pod each, connected by one segment
+ * or by a router. Pods have the interfaces that the container runtime would create.
  */
 final class TwoNodes extends Talk {
   final List<String> nodes = new ArrayList<>();
   final List<String> pods = new ArrayList<>();
 
-  /** Of the nodes, in IPv4; {@link Lab#second} says those of IPv6, where there are any. */
+  /** The nodes' IPv4 addresses. {@link Lab#second} gives the IPv6 ones, if supported. */
   final List<String> addresses;
 
   private final String between;
 
-  /** Builds it. */
+  /** Creates the network. */
   TwoNodes(boolean isRouted) throws IOException {
     String id = "kt" + ProcessHandle.current().pid() % 100_000;
     between = id + "r";
@@ -104,12 +104,12 @@ final class TwoNodes extends Talk {
     return "10.244." + number + ".2";
   }
 
-  /** Where programs of a node run. */
+  /** Returns the network namespace of a node. */
   Surroundings node(int number) {
     return new Surroundings(List.of("nsenter", "--net=/run/netns/" + nodes.get(number - 1), "--"));
   }
 
-  /** What is in the kernel of a node because of the network between nodes. */
+  /** Returns the kernel state that the pod network has created on a node. */
   List<String> traces(int number) throws IOException {
     List<String> traces = new ArrayList<>();
     Surroundings node = node(number);
@@ -132,7 +132,7 @@ final class TwoNodes extends Talk {
   public void close() throws IOException {
     super.close();
     for (int number = 1; number <= nodes.size(); number++) {
-      // A tunnel's program ends with its link, but not with the namespace.
+      // wireguard-go exits when its interface is deleted, but not when the namespace is.
       if (Files.exists(Path.of("/run/netns/" + nodes.get(number - 1)))) {
         PodNetwork.remove(node(number));
       }

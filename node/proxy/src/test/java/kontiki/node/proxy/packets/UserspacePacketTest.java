@@ -2,7 +2,7 @@ package kontiki.node.proxy.packets;
 
 import kontiki.node.proxy.ProxyMode;
 
-/** The contract in the mode userspace. */
+/** Runs the Service contract in userspace mode. */
 class UserspacePacketTest extends ServiceContract {
   UserspacePacketTest() {
     super(ProxyMode.USERSPACE);

@@ -32,7 +32,7 @@ class PeerTest {
     List<Peer> nodes = new ArrayList<>(nodes(500));
     Map<String, Integer> watchers = new HashMap<>();
     for (int i = 0; i < 500; i++) {
-      // Each node has them in another order.
+      // Each node sees the list in a different order.
       Collections.shuffle(nodes, new Random(i));
       String own = "node-" + i;
       List<Peer> watched = Peer.watchedBy(own, nodes);

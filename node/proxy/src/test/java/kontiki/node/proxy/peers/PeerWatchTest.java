@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes at addresses of the loopback network, with real certificates of the set between nodes. */
+/** Probes nodes on loopback addresses, with real node-to-node certificates. */
 @Timeout(60)
 class PeerWatchTest {
   private static final Peer OWN = new Peer("n1", "127.0.0.1");
@@ -53,7 +53,7 @@ class PeerWatchTest {
     return TlsIdentity.load(pki.certificate(set, name), pki.key(set, name), pki.authority(set));
   }
 
-  /** The other node, at a port that is free, or at one that it had before. */
+  /** Starts the other node, on a free port or on its previous one. */
   private TlsServer other(CertificateSet set, int port) throws IOException {
     return TlsServer.builder()
         .listen(new InetSocketAddress(OTHER.address(), port))

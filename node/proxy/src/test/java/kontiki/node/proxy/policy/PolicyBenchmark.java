@@ -12,8 +12,8 @@ import kontiki.node.proxy.program.Program;
 
 /**
  * Measures one NetworkPolicy with many peers and ports: the planning in the JVM, and nft loading
- * the result into a network namespace of its own. Needs root and GNU time. The arguments are the
- * numbers of peers and ports, by default 1000 and 200.
+ * the result into a new network namespace. Needs root and GNU time. The arguments are the numbers
+ * of peers and ports, by default 1000 and 200.
  */
 public final class PolicyBenchmark {
   private static final double MIB = 1 << 20;

@@ -12,7 +12,7 @@ import kontiki.orchestrator.client.Json;
 final class PolicyExamples {
   private PolicyExamples() {}
 
-  /** An ingress policy for all pods of a namespace, with ' for ". */
+  /** Creates an ingress policy for all pods of a namespace, from JSON written with ' for ". */
   static NetworkPolicy policy(String key, String rules) {
     String text =
         "{'metadata': {'namespace': '%s', 'name': '%s'}, 'spec': {'podSelector': {}, 'ingress': [%s]}}"
@@ -24,7 +24,7 @@ final class PolicyExamples {
     return IntStream.range(0, count).mapToObj(item).collect(Collectors.joining(","));
   }
 
-  /** One rule with peers and ports that cannot be merged. */
+  /** Returns one rule with peers and ports that cannot be merged. */
   static String rule(int peers, int ports) {
     return "{'from': [%s], 'ports': [%s]}"
         .formatted(

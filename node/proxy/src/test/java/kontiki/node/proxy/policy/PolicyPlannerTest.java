@@ -136,8 +136,7 @@ class PolicyPlannerTest {
   @Test
   void aPolicyThatNftRefusesIsFoundAndClosed() throws IOException {
     assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
-    // The real nft, in a namespace of its own, gets one port number as a word that it does not
-    // know.
+    // Runs the real nft in its own namespace, with one port number replaced by an invalid token.
     String script = "sed s/6666/no-port/ | unshare --net nft \"$@\"";
     NftablesTable table = new NftablesTable(List.of("sh", "-c", script, "sh"), PolicyRules.TABLE);
     List<NetworkPolicy> policies = List.of(policy("x/p", "{'ports': [{'port': 6666}]}"), BYSTANDER);

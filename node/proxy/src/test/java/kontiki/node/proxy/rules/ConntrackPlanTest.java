@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which flows are forgotten when a service changes, and its pods stay. */
+/** Tests which flows are deleted when a Service changes but its pods stay the same. */
 class ConntrackPlanTest {
   private static final String INSIDE = "-D -p udp --orig-dst 10.96.0.10 --orig-port-dst 53";
   private static final String NODE_PORT = "-D -p udp --orig-port-dst 30053";

@@ -2,7 +2,7 @@ package kontiki.node.proxy.rules;
 
 import java.util.List;
 
-/** Services that tests talk about. */
+/** Sample Services and endpoints for tests. */
 final class Examples {
 
   static final String PODS = "10.244.0.0/16";

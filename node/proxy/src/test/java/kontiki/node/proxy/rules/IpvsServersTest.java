@@ -9,7 +9,7 @@ import kontiki.node.proxy.rules.IpvsServers.Server;
 import org.junit.jupiter.api.Test;
 
 class IpvsServersTest {
-  /** As ipvsadm 1.31 writes it. */
+  /** The output format of ipvsadm 1.31. */
   private static final String LISTING =
       """
       IP Virtual Server version 1.2.1 (size=4096)

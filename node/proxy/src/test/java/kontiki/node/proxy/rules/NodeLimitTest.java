@@ -13,7 +13,10 @@ class NodeLimitTest {
   private Instant now = Instant.EPOCH;
   private final NodeLimit limit = new NodeLimit(1600, () -> now);
 
-  /** Loads a namespace of size 10 and one of the given size, and returns what that one gets. */
+  /**
+   * Loads a namespace of size 10 and one of the given size, and returns the size that the latter
+   * gets.
+   */
   private long load(long size, long timesOutAbove) throws IOException {
     return limit.load(() -> {
       long allowed = Math.min(size, limit.share(10 + size, List.of(10L, size)));

@@ -65,7 +65,7 @@ class ServiceRulesTest {
     assertThat(after.changeFrom(after)).isEmpty();
   }
 
-  /** The same rules, by whatever steps they came; two services may want one address. */
+  /** The rules must not depend on the order of updates, even if two Services claim one address. */
   @Test
   void whatIsKeptUpToDateIsWhatWouldBeMadeAnew() {
     Ranges ranges = new Ranges(Examples.PODS, Examples.SERVICES, "");
