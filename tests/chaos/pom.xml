@@ -19,7 +19,7 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- For members in containers; optional, so that no other command has it in its class path. -->
+      <!-- For members in containers; optional, so that it stays off the class path of other commands. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -40,7 +40,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- As the launcher does. -->
+          <!-- The same variables that the launcher sets. -->
           <environmentVariables>
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <TESTCONTAINERS_DOCKER_CLIENT_STRATEGY>kontiki.chaos.container.EngineStrategy</TESTCONTAINERS_DOCKER_CLIENT_STRATEGY>

@@ -204,7 +204,7 @@ final class RunCommand implements Callable<Integer> {
   private List<FaultKind> check() {
     workloads.forEach(WorkloadKind::of);
     if (containers && Containers.refusal().isPresent()) {
-      throw new IllegalArgumentException("no --containers: " + Containers.refusal().get());
+      throw new IllegalArgumentException("cannot use --containers: " + Containers.refusal().get());
     }
     if (workloads.containsAll(List.of("registers", "kubernetes"))) {
       throw new IllegalArgumentException(

@@ -140,7 +140,7 @@ class RunFolderTest {
   @Test
   void refusesAFolderWithoutARun() {
     assertThat(execute("report", folder.resolve("m1").toString())).isNotZero();
-    assertThat(err.toString()).contains("holds no history.jsonl");
+    assertThat(err.toString()).contains("does not contain history.jsonl");
   }
 
   @Test

@@ -34,6 +34,6 @@ record Login(String user, String password) {
   /** Omits the password. */
   @Override
   public String toString() {
-    return "Login[user=" + user + "]";
+    return "UserCredentials[user=" + user + "]";
   }
 }

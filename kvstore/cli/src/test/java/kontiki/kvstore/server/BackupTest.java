@@ -222,7 +222,7 @@ class BackupTest {
       assertStateBefore(before, "restored");
       assertThat(said("changes", "a")).contains(wrong + " ").contains(" DELETE \"a\"\n0");
       assertThat(said("list")).endsWith("\n0").hasLineCount(4);
-      assertThat(said("verify")).contains("sound from revision 1 to " + wrong).endsWith("\n0");
+      assertThat(said("verify")).contains("valid from revision 1 to " + wrong).endsWith("\n0");
       Path changes = backup.chains().getFirst().directory().resolve("changes-000001");
       byte[] content = Files.readAllBytes(changes);
       content[content.length - 1] ^= 1;
@@ -288,7 +288,7 @@ class BackupTest {
       Files.write(changes, content);
       assertThat(restored("damaged"))
           .contains("warning: " + changes + " is damaged at byte ")
-          .contains("later changes of them are missing");
+          .contains("later changes to them are missing");
     }
   }
 

@@ -218,6 +218,6 @@ class KontikiStoreTest {
   void outsideOfATestItSaysWhatIsMissing() {
     FILES.add(Path.of("never made"));
     assertThatThrownBy(() -> KontikiStore.create().endpoint())
-        .hasMessageContaining("put @RegisterExtension on its field");
+        .hasMessageContaining("annotate its field with @RegisterExtension");
   }
 }

@@ -76,7 +76,7 @@ class AutoCompactionTest {
     assertThatThrownBy(() -> Retention.parse("periodic", "-1"))
         .hasMessageContaining("is not a duration");
     assertThatThrownBy(() -> Retention.parse("sometimes", "1"))
-        .hasMessageContaining("--auto-compaction-mode is periodic or revision, not sometimes");
+        .hasMessageContaining("--auto-compaction-mode must be periodic or revision, not sometimes");
   }
 
   @Test

@@ -52,7 +52,7 @@ class BadInputTest {
           .hasMessageContaining("expired on");
       InstantSource before = InstantSource.fixed(Instant.EPOCH);
       assertThatThrownBy(() -> MemberCertificates.load("client", good, before))
-          .hasMessageContaining("is valid only from");
+          .hasMessageContaining("is not valid until");
       EtcdConfig.Certificates mixed =
           new EtcdConfig.Certificates(
               good.chain(), good.key(), cluster.pki().authority(CertificateSet.STORE_PEER));
@@ -93,13 +93,13 @@ class BadInputTest {
   @Test
   void flagsAreRefusedByName() {
     assertThat(refusal("--discovery", "x"))
-        .contains("etcd's flag --discovery is not offered with \"x\"");
+        .contains("etcd's flag --discovery is not supported with \"x\"");
     assertThat(refusal("--no-such-flag")).contains("unknown flag --no-such-flag");
     assertThat(refusal("--listen-client-urls", "ftp://127.0.0.1:1"))
         .contains("must begin with https://");
     assertThat(refusal("--listen-client-urls", "http://127.0.0.1"))
         .contains("needs a host and a port");
-    assertThat(refusal("--listen-peer-urls", "unix://m1")).contains("members need a host");
+    assertThat(refusal("--listen-peer-urls", "unix://m1")).contains("a peer URL needs a host");
     assertThat(refusal("--initial-cluster", "other=https://127.0.0.1:1"))
         .contains("is not in --initial-cluster");
     assertThat(refusal("--heartbeat-interval", "900")).contains("--election-timeout");

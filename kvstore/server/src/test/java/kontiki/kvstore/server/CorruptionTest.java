@@ -100,7 +100,7 @@ class CorruptionTest {
       change(cluster, 2, Table.HISTORY, GOOD, BAD);
       assertThatThrownBy(() -> cluster.start(2))
           .isInstanceOf(StartException.class)
-          .hasMessageContaining("the data of this member is not what the others have")
+          .hasMessageContaining("this member's data differs from the other members'")
           .hasMessageContaining("kontiki kv member remove");
       change(cluster, 2, Table.HISTORY, BAD, GOOD);
       cluster.start(2);

@@ -72,7 +72,7 @@ class DamageTest {
       }
       refused(cluster, log.toString(), "is damaged");
       Files.delete(log);
-      refused(cluster, log.getParent().toString(), "a file is missing or cut off");
+      refused(cluster, log.getParent().toString(), "a file is missing or truncated");
       Files.write(log, whole);
       // All data is in the log.
       servesAll(cluster);
@@ -83,7 +83,7 @@ class DamageTest {
   void aLostLogDirectoryIsRefused() throws IOException, InterruptedException {
     try (TestCluster cluster = written()) {
       delete(member(cluster).resolve("raft"));
-      refused(cluster, member(cluster).resolve("raft").toString(), "what was voted for");
+      refused(cluster, member(cluster).resolve("raft").toString(), "votes are lost");
     }
   }
 

@@ -111,7 +111,7 @@ class FailpointTest {
         }
         cluster.start(behind);
         TestCluster.await(
-            "a death at " + point.label(), () -> !others.stream().allMatch(cluster::isRunning));
+            "a crash at " + point.label(), () -> !others.stream().allMatch(cluster::isRunning));
         int sender = others.stream().filter(other -> !cluster.isRunning(other)).findFirst().get();
         cluster.failAt(others.get(0) + others.get(1) - sender, "");
         comeBack(cluster, sender, point, 0);
@@ -176,7 +176,7 @@ class FailpointTest {
         int passes = random.nextInt(mostPasses);
         cluster.failAt(victim, point.label() + "=" + passes + "*off->kill");
         TestCluster.await(
-            "the end of m" + victim + " at " + point.label(),
+            "the exit of m" + victim + " at " + point.label(),
             () -> {
               boolean alive = cluster.isRunning(victim);
               if (alive) {

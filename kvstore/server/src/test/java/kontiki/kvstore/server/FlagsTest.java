@@ -102,11 +102,10 @@ class FlagsTest {
             warnings(
                 "--pre-vote", "--logger", "zap", "--discovery=", "--grpc-keepalive-timeout=1s"))
         .containsExactly(
-            "--grpc-keepalive-timeout changes nothing here: silent connections are asked for a"
-                + " sign after 30 s");
+            "--grpc-keepalive-timeout has no effect: idle connections are pinged" + " after 30 s");
     assertThat(warnings("--pre-vote=false", "--unsafe-no-fsync")).hasSize(2);
-    refused("etcd's flag --discovery is not offered with \"x\"", "--discovery=x");
-    refused("etcd's flag --wal-dir is not offered with \"/x\"", "--wal-dir", "/x");
+    refused("etcd's flag --discovery is not supported with \"x\"", "--discovery=x");
+    refused("etcd's flag --wal-dir is not supported with \"/x\"", "--wal-dir", "/x");
     refused("unknown flag --nonsense", "--logger", "zap", "--nonsense", "1");
     refused("flag --logger needs a value", "--logger");
   }
@@ -115,11 +114,12 @@ class FlagsTest {
   void variablesAreTreatedAsFlagsAre() {
     assertThat(ForeignFlags.check(List.of(), Map.of("ETCD_MAX_WALS", "5", "ETCD_NO_SUCH", "1")))
         .hasSize(2)
-        .anyMatch(warning -> warning.startsWith("ETCD_MAX_WALS changes nothing here"))
-        .anyMatch(warning -> warning.startsWith("ETCD_NO_SUCH in the environment is no flag"));
+        .anyMatch(warning -> warning.startsWith("ETCD_MAX_WALS has no effect"))
+        .anyMatch(
+            warning -> warning.startsWith("ETCD_NO_SUCH in the environment is not an etcd flag"));
     assertThatThrownBy(() -> ForeignFlags.check(List.of(), Map.of("ETCD_WAL_DIR", "/x")))
         .isInstanceOf(StartException.class)
-        .hasMessageContaining("ETCD_WAL_DIR is not offered with \"/x\"");
+        .hasMessageContaining("ETCD_WAL_DIR is not supported with \"/x\"");
   }
 
   @Test
@@ -152,7 +152,8 @@ class FlagsTest {
     assertThatThrownBy(() -> config("experimental-nonsense: 1\n"))
         .hasMessageContaining("unknown key experimental-nonsense");
     assertThatThrownBy(() -> features("Nonsense=true")).hasMessageContaining("no feature Nonsense");
-    assertThatThrownBy(() -> features("CompactHashCheck")).hasMessageContaining("write NAME=true");
+    assertThatThrownBy(() -> features("CompactHashCheck"))
+        .hasMessageContaining("expected NAME=true");
   }
 
   private static CorruptionCheck.Settings features(String gates) {
@@ -212,7 +213,7 @@ class FlagsTest {
     assertThatThrownBy(() -> config("nam: m1\n")).hasMessageContaining("unknown key nam;");
     assertThatThrownBy(() -> config("client-transport-security: {nonsense: 1}\n"))
         .hasMessageContaining("unknown key client-transport-security.nonsense");
-    assertThatThrownBy(() -> config("a: [\n")).hasMessageContaining("is no YAML");
+    assertThatThrownBy(() -> config("a: [\n")).hasMessageContaining("is not valid YAML");
     assertThatThrownBy(() -> config("max-txn-ops: many\n")).hasMessageContaining("'many'");
     assertThatThrownBy(() -> config("client-transport-security: {cert-file: c}\n"))
         .hasMessageContaining("missing --key-file");

@@ -45,8 +45,8 @@ class LargeRangeTest {
                   .build());
         }
         assertThatThrownBy(() -> client.range(KeyRange.prefix("large/")))
-            .hasMessageStartingWith("RESOURCE_EXHAUSTED: the answer is larger than")
-            .hasMessageEndingWith("read it in pages (limit), or with RangeStream");
+            .hasMessageStartingWith("RESOURCE_EXHAUSTED: the response is larger than")
+            .hasMessageEndingWith("paginate with limit, or use RangeStream");
         KeyRange range = KeyRange.prefix("large/");
         var pieces =
             KVGrpc.newBlockingStub(client.channel())

@@ -135,7 +135,7 @@ class MemberUpdateTest {
       assertThat(node.ask(cluster.server(2).role().self(), new PeerMessage.Term()).join().getLong())
           .isPositive();
       assertThatThrownBy(() -> node.ask(0x77, new PeerMessage.Term()).join())
-          .hasStackTraceContaining("asked for another member");
+          .hasStackTraceContaining("addressed to another member");
     }
   }
 

@@ -25,7 +25,7 @@ class PeerAdmissionTest {
         add(client, cluster.peerUrl(2), true);
         assertThatThrownBy(() -> cluster.join(2))
             .isInstanceOf(StartException.class)
-            .hasMessageContaining("no member of --initial-cluster answers");
+            .hasMessageContaining("no member of --initial-cluster is reachable");
         add(client, cluster.peerUrl(3), false);
         cluster.join(3);
         cluster.awaitReady(3);

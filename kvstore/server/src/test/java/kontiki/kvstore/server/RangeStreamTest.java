@@ -53,8 +53,8 @@ class RangeStreamTest {
         }
         assertThatThrownBy(() -> stub.range(all().build()))
             .hasMessage(
-                "RESOURCE_EXHAUSTED: the answer is larger than 4000000 bytes, the most that this"
-                    + " server holds in memory for one range: read it in pages (limit), or with"
+                "RESOURCE_EXHAUSTED: the response is larger than 4000000 bytes, the server's"
+                    + " memory limit for one range: paginate with limit, or use"
                     + " RangeStream");
         DeleteRangeRequest delete =
             DeleteRangeRequest.newBuilder()

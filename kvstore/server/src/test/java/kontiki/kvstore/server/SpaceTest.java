@@ -147,7 +147,7 @@ class SpaceTest {
       assertThat(acknowledged).isPositive();
       cluster.awaitEnd(1);
       assertThat(Files.readString(cluster.log(1)))
-          .contains("error: the store cannot go on")
+          .contains("error: the store cannot continue")
           .contains("No space left on device")
           .contains("free some space");
       Files.delete(filler);

@@ -75,7 +75,7 @@ class TakeoverTest {
       Files.move(directory.resolve("etcd"), cluster.dataDirectory(1));
       assertThatThrownBy(() -> cluster.start(1))
           .isInstanceOf(StartException.class)
-          .hasMessageContaining("which has run on it again since it was taken over");
+          .hasMessageContaining("which has run on it again since the migration");
     }
   }
 
@@ -250,14 +250,14 @@ class TakeoverTest {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Path data = cluster.dataDirectory(1);
       Files.createDirectories(data.resolve("default.etcd/member"));
-      assertStartFails(cluster, "name one of " + data.resolve("default.etcd"));
+      assertStartFails(cluster, "specify one of " + data.resolve("default.etcd"));
       TestCluster.wipe(data);
       Files.createDirectories(data.resolve("wal"));
       Files.createDirectories(data.resolve("snap"));
-      assertStartFails(cluster, "name the directory above it");
+      assertStartFails(cluster, "specify its parent");
       TestCluster.wipe(data);
       Files.writeString(data, "a snapshot");
-      assertStartFails(cluster, "is a file: name a directory");
+      assertStartFails(cluster, "is a file, not a directory");
       Files.delete(data);
       Files.createDirectories(data.resolve("member/snap"));
       assertStartFails(cluster, "it has no log in " + data.resolve("member/wal"));

@@ -192,7 +192,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Waits for the member's fatal error and returns it. */
   Throwable fault(int member) throws InterruptedException {
-    await("the end of m" + member, () -> faults.containsKey(member));
+    await("a fatal error in m" + member, () -> faults.containsKey(member));
     return faults.get(member);
   }
 

@@ -117,7 +117,7 @@ public final class ConfigCommand implements Callable<Integer> {
       return """
       apiVersion: kubeadm.k8s.io/v1beta4
       kind: JoinConfiguration
-      # All three as 'token create --print-join-command' prints them on the control plane.
+      # Copy these three values from 'token create --print-join-command' on the control plane.
       discovery:
         bootstrapToken:
           apiServerEndpoint: 10.0.0.5:%d
@@ -125,7 +125,7 @@ public final class ConfigCommand implements Callable<Integer> {
           caCertHashes: ["sha256:%s"]
       nodeRegistration:
         name: %s
-      # controlPlane: {certificateKey: ...}   # as 'init phase upload-certs' prints it
+      # controlPlane: {certificateKey: ...}   # printed by 'init phase upload-certs'
       """
           .formatted(Addresses.API_PORT, "0".repeat(64), MachineAddress.hostName());
     }

@@ -94,14 +94,14 @@ class ComponentFlagsTest {
           """
           --apiserver-arg=no-such=1                       | there is no flag --no-such
           --apiserver-arg=secure-port=1                   | Kontiki sets --secure-port itself
-          --apiserver-arg=oidc-issuer-url=https://a.test  | --oidc-client-id belong together
+          --apiserver-arg=oidc-issuer-url=https://a.test  | --oidc-client-id must be specified together
           --apiserver-arg=token-auth-file=/no/such        | there is no file /no/such
           --apiserver-arg=authorization-mode=Open         | is not one of Node, RBAC
           --etcd-arg=no-such=1                            | unknown flag --no-such
           --controllers-arg=concurrent-syncs=many         | is not an int
           --scheduler-arg=config=/no/such                 | there is no file
           --kubelet-arg=eviction-hard=memory              | write NAME<VALUE
-          --proxy-arg=@/etc/passwd                        | write NAME=VALUE
+          --proxy-arg=@/etc/passwd                        | use NAME=VALUE
           --proxy-arg=cleanup                             | Kontiki sets --cleanup itself
           """)
   void whatWouldNotStartIsRefused(String flag, String message) {

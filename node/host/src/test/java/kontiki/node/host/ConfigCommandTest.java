@@ -34,7 +34,7 @@ class ConfigCommandTest {
       assertThat(run("config", "print", command + "-defaults")).isZero();
       Path file = file(out.toString());
       assertThat(run("config", "validate", "--config", file.toString())).isZero();
-      assertThat(out.toString()).isEqualTo(file + ": good for './kontiki " + command + "'\n");
+      assertThat(out.toString()).isEqualTo(file + ": valid for './kontiki " + command + "'\n");
     }
     assertThat(run("config", "print", "reset-defaults")).isEqualTo(2);
   }
@@ -52,7 +52,8 @@ class ConfigCommandTest {
     assertThat(out.toString()).startsWith("error: " + file + ": ").contains("--token-ttl", "soon");
     file("apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nnodeName: a\n");
     assertThat(run("config", "validate", "--config", file.toString())).isEqualTo(1);
-    assertThat(out.toString()).contains("may be mistyped: InitConfiguration.nodeName");
+    assertThat(out.toString())
+        .contains("unknown fields (check the spelling): InitConfiguration.nodeName");
   }
 
   /** The output of 'kubeadm config print join-defaults', which skips CA verification. */
@@ -72,7 +73,7 @@ class ConfigCommandTest {
     assertThat(run("config", "validate", "--config", file.toString())).isZero();
     assertThat(out.toString())
         .contains("unsafeSkipCAVerification")
-        .endsWith(": good for './kontiki join --discovery-token-ca-cert-hash'\n");
+        .endsWith(": valid for './kontiki join --discovery-token-ca-cert-hash'\n");
   }
 
   /** Flags from the file and the command line are merged, and the command line wins. */
@@ -91,11 +92,11 @@ class ConfigCommandTest {
         .contains(
             "warning: "
                 + file
-                + ": these have no meaning here, and were left out:"
+                + ": ignoring unsupported fields:"
                 + " ClusterConfiguration.kubernetesVersion\n")
-        .contains("--control-plane-endpoint no endpoint is no HOST:PORT");
+        .contains("--control-plane-endpoint no endpoint is not HOST:PORT");
     run("init", "--control-plane-endpoint", "neither this", "--config=" + file);
-    assertThat(out.toString()).contains("--control-plane-endpoint neither this is no HOST:PORT");
+    assertThat(out.toString()).contains("--control-plane-endpoint neither this is not HOST:PORT");
   }
 
   @Test
@@ -113,13 +114,13 @@ class ConfigCommandTest {
             "bootstrap-token",
             "show-join-command");
     assertThat(run("init", "--skip-phases", "certs")).isEqualTo(2);
-    assertThat(out.toString()).contains("--skip-phases certs: a cluster needs it");
+    assertThat(out.toString()).contains("--skip-phases certs: the phase is required");
     assertThat(run("init", "--skip-phases", "preflight,nonsense")).isEqualTo(2);
     assertThat(out.toString())
         .contains(
             "--skip-phases nonsense: there is no such phase; these can be skipped: preflight");
     assertThat(run("join", "--skip-phases", "kubelet-start")).isEqualTo(2);
-    assertThat(out.toString()).contains("--skip-phases kubelet-start: a node needs it");
+    assertThat(out.toString()).contains("--skip-phases kubelet-start: the phase is required");
   }
 
   @Test
@@ -131,13 +132,14 @@ class ConfigCommandTest {
     assertThat(out.toString()).containsSubsequence("remove-etcd-member", "service", "cleanup-node");
     String here = "--data-dir=" + folder;
     assertThat(run("upgrade", "node", "phase", "certs", here)).isEqualTo(2);
-    assertThat(out.toString()).contains("no phase certs; there are: control-plane, kubelet");
+    assertThat(out.toString())
+        .contains("unknown phase certs; the phases are: control-plane, kubelet");
     assertThat(run("upgrade", "apply", here, "phase", "kubelet")).isOne();
     assertThat(out.toString()).contains("there is no cluster in " + folder);
     assertThat(run("reset", "--skip-phases", "certs", here)).isEqualTo(2);
     assertThat(out.toString()).contains("no such phase; these can be skipped: remove-etcd-member");
     assertThat(run("join", "phase", "certs", "--control-plane", here)).isEqualTo(2);
-    assertThat(out.toString()).contains("run 'join' whole");
+    assertThat(out.toString()).contains("run all phases of 'join'");
   }
 
   @ParameterizedTest
@@ -148,7 +150,7 @@ class ConfigCommandTest {
           Cluster | networking: {podSubnet: 10.244.0.0/33} | 10.244.0.0/33
           Cluster | networking: {serviceSubnet: 10.96.0.0} | 10.96.0.0
           Cluster | controlPlaneEndpoint: https://a.example:6443 | HOST:PORT
-          Cluster | apiServer: {certSAN: [a.example]} | mistyped: ClusterConfiguration.apiServer.certSAN
+          Cluster | apiServer: {certSAN: [a.example]} | spelling): ClusterConfiguration.apiServer.certSAN
           Cluster | apiServer: {certSANs: [<name>]} | DNS name
           Init | localAPIEndpoint: {advertiseAddress: <your-ip>} | IP address
           Init | localAPIEndpoint: {bindPort: 70000} | not a port

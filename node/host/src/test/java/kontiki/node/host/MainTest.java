@@ -37,7 +37,7 @@ class MainTest {
   @Test
   void withoutACommandTheHelpIsShown() {
     assertThat(run()).isZero();
-    assertThat(out.toString()).contains("A cluster on this machine:");
+    assertThat(out.toString()).contains("Local cluster:");
   }
 
   @ParameterizedTest
@@ -53,7 +53,7 @@ class MainTest {
     assertThat(run("staus")).isEqualTo(2);
     assertThat(err.toString())
         .isEqualToIgnoringNewLines(
-            "error: there is no command 'staus'; did you mean 'status'? (see 'kontiki --help')");
+            "error: unknown command 'staus'; did you mean 'status'? (see 'kontiki --help')");
   }
 
   @Test

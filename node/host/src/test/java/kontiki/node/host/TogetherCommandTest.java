@@ -18,12 +18,12 @@ class TogetherCommandTest {
     assertThat(run("together", "scheduler", "--kubeconfig=/none/a")).isEqualTo(1);
     assertThat(err.toString().strip())
         .isEqualTo(
-            "error: scheduler has ended, and this process with it: there is no kubeconfig /none/a");
+            "error: scheduler exited, stopping this process: kubeconfig /none/a does not exist");
   }
 
   @Test
   void onlyRolesShareAProcess() {
     assertThat(run("together", "scheduler", "+", "kv", "get", "a")).isEqualTo(2);
-    assertThat(err.toString()).startsWith("error: 'kv' is not a role: write ROLE FLAGS + ROLE");
+    assertThat(err.toString()).startsWith("error: 'kv' is not a component: use ROLE FLAGS + ROLE");
   }
 }

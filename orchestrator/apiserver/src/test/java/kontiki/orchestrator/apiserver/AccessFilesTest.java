@@ -310,7 +310,8 @@ class AccessFilesTest {
     HttpResponse<String> refused = get(MAPS, token("mallory", false));
     assertThat(refused.statusCode()).isEqualTo(403);
     assertThat(refused.body()).contains("no trust");
-    assertThat(get(MAPS, token("chaos", false)).body()).contains("could not be asked");
+    assertThat(get(MAPS, token("chaos", false)).body())
+        .contains("failed to call the authorization webhook");
     assertThat(get(MAPS, token("ann", false)).statusCode()).isEqualTo(403);
     String secrets = MAPS.replace("configmaps", "secrets");
     assertThat(get(secrets, token("eve", false)).statusCode()).isEqualTo(403);

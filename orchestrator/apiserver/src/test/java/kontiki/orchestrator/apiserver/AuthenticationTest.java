@@ -162,10 +162,10 @@ class AuthenticationTest {
     assertThat(whoIs("s3cret")).isEqualTo("ann [dev, ops, system:authenticated]");
     assertThat(whoIs("s3cre")).isEqualTo("401");
     assertThatThrownBy(() -> new FixedTokens("good,ann,42\ns3cret,bob"))
-        .hasMessageContaining("line 2: it needs a token, a user's name and a uid")
+        .hasMessageContaining("line 2: expected token,user,uid (the uid may be empty)")
         .hasMessageNotContaining("s3cret");
     assertThatThrownBy(() -> new FixedTokens("s3cret,ann,1\ns3cret,bob,2"))
-        .hasMessage("line 2: the token is empty, or a line before has the same");
+        .hasMessage("line 2: the token is empty or a duplicate");
   }
 
   private static void bootstrapToken(String id, String more) throws Exception {

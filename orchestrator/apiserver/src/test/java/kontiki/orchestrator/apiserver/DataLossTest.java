@@ -240,7 +240,7 @@ class DataLossTest {
             TestApiServer.starting(folder, server.pki(), foreign, AccessConfiguration.DEFAULT);
         TestClient other = new TestClient(refusing)) {
       assertThat(refusing.server().refusal().toCompletableFuture().get())
-          .hasMessageContaining("holds a cluster of kube-apiserver");
+          .hasMessageContaining("holds a kube-apiserver cluster");
       assertThat(other.get("/readyz").code()).isEqualTo(500);
       assertThat(foreign.currentRevision()).isEqualTo(revision);
     }

@@ -60,9 +60,10 @@ class WebhookAnswersTest extends WebhookSuite {
   void unusableAnswersAreFailures() throws Exception {
     configure(VALIDATING, "odd", webhook("odd", hooks.at("/odd"), MAP_RULE, ""));
     hooks.onRaw("/odd", exchange -> exchange.respond(200, "hello"));
-    assertThat(makeMap("odd", "").refused(500)).contains("the answer cannot be read");
+    assertThat(makeMap("odd", "").refused(500)).contains("cannot parse the response");
     hooks.onRaw("/odd", exchange -> exchange.respond(503, "busy"));
-    assertThat(makeMap("odd", "").refused(500)).contains("the server answered 503", "busy");
+    assertThat(makeMap("odd", "").refused(500))
+        .contains("the server responded with status 503", "busy");
     hooks.onRaw("/odd", exchange -> exchange.respond(200, "{\"response\":{\"allowed\":true}}"));
     assertThat(makeMap("odd", "").refused(500)).contains("received invalid webhook response");
     byte[] endless = new byte[64 << 10];
@@ -101,7 +102,7 @@ class WebhookAnswersTest extends WebhookSuite {
         "service",
         webhook("svc", service.formatted("other", hooks.port(), hooks.bundle()), MAP_RULE, ""));
     assertThat(makeMap("service", "").refused(500))
-        .contains("Post \"https://other.default.svc:", "good for none of [other.default.svc]");
+        .contains("Post \"https://other.default.svc:", "not valid for any of [other.default.svc]");
     client.delete(path(VALIDATING) + "/service").ok();
     configure(
         VALIDATING,

@@ -147,14 +147,15 @@ class ApiClientTest {
             if (never.await(request.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
               return api.send(request);
             }
-            throw new IOException("no answer within " + request.timeout());
+            throw new IOException("no response within " + request.timeout());
           }
 
           @Override
           public void close() {}
         };
     ApiRequest request = ApiRequest.get("/version").withTimeout(Duration.ofMillis(5));
-    assertThatThrownBy(() -> new ApiClient(silent).send(request)).hasMessageContaining("no answer");
+    assertThatThrownBy(() -> new ApiClient(silent).send(request))
+        .hasMessageContaining("no response");
     assertThat(asked).hasValue(1);
   }
 

@@ -20,6 +20,6 @@ class DurationFlagTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "5", "5 s", "s", "-5s", "5x", "5s5"})
   void refusesWhatIsNone(String text) {
-    assertThatThrownBy(() -> flag.convert(text)).hasMessageContaining("is no duration");
+    assertThatThrownBy(() -> flag.convert(text)).hasMessageContaining("is not a valid duration");
   }
 }

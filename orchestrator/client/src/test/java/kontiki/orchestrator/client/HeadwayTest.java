@@ -52,7 +52,7 @@ class HeadwayTest {
     assertThat(loop.get().step()).isTrue();
     assertThat(seen)
         .containsExactly(
-            Optional.of("loop sweep has been at all without an answer for 5 min"),
+            Optional.of("loop sweep has been processing all without an API response for 5 min"),
             Optional.empty(),
             Optional.empty());
   }

@@ -84,13 +84,13 @@ class KubeConfigTest {
   @Test
   void saysWhatIsWrong() {
     KubeConfig foreign = KubeConfig.parse(FOREIGN, dir);
-    assertThatThrownBy(() -> foreign.connection("cloud")).hasMessageContaining("plug-in");
+    assertThatThrownBy(() -> foreign.connection("cloud")).hasMessageContaining("credential plugin");
     assertThatThrownBy(() -> foreign.connection("nowhere"))
         .hasMessage("the kubeconfig has no context nowhere, only [work, cloud]");
     assertThatThrownBy(() -> KubeConfig.empty().connection()).hasMessageContaining("no current");
     assertThatThrownBy(() -> KubeConfig.load(dir.resolve("absent")))
-        .hasMessageContaining("there is no kubeconfig");
-    assertThatThrownBy(() -> KubeConfig.parse("a: [", dir)).hasMessageContaining("no YAML");
-    assertThatThrownBy(() -> KubeConfig.parse("- a", dir)).hasMessageContaining("no mapping");
+        .hasMessageContaining("does not exist");
+    assertThatThrownBy(() -> KubeConfig.parse("a: [", dir)).hasMessageContaining("not valid YAML");
+    assertThatThrownBy(() -> KubeConfig.parse("- a", dir)).hasMessageContaining("not a mapping");
   }
 }

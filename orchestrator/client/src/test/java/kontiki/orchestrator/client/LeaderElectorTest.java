@@ -85,7 +85,7 @@ class LeaderElectorTest {
     clock.advance(TIMING.lease().plus(LeaderElector.OVERDUE));
     assertThat(only.elector.problem()).isEmpty();
     clock.advance(Duration.ofMillis(1));
-    assertThat(only.elector.problem()).get().asString().contains("lease role renewed last");
+    assertThat(only.elector.problem()).get().asString().contains("lease role was last renewed");
     only.elector.tick();
     assertThat(only.elector.problem()).isEmpty();
   }
@@ -181,7 +181,7 @@ class LeaderElectorTest {
       while (clock.instant().isBefore(end)) {
         meanwhile.run();
       }
-      throw new IOException("no answer within " + request.timeout());
+      throw new IOException("no response within " + request.timeout());
     }
 
     @Override

@@ -158,7 +158,7 @@ class ClaimSimulationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"gone, \"gone\" is gone", "n2, is not on node \"n2\""})
+  @CsvSource({"gone, \"gone\" no longer exists", "n2, is not on node \"n2\""})
   void theSchedulerChoosesAgainWhereItsNodeWillNotDo(String node, String words) {
     sim.addNode("n2");
     claim("source", "n1", "{}");

@@ -136,7 +136,7 @@ class LoadBalancerSimulationTest {
       assertThatThrownBy(() -> AddressPool.of(wrong))
           .as(wrong)
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("write it as");
+          .hasMessageContaining("use a form such as");
     }
   }
 }

@@ -77,7 +77,7 @@ class ExplainerTest {
     Explanation why = explain(pod("2"));
     var cpu = new Explanation.Reason("NodeResourcesFit", "Insufficient cpu");
     var cordon = new Explanation.Reason("NodeUnschedulable", "node(s) were unschedulable");
-    assertThat(why.state()).isEqualTo("waits for a node");
+    assertThat(why.state()).isEqualTo("is waiting for a node");
     assertThat(why.refusing())
         .containsExactly(
             new Explanation.Group(List.of(cpu), List.of("a", "b")),
@@ -86,8 +86,8 @@ class ExplainerTest {
         .satisfiesExactly(
             room ->
                 assertThat(room)
-                    .startsWith("NodeResourcesFit: it asks for 2000m of cpu")
-                    .contains("more free than 4000m"),
+                    .startsWith("NodeResourcesFit: the pod requests 2000m of cpu")
+                    .contains("more than 4000m free"),
             open -> assertThat(open).contains("kubectl uncordon"));
   }
 
@@ -120,7 +120,7 @@ class ExplainerTest {
     Explanation why = explain(placed);
     assertThat(why.fitting()).extracting(Explanation.Place::node).containsExactly("d", "a", "b");
     assertThat(why.help()).noneMatch(help -> help.startsWith("NodeName"));
-    assertThat(why.state()).isEqualTo("is on d; its container c waits: ImagePullBackOff");
+    assertThat(why.state()).isEqualTo("is on d; container c is waiting: ImagePullBackOff");
   }
 
   @Test
@@ -143,9 +143,9 @@ class ExplainerTest {
     Pod pod = Manifests.pod("p", "'cpu':'1','a.io/gpu':'2','ephemeral-storage':'2Gi'");
     assertThat(Explainer.explain(pod, full, PROFILES).help().getFirst())
         .contains(
-            "2 of a.io/gpu, and no node has more free than 1",
-            "2048 MiB of ephemeral-storage, and no node has more free than 1024 MiB",
-            "1 node(s) have as many pods as they take, up to 4")
+            "2 of a.io/gpu, but no node has more than 1 free",
+            "2048 MiB of ephemeral-storage, but no node has more than 1024 MiB free",
+            "1 node(s) have reached their pod limit (at most 4)")
         .doesNotContain("cpu");
   }
 
@@ -162,6 +162,6 @@ class ExplainerTest {
     assertThat(known.state()).doesNotContain("--scheduler-config");
     Explanation unknown = explain(Manifests.pod("p", "", "'schedulerName':'other'"));
     assertThat(unknown.refusing()).hasSize(1);
-    assertThat(unknown.state()).contains("the rules of other are not known", "--scheduler-config");
+    assertThat(unknown.state()).contains("the profile of other is unknown", "--scheduler-config");
   }
 }

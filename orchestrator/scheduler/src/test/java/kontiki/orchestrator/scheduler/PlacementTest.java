@@ -114,7 +114,8 @@ class PlacementTest {
             .endResourceClaim()
             .endSpec()
             .build();
-    assertThat(refusal(pod)).contains("devices of resource claims are not given out here");
+    assertThat(refusal(pod))
+        .contains("resource claims (dynamic resource allocation) are not supported");
   }
 
   @Test

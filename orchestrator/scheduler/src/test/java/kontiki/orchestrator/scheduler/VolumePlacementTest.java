@@ -259,7 +259,7 @@ class VolumePlacementTest {
         .setDataSource(new TypedLocalObjectReference(null, "PersistentVolumeClaim", "source"));
     claims.add(clone);
     volumes.add(Storages.volume("free", "made", other));
-    assertThat(decide()).contains("is a clone of \"source\", which is not there or not bound");
+    assertThat(decide()).contains("is a clone of \"source\", which does not exist or is not bound");
     claims.add(Storages.bound("source", "v"));
     volumes.add(
         new PersistentVolumeBuilder(Storages.volume("v", "", node))

@@ -26,11 +26,13 @@ final class CertificateWords {
   /** Returns one labeled line per field. */
   List<String> facts(X509Certificate certificate) {
     List<String> lines = new ArrayList<>();
-    lines.add(fact("whose", Holder.of(certificate).toString()));
+    lines.add(fact("subject", Holder.of(certificate).toString()));
     lines.add(
         fact(
             "issuer",
-            isSelfSigned(certificate) ? "itself" : certificate.getIssuerX500Principal().getName()));
+            isSelfSigned(certificate)
+                ? "self-signed"
+                : certificate.getIssuerX500Principal().getName()));
     Instant until = certificate.getNotAfter().toInstant();
     lines.add(
         fact(
@@ -40,10 +42,10 @@ final class CertificateWords {
                     Options.time(certificate.getNotBefore().toInstant()),
                     Options.time(until),
                     PkiTable.residual(Duration.between(now, until)))));
-    lines.add(fact("for", uses(certificate)));
+    lines.add(fact("usage", uses(certificate)));
     List<String> names = Chains.sans(certificate);
     if (!names.isEmpty()) {
-      lines.add(fact("names", String.join(", ", names)));
+      lines.add(fact("SANs", String.join(", ", names)));
     }
     lines.add(fact("key", key(certificate.getPublicKey()) + ", " + KeyPin.of(certificate)));
     lines.add(fact("serial", certificate.getSerialNumber().toString(16)));

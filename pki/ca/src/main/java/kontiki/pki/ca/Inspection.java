@@ -67,9 +67,9 @@ final class Inspection {
 
   private void add(CertificateRequest request) {
     lines.add("a certificate signing request");
-    lines.add(CertificateWords.fact("whose", Holder.of(request).toString()));
+    lines.add(CertificateWords.fact("subject", Holder.of(request).toString()));
     for (NameKind kind : Set.copyOf(request.nameKinds()).stream().sorted().toList()) {
-      lines.add(CertificateWords.fact("names", String.join(", ", request.names(kind))));
+      lines.add(CertificateWords.fact("SANs", String.join(", ", request.names(kind))));
     }
     lines.add(CertificateWords.fact("key", CertificateWords.key(request.key())));
   }
@@ -79,7 +79,7 @@ final class Inspection {
         list.getRevokedCertificates() == null ? Set.of() : list.getRevokedCertificates();
     lines.add("a certificate revocation list, entries: " + revoked.size());
     lines.add(CertificateWords.fact("issuer", list.getIssuerX500Principal().getName()));
-    lines.add(CertificateWords.fact("made", Options.time(list.getThisUpdate().toInstant())));
+    lines.add(CertificateWords.fact("updated", Options.time(list.getThisUpdate().toInstant())));
     revoked.stream()
         .sorted(Comparator.comparing(X509CRLEntry::getRevocationDate).reversed())
         .limit(MOST_REVOKED)

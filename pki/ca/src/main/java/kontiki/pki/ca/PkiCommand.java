@@ -164,7 +164,10 @@ public final class PkiCommand implements Runnable {
       PrintWriter out = spec.commandLine().getOut();
       out.printf(
           "%s: %d CAs, %d certificates and the service-account key are %s%n",
-          place.path(), CertificateSet.values().length, certificates, there ? "complete" : "made");
+          place.path(),
+          CertificateSet.values().length,
+          certificates,
+          there ? "complete" : "created");
       return 0;
     }
 

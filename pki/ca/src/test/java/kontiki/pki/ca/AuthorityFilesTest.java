@@ -75,7 +75,7 @@ class AuthorityFilesTest {
     takeOver();
     String lists =
         new Cli(there.root()).run("inspect", Revocations.beside(there.authority(SET))).out();
-    assertThat(lists).contains("a list of revoked certificates: 2", "a1 on ", "b2 on ");
+    assertThat(lists).contains("a certificate revocation list, entries: 2", "a1 on ", "b2 on ");
     assertThat(AuthorityFiles.agreed(there, SET))
         .isEqualTo(AuthorityFiles.read(here.directory(), SET).digest())
         .isNotEqualTo(AuthorityFiles.read(there, SET).digest());

@@ -82,7 +82,7 @@ class CertificateEndsTest {
         .doesNotContain("warning");
     Cli.Outcome alarm = list(cluster, "--warn", "30d");
     assertThat(alarm.code()).isEqualTo(ListCommand.ALARM);
-    assertThat(alarm.out()).contains("warning: node/beta of beta ends on ");
+    assertThat(alarm.out()).contains("warning: node/beta of beta expires on ");
     assertThat(list(cluster, "-o", "json").out())
         .contains("{\"machine\":\"beta\",\"set\":\"node\",\"name\":\"beta\",\"until\":\"");
   }
@@ -92,7 +92,6 @@ class CertificateEndsTest {
     Cli.Outcome alarm = list(new Cluster(null), "--warn", "1d");
     assertThat(alarm.code()).isEqualTo(ListCommand.ALARM);
     assertThat(alarm.out())
-        .contains(
-            "m1 ", "warning: the certificates of other machines are not known: no API server");
+        .contains("m1 ", "warning: cannot list the certificates of other hosts: no API server");
   }
 }

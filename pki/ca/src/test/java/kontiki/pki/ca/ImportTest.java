@@ -51,17 +51,17 @@ class ImportTest {
     Path key = folder.resolve("corp.key");
     Cli cli = new Cli(folder.resolve("pki"));
     assertThat(cli.run("import", "store-peer", "--authority", corp, "--key", key))
-        .isEqualTo(new Outcome(0, "store-peer: its authority is CN=corp,O=Corp,C=DE\n"));
+        .isEqualTo(new Outcome(0, "store-peer: imported CA CN=corp,O=Corp,C=DE\n"));
     succeeds(init(cli));
     Path member = cli.directory().certificate(CertificateSet.STORE_PEER, "m1");
     assertThat(Cli.openssl("verify", "-CAfile", corp, member).out()).isEqualTo(member + ": OK\n");
     succeeds(cli.run("verify"));
     assertThat(cli.run("import", "node", "--authority", corp, "--key", key).out())
-        .contains("the set has another authority, which is never replaced");
+        .contains("the set already has a different CA");
     Cli second = new Cli(folder.resolve("second"));
     assertThat(second.run("import", "store-peer", "--authority", corp).code()).isZero();
     assertThat(second.run("import", "node", "--authority", corp).out())
-        .contains("this is the authority of the set store-peer too");
+        .contains("this CA is already used by the set store-peer");
   }
 
   @Test
@@ -71,11 +71,12 @@ class ImportTest {
     CertificateSet set = CertificateSet.STORE_PEER;
     Cli cli = new Cli(folder.resolve("pki"));
     assertThat(cli.run("import", "store-peer", "--authority", there.authority(set)).out())
-        .contains("its key stays elsewhere");
+        .contains("it is external");
     Outcome refused = init(cli);
     assertThat(refused.code()).isOne();
     assertThat(refused.out())
-        .contains("these must come from there: m1 (missing): bring each with `kontiki pki import");
+        .contains(
+            "must issue these certificates: m1 (missing): import each with `kontiki pki import");
     Outcome wrong =
         cli.run(
             "import",
@@ -84,7 +85,7 @@ class ImportTest {
             there.certificate(CertificateSet.STORE_CLIENT, "m1"),
             "--key",
             there.key(CertificateSet.STORE_CLIENT, "m1"));
-    assertThat(wrong.out()).contains("does not serve as m1: its extended key usage is another");
+    assertThat(wrong.out()).contains("cannot be used for m1: wrong extended key usage");
     Outcome brought =
         cli.run(
             "import",
@@ -93,10 +94,10 @@ class ImportTest {
             there.certificate(set, "m1"),
             "--key",
             there.key(set, "m1"));
-    assertThat(brought.out()).startsWith("store-peer/m1: in its place, until ");
+    assertThat(brought.out()).startsWith("store-peer/m1: imported, valid until ");
     succeeds(init(cli));
     succeeds(cli.run("verify"));
-    String elsewhereOnPurpose = "the key of this authority is kept elsewhere, on purpose";
+    String elsewhereOnPurpose = "the CA is external and its key is not on this host";
     assertThat(cli.run("renew", "store-peer/m1").out()).contains(elsewhereOnPurpose);
     assertThat(cli.run("revoke", "store-peer", "--serial", "1").out()).contains(elsewhereOnPurpose);
     assertThat(cli.run("issue", "store-peer", "m2", "--san", "m2", "--out", folder).out())
@@ -110,11 +111,11 @@ class ImportTest {
     Cli cli = new Cli(folder.resolve("pki"));
     Path leaf = there.certificate(CertificateSet.NODE, "n1");
     assertThat(cli.run("import", "node", "--authority", leaf).out())
-        .contains("cannot be an authority here: it may not sign certificates");
+        .contains("cannot be used as a CA: it is not allowed to sign certificates");
     Path authority = there.authority(CertificateSet.NODE);
     Path other = there.authorityKey(CertificateSet.STORE_PEER);
     assertThat(cli.run("import", "node", "--authority", authority, "--key", other).out())
-        .contains("the key does not belong to CN=kontiki-node-ca");
+        .contains("the key does not match CN=kontiki-node-ca");
     assertThat(cli.run("import", "node").code()).isEqualTo(2);
     assertThat(Files.exists(cli.root().resolve("node"))).isFalse();
   }

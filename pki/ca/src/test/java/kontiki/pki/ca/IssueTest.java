@@ -53,7 +53,7 @@ class IssueTest {
         .isEqualTo("rw-------");
     assertThat(cli.run("list").out()).containsPattern("alice +.* 29d +kontiki-apiserver-ca");
     assertThat(cli.run("issue", "apiserver", "alice", "--out", folder).out())
-        .isEqualTo("error: " + alice + ": is there already: move it away, or name another\n");
+        .isEqualTo("error: " + alice + ": already exists: move it away, or choose another name\n");
   }
 
   @Test
@@ -87,10 +87,11 @@ class IssueTest {
   void explainsWhatCannotBeIssued() {
     assertThat(cli.run("issue", "apiserver", "x", "--use", "server"))
         .extracting(Outcome::code, Outcome::out)
-        .satisfies(both -> assertThat(both.toString()).contains("2", "give them with --san"));
-    assertThat(cli.run("issue", "people", "x").out()).contains("'people' is none of store-peer, ");
+        .satisfies(both -> assertThat(both.toString()).contains("2", "specify them with --san"));
+    assertThat(cli.run("issue", "people", "x").out())
+        .contains("'people' is not one of store-peer, ");
     assertThat(cli.run("issue", "node", "x", "--life", "soon").out())
-        .contains("'soon' is not a time such as 12h");
+        .contains("'soon' is not a duration such as 12h");
   }
 
   @Test
@@ -100,8 +101,7 @@ class IssueTest {
     Path store = folder.resolve("alice.p12");
     Outcome exported = cli.run("export", alice, "--pkcs12", store, "--passphrase-file", secret);
     assertThat(exported)
-        .isEqualTo(
-            new Outcome(0, store + ": alice, in the group dev, with the authority of apiserver\n"));
+        .isEqualTo(new Outcome(0, store + ": alice, in the group dev, with the CA of apiserver\n"));
     KeyStore read = KeyStore.getInstance(store.toFile(), "correct horse".toCharArray());
     assertThat(Collections.list(read.aliases())).containsExactlyInAnyOrder("kontiki", "kontiki-ca");
     Outcome seen =
@@ -113,11 +113,11 @@ class IssueTest {
         .doesNotContain("warning");
     Files.writeString(secret, "wrong");
     assertThat(cli.run("inspect", store, "--passphrase-file", secret).out())
-        .contains("is the passphrase right?");
+        .contains("check the passphrase");
 
     Path config = folder.resolve("alice.kubeconfig");
     assertThat(cli.run("export", alice, "--kubeconfig", config).out())
-        .contains("say where the API server is: --server");
+        .contains("--kubeconfig requires --server");
     cli.run("export", alice, "--kubeconfig", config, "--server", "https://10.0.0.5:6443");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(config)))
         .isEqualTo("rw-------");
@@ -133,7 +133,7 @@ class IssueTest {
                     "--server",
                     "https://a")
                 .out())
-        .contains("people have one of the set apiserver");
+        .contains("a kubeconfig needs a certificate of the set apiserver");
     assertThat(folder.resolve("x")).doesNotExist();
   }
 
@@ -161,29 +161,29 @@ class IssueTest {
         crt);
     assertThat(cli.run("inspect", crt).out())
         .contains(
-            "whose      old\n",
-            "signed by  itself\n",
-            "for        a server\n",
-            "our set    none",
+            "subject    old\n",
+            "issuer     self-signed\n",
+            "usage      server\n",
+            "set        none",
             "warning: its key is too short: 1024 bits",
-            "warning: it has signed itself",
-            "warning: it is for a server and has no names")
-        .doesNotContain("ends soon");
+            "warning: it is self-signed",
+            "warning: it is a server certificate without SANs")
+        .doesNotContain("expires soon");
     X509Certificate read = Pem.certificates(Files.readString(crt), "self").getFirst();
     Instant late = read.getNotAfter().toInstant().minus(Duration.ofHours(5));
     assertThat(new CertificateWords(KnownSets.NONE, late).warnings(read))
-        .contains("it ends soon: in 5h");
+        .contains("it expires soon: in 5h");
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
     assertThat(cli.run("inspect", key).out()).contains("a private key: RSA", "chmod 600 " + key);
     Path der = folder.resolve("self.der");
     Cli.openssl("x509", "-in", crt, "-outform", "DER", "-out", der);
-    assertThat(cli.run("inspect", der).out()).contains("whose      old\n");
+    assertThat(cli.run("inspect", der).out()).contains("subject    old\n");
     Path seven = folder.resolve("chain.p7b");
     Path admin = cli.directory().certificate(CertificateSet.API_SERVER, "admin");
     Path authority = cli.directory().authority(CertificateSet.API_SERVER);
     Cli.openssl("crl2pkcs7", "-nocrl", "-certfile", admin, "-certfile", authority, "-out", seven);
     assertThat(cli.run("inspect", seven).out())
-        .contains("certificate 1 of 2", "system:masters", "apiserver, whose authority it is");
+        .contains("certificate 1 of 2", "system:masters", "apiserver (this is its CA)");
     Path request = folder.resolve("r.csr");
     Cli.openssl(
         "req",
@@ -197,10 +197,10 @@ class IssueTest {
         "-out",
         request);
     assertThat(cli.run("inspect", request).out())
-        .contains("a request for a certificate", "eve, in the group dev", "names      a.b");
+        .contains("a certificate signing request", "eve, in the group dev", "SANs       a.b");
     assertThat(cli.run("inspect", Files.writeString(folder.resolve("t"), "hello")))
         .extracting(Outcome::code, Outcome::out)
-        .satisfies(both -> assertThat(both.toString()).contains("1", "no certificate, request"));
+        .satisfies(both -> assertThat(both.toString()).contains("1", "no certificate, CSR"));
   }
 
   @Test
@@ -211,7 +211,7 @@ class IssueTest {
     Outcome alarmed = cli.run("list", "--warn", "30d", "-o", "json");
     assertThat(alarmed.code()).isEqualTo(3);
     assertThat(alarmed.out())
-        .contains("warning: store-client/short ends on ")
+        .contains("warning: store-client/short expires on ")
         .contains("{\"set\":\"store-client\",\"kind\":\"issued\",\"name\":\"short\",");
     assertThat(cli.run("list").code()).isZero();
     Files.delete(cli.directory().certificate(CertificateSet.NODE, "n1"));

@@ -47,8 +47,7 @@ class PkiCommandTest {
     assertThat(made)
         .isEqualTo(
             new Outcome(
-                0,
-                root + ": 5 authorities, 18 certificates and the service-account key are made\n"));
+                0, root + ": 5 CAs, 18 certificates and the service-account key are created\n"));
     pki = PkiDirectory.open(root);
   }
 
@@ -71,7 +70,7 @@ class PkiCommandTest {
   /** Returns the reported problems, without the directory prefix. */
   private List<String> defects() {
     Outcome found = verify();
-    assertThat(found.code).isEqualTo(found.out.contains("as it must be") ? 0 : 1);
+    assertThat(found.code).isEqualTo(found.out.contains("keys are valid") ? 0 : 1);
     return found.out.lines().map(line -> line.replace(root + "/", "")).toList();
   }
 
@@ -94,7 +93,7 @@ class PkiCommandTest {
   @Test
   void findsNoDefectInWhatItMade() {
     assertThat(verify())
-        .isEqualTo(new Outcome(0, root + ": every certificate and key is as it must be\n"));
+        .isEqualTo(new Outcome(0, root + ": all certificates and keys are valid\n"));
   }
 
   @Test
@@ -110,14 +109,14 @@ class PkiCommandTest {
     assertThat(defects())
         .containsExactly(
             "store-peer/m2.key: is missing",
-            "apiserver-node/n1.key: does not belong to "
+            "apiserver-node/n1.key: does not match "
                 + pki.certificate(CertificateSet.API_SERVER_NODE, "n1")
                     .toString()
                     .replace(root + "/", ""),
-            "apiserver-node/n1.crt: does not chain to the set's authority: "
+            "apiserver-node/n1.crt: does not chain to the set's CA: "
                 + "Path does not chain with any of the trust anchors",
             "apiserver-node/n1.crt: its extended key usage is not that of a server",
-            "apiserver-node/n1.crt: has no subject alternative name: no client can accept it",
+            "apiserver-node/n1.crt: has no subject alternative name: clients will reject it",
             "node/n1.key: can be read by others (rw-r--r--): chmod 600 it",
             "service-account.pub: is missing");
   }
@@ -131,7 +130,7 @@ class PkiCommandTest {
     Instant early = Instant.now().minus(Duration.ofDays(2));
     assertThat(PkiVerifier.verify(pki, early))
         .hasSize(23)
-        .allMatch(line -> line.contains("is this machine's clock right?"));
+        .allMatch(line -> line.contains("check this host's clock"));
   }
 
   @Test
@@ -142,7 +141,7 @@ class PkiCommandTest {
                 1,
                 "error: "
                     + folder.resolve("none")
-                    + ": no such directory: make it with `kontiki pki init`\n"));
+                    + ": no such directory: create it with `kontiki pki init`\n"));
     assertThat(run("init", "--dir", root.toString(), "--members", "M1").out)
         .startsWith("error: member name 'M1' is not a DNS name");
     assertThat(run("init", "--dir", root.toString(), "--members", "m1=").code).isEqualTo(2);

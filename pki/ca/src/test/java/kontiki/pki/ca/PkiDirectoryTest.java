@@ -239,16 +239,16 @@ class PkiDirectoryTest {
     Path key = pki.authorityKey(CertificateSet.NODE);
     Files.copy(
         pki.authorityKey(CertificateSet.STORE_PEER), key, StandardCopyOption.REPLACE_EXISTING);
-    refused(key + ": does not belong to " + pki.authority(CertificateSet.NODE));
+    refused(key + ": does not match " + pki.authority(CertificateSet.NODE));
   }
 
   @Test
   void refusesToReplaceAnAuthorityThatIsHalfGone() throws IOException {
     Files.move(pki.authorityKey(CertificateSet.NODE), folder.resolve("kept.key"));
-    refused("the key of the authority is missing");
+    refused("the CA key is missing");
     Files.move(folder.resolve("kept.key"), pki.authorityKey(CertificateSet.NODE));
     Files.delete(pki.authority(CertificateSet.NODE));
-    refused("ca.crt: is missing while kn1.crt is there");
+    refused("ca.crt: is missing but kn1.crt exists");
   }
 
   @Test
@@ -258,7 +258,7 @@ class PkiDirectoryTest {
             PkiDirectory.create(
                 root, plan("10.200.0.1"), InstantSource.fixed(NOW.plus(Duration.ofDays(3651)))))
         .isInstanceOf(PkiException.class)
-        .hasMessageContaining("the authority expired on 2036-04-28T12:00:00Z");
+        .hasMessageContaining("the CA expired on 2036-04-28T12:00:00Z");
     assertThat(content()).isEqualTo(before);
   }
 

@@ -127,7 +127,7 @@ class RenewalTest {
     X509Certificate before = certificate(leaf);
     assertThatThrownBy(() -> after(Duration.ZERO).renew(leaf))
         .isInstanceOf(PkiException.class)
-        .hasMessageStartingWith(key + ": the key of the authority is missing");
+        .hasMessageStartingWith(key + ": the CA key is missing");
     assertThat(certificate(leaf)).isEqualTo(before);
   }
 
@@ -149,9 +149,12 @@ class RenewalTest {
   @Test
   void theCommandRenewsWhatIsNamed() throws IOException {
     assertThat(run(0, "store-client/kv", "store-client/m1"))
-        .matches("store-client/kv: renewed, until [^\n]+\nstore-client/m1: renewed, until .+\n");
+        .matches(
+            "store-client/kv: renewed, valid until [^\n"
+                + "]+\n"
+                + "store-client/m1: renewed, valid until .+\n");
     assertThat(run(0, "--all").lines()).hasSize(LEAVES);
-    assertThat(run(0)).isEqualTo(pki.root() + ": nothing is due\n");
+    assertThat(run(0)).isEqualTo(pki.root() + ": no certificate is due for renewal\n");
     run(0, "store-client/kv", "--life", "1d");
     Renewal.Leaf kv = new Renewal.Leaf(CertificateSet.STORE_CLIENT, "kv");
     assertThat(certificate(kv).getNotAfter().toInstant())
@@ -159,6 +162,7 @@ class RenewalTest {
     assertThat(run(1, "store-client/none")).contains("none.crt: no such certificate");
     assertThat(run(1, "store-client/ca")).contains("ca.crt: no such certificate");
     assertThat(run(2, "kv")).contains("'kv' is not of the form SET/NAME");
-    assertThat(run(2, "--all", "store-client/kv")).contains("leave the names away");
+    assertThat(run(2, "--all", "store-client/kv"))
+        .contains("cannot be combined with certificate names");
   }
 }

@@ -78,7 +78,7 @@ class RevokeTest {
     assertThat(cli.run("list", "--warn", "1d").code()).isZero();
     assertThat(cli.run("inspect", eve).out()).contains("warning: it was revoked on ");
     assertThat(cli.run("inspect", list).out())
-        .contains("a list of revoked certificates: 2", "our set    store-client");
+        .contains("a certificate revocation list, entries: 2", "set        store-client");
     assertThat(cli.run("verify").code()).isZero();
   }
 
@@ -87,7 +87,7 @@ class RevokeTest {
     Path file = cli.directory().certificate(SET, "kv");
     Path old = Files.copy(file, folder.resolve("old.crt"));
     Outcome revoked = cli.run("revoke", "store-client/kv");
-    assertThat(revoked.out()).startsWith("store-client/kv: has a successor, until ");
+    assertThat(revoked.out()).startsWith("store-client/kv: replaced, valid until ");
     assertThat(opensslOn(old).code()).isNotZero();
     assertThat(opensslOn(file).code()).isZero();
     assertThat(cli.run("verify").code()).isZero();
@@ -110,10 +110,10 @@ class RevokeTest {
   @Test
   void refusesWhatItCannotTakeBack() throws Exception {
     Path eve = issue("eve");
-    assertThat(cli.run("revoke", "store-client/nobody").out()).contains("has issued this");
-    assertThat(cli.run("revoke", cli.directory().authority(SET)).out()).contains("an authority");
+    assertThat(cli.run("revoke", "store-client/nobody").out()).contains("not issued by any CA");
+    assertThat(cli.run("revoke", cli.directory().authority(SET)).out()).contains("is a CA");
     Files.delete(cli.directory().authorityKey(SET));
-    assertThat(cli.run("revoke", eve).out()).contains("the key of the authority is missing");
+    assertThat(cli.run("revoke", eve).out()).contains("the CA key is missing");
     assertThat(list).doesNotExist();
   }
 

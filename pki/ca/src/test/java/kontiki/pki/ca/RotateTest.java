@@ -71,12 +71,12 @@ class RotateTest {
         .isZero();
     assertThat(cli.run("rotate", "store-peer").out())
         .contains(
-            "store-peer: both authorities are trusted\n",
-            "store-peer: the new authority has issued everything again\n",
-            "have a certificate of the old one: m9: ");
+            "store-peer: both the old and the new CA are trusted\n",
+            "store-peer: all certificates were reissued by the new CA\n",
+            "have a certificate from the old CA: m9: ");
     assertThat(new Authorities(cli.directory()).bundle(SET)).hasSize(2).contains(old);
     assertThat(cli.run("rotate", "store-peer", "--step").out())
-        .isEqualTo("store-peer: the old authority is trusted no more\n");
+        .isEqualTo("store-peer: the old CA is no longer trusted\n");
     assertThat(authority(cli.directory())).isNotEqualTo(old);
     requireWhole(cli.directory());
     assertThat(Files.exists(cli.root().resolve("store-peer/next"))).isFalse();

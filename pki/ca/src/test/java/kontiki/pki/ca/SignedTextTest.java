@@ -41,15 +41,15 @@ class SignedTextTest {
     assertThat(SignedText.signer("text", signature, authority, NOW)).isEqualTo("n1");
     assertThatThrownBy(() -> SignedText.signer("other", signature, authority, NOW))
         .isInstanceOf(PkiException.class)
-        .hasMessageContaining("something else");
+        .hasMessageContaining("does not match the signed text");
     assertThatThrownBy(
             () -> SignedText.signer("text", signature, authority, NOW.plus(Duration.ofDays(800))))
         .isInstanceOf(PkiException.class)
-        .hasMessageContaining("not to be believed");
+        .hasMessageContaining("is not trusted");
     String foreign = sign(pki("other"), "text");
     assertThatThrownBy(() -> SignedText.signer("text", foreign, authority, NOW))
         .isInstanceOf(PkiException.class)
-        .hasMessageContaining("not to be believed");
+        .hasMessageContaining("is not trusted");
     for (String nonsense : List.of("", "text", ".", "a.b", signature.replace('.', ','))) {
       assertThatThrownBy(() -> SignedText.signer("text", nonsense, authority, NOW))
           .isInstanceOf(PkiException.class);

@@ -131,9 +131,9 @@ class VerifyServerTest {
       assertThat(seen.out())
           .startsWith("localhost:" + server.port() + ": TLSv1.3\na certificate\n")
           .contains("kube-apiserver")
-          .contains("it asks clients for a certificate of CN=kontiki-apiserver-ca\n")
-          .contains("\napiserver: trusts it\n")
-          .contains("\nnode: does not trust it: its authority is another\n");
+          .contains("the server requests a client certificate issued by CN=kontiki-apiserver-ca\n")
+          .contains("\napiserver: trusted\n")
+          .contains("\nnode: not trusted: it is signed by a different CA\n");
       assertThat(seen.code()).isZero();
     }
   }
@@ -144,15 +144,15 @@ class VerifyServerTest {
     try (Server expired = changed(List.of("localhost"), before);
         Server other = changed(List.of("elsewhere.example"), Instant.now());
         Server client = server(CertificateSet.API_SERVER, "admin")) {
-      assertRefused(expired, "apiserver: does not trust it: it expired on ");
-      assertRefused(other, "apiserver: does not trust it: it is not good for localhost");
-      assertRefused(client, "apiserver: does not trust it: it is not for a server");
+      assertRefused(expired, "apiserver: not trusted: it expired on ");
+      assertRefused(other, "apiserver: not trusted: it is not valid for localhost");
+      assertRefused(client, "apiserver: not trusted: it is not a server certificate");
     }
   }
 
   private void assertRefused(Server server, String reason) {
     Outcome seen = verify("localhost", server.port());
-    assertThat(seen.out()).contains(reason).doesNotContain(": trusts it");
+    assertThat(seen.out()).contains(reason).doesNotContain(": trusted");
     assertThat(seen.code()).isEqualTo(1);
   }
 
@@ -162,12 +162,14 @@ class VerifyServerTest {
     try (Server mail = Server.open(plain(), client -> client.getOutputStream().write(greeting));
         Server silent = Server.open(plain(), client -> client.getInputStream().readAllBytes())) {
       assertThat(verify("127.0.0.1", mail.port()).out())
-          .startsWith("error: 127.0.0.1:" + mail.port() + ": speaks no TLS: ");
+          .startsWith("error: 127.0.0.1:" + mail.port() + ": does not speak TLS: ");
       Duration moment = Duration.ofMillis(200);
       assertThatThrownBy(() -> ShownServer.at("127.0.0.1", silent.port(), moment))
           .isInstanceOf(PkiException.class)
           .hasMessageStartingWith(
-              "127.0.0.1:" + silent.port() + ": takes connections, but does not answer to TLS");
+              "127.0.0.1:"
+                  + silent.port()
+                  + ": accepts connections but does not respond to the TLS handshake");
     }
   }
 

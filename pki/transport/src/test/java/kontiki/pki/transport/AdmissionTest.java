@@ -84,7 +84,7 @@ class AdmissionTest {
     }
     for (String bad : List.of("host", "a.localhost", "127.0.0.2")) {
       assertThatThrownBy(() -> new AdmissionCheck(List.of(), List.of(), List.of(bad)).check(own))
-          .hasMessageContaining("it is good for none of [" + bad + "]");
+          .hasMessageContaining("it is not valid for any of [" + bad + "]");
     }
   }
 

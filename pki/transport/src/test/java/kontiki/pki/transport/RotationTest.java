@@ -238,7 +238,7 @@ class RotationTest {
     replace(young.directory().key(CertificateSet.API_SERVER, "apiserver"), key);
     assertThatThrownBy(() -> TlsIdentity.load(chain, key, trust))
         .isInstanceOf(PkiException.class)
-        .hasMessage(key + ": the key does not belong to the certificate");
+        .hasMessage(key + ": the key does not match the certificate");
   }
 
   @Test

@@ -292,7 +292,7 @@ class TransportLimitsTest {
       }
       assertThat(broken.get())
           .isInstanceOf(SlowReaderException.class)
-          .hasMessageContaining("less than " + ResponseBody.LEAST_READ + " bytes");
+          .hasMessageContaining("fewer than " + ResponseBody.LEAST_READ + " bytes");
       assertThatThrownBy(() -> unread.body().readAllBytes()).isInstanceOf(IOException.class);
       assertThat(client.send(other).statusCode()).isEqualTo(200);
     }

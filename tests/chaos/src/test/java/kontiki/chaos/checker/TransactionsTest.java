@@ -182,7 +182,7 @@ class TransactionsTest {
     assertFound("duplicate element");
     events.clear();
     done(1, "read x");
-    assertThatThrownBy(this::check).hasMessageContaining("line 2: a read has no answer");
+    assertThatThrownBy(this::check).hasMessageContaining("line 2: a read has no result");
   }
 
   @Test

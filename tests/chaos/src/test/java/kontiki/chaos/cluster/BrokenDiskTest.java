@@ -48,7 +48,8 @@ class BrokenDiskTest {
       assertThat(cluster.awaitEnd("m1", PATIENCE)).as("it ends").isTrue();
       assertThat(Files.readAllLines(directory.resolve("m1.log")))
           .anyMatch(line ->
-              line.startsWith("error: the store cannot go on: the disk of --data-dir fails: "));
+              line.startsWith(
+                  "error: the store cannot continue: the disk of --data-dir is failing: "));
       cluster.surroundings().healDisk("m1");
       cluster.surroundings().remountDisk("m1");
       cluster.start("m1");

@@ -36,7 +36,7 @@ class ComponentFaultsTest {
     assertThat(KubernetesRun.faults(List.of("none"))).isEmpty();
     assertThatThrownBy(() -> KubernetesRun.faults(List.of("kill", "power-cut")))
         .hasMessage(
-            "power-cut is for stores: the components of a cluster take"
+            "power-cut requires --target store: a cluster supports only"
                 + " kill,kill-all,terminate,pause,api-away,upstream-gone,full-disk,kill-node");
   }
 }

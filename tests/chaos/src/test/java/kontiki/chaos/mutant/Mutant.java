@@ -41,25 +41,25 @@ enum Mutant {
       "linearizable"),
   READ_BEFORE_APPLIED(
       new Change(
-          "kontiki.kvstore.server.raft.ReadIndex",
-          "appliedHere",
+          "kontiki.kvstore.server.raft.read.ReadIndex",
+          "awaitApplied",
           INSTEAD,
-          "AppliedIndex.reaches",
+          "AppliedIndexTracker.reaches",
           "readBeforeApplied"),
       new Trial(REGISTERS, 15, 0),
       "linearizable"),
   READ_WITHOUT_QUORUM(
       new Change(
-          "kontiki.kvstore.server.raft.ReadIndex$Confirmation",
-          "answered",
+          "kontiki.kvstore.server.raft.read.ReadIndex$Confirmation",
+          "onResponse",
           INSTEAD,
-          "Voters.isQuorum",
+          "VoterConfiguration.isQuorum",
           "readWithoutQuorum"),
       new Trial(REGISTERS, 30, 1, STALE_LEADER),
       "linearizable"),
   SKIP_WATCH_EVENT(
       new Change(
-          "kontiki.kvstore.server.watch.CatchUp",
+          "kontiki.kvstore.server.watch.WatchCatchUpWorker",
           "serve",
           INSTEAD,
           "StoreView.changesFrom",
@@ -73,17 +73,17 @@ enum Mutant {
       "revisions"),
   REUSE_REVISION(
       new Change(
-          "kontiki.kvstore.mvcc.EntryApplication",
+          "kontiki.kvstore.mvcc.EntryApplier",
           "commit",
           WITH_RESULT,
-          "Transaction.revision",
+          "WriteTxn.revision",
           "reuseRevision"),
       new Trial(REGISTERS, 15, 0),
       "revisions"),
   FORGET_LEASES(
       new Change(
-          "kontiki.kvstore.server.AppliedFanOut",
-          "leading",
+          "kontiki.kvstore.server.ApplyEventDispatcher",
+          "onLeaderReady",
           INSTEAD,
           "Lessor.promote",
           "forgetLeases"),
@@ -92,7 +92,7 @@ enum Mutant {
   KEEP_LEASES(
       new Change(
           "kontiki.kvstore.server.EtcdServer",
-          "expire",
+          "expireLease",
           INSTEAD,
           "Proposer.proposeAsLeader",
           "keepLeases"),
@@ -109,19 +109,19 @@ enum Mutant {
       "lost-writes"),
   COMPARE_TOO_EARLY(
       new Change(
-          "kontiki.kvstore.mvcc.TxnExecution",
-          "holds",
+          "kontiki.kvstore.mvcc.TxnExecutor",
+          "evaluate",
           WITH_RESULT,
-          "Transaction.view",
+          "WriteTxn.view",
           "compareTooEarly"),
       new Trial(APPEND, 15, 0),
       "transactions"),
   STATE_IN_PLACE(
       new Change(
-          "kontiki.kvstore.server.raft.StoreFiles",
-          "adopt",
+          "kontiki.kvstore.server.raft.storage.StoreDirectory",
+          "installIncoming",
           INSTEAD,
-          "StateFolders.add",
+          "StateDirectories.add",
           "replaceInPlace"),
       new Trial(REGISTERS, 30, 0, OUTRUN),
       Trial.MEMBERS_THEMSELVES),
@@ -139,14 +139,14 @@ enum Mutant {
           "kontiki.kvstore.server.raft.RaftNode",
           "needsLog",
           INSTEAD,
-          "Latecomers.needLog",
+          "SnapshotCatchUpTracker.needLog",
           "forgetFetches"),
       new Trial(REGISTERS, 30, 0, OUTRUN),
       Trial.MEMBERS_THEMSELVES),
   FREE_THE_OLD_STATE(
       new Change(
-          "kontiki.kvstore.server.front.Compaction",
-          "stepReaches",
+          "kontiki.kvstore.server.front.CompactionWorker",
+          "runStep",
           INSTEAD,
           "Supplier.get",
           "freeTheOldState"),

@@ -255,7 +255,7 @@ class BackupFilesTest {
       changes(writer, 13, 20);
     }
     Backup backup = new Backup(directory);
-    assertThatThrownBy(() -> backup.at(15)).hasMessageContaining("means two states");
+    assertThatThrownBy(() -> backup.at(15)).hasMessageContaining("is ambiguous");
     List<Chain> chains = backup.chains();
     assertThat(new Backup(chains.getFirst().directory()).at(15).chain())
         .isEqualTo(chains.getFirst());

@@ -87,7 +87,7 @@ class BoltTest {
         try {
           var unused = read(file, "key");
         } catch (IOException e) {
-          assertThat(e).hasMessageMatching("(?s).*(damaged|not an etcd database|cut off).*");
+          assertThat(e).hasMessageMatching("(?s).*(damaged|not an etcd database|truncated).*");
           found++;
         }
       }
@@ -110,7 +110,8 @@ class BoltTest {
           BoltFormat.HEADER + BoltFormat.META_BYTES,
           BoltFormat.checksum(second, BoltFormat.HEADER, BoltFormat.META_BYTES));
       file.write(second.clear(), BoltFormat.PAGE);
-      assertThatThrownBy(() -> new BoltReader(file)).hasMessageContaining("no such page");
+      assertThatThrownBy(() -> new BoltReader(file))
+          .hasMessageContaining("page number is out of range");
     }
   }
 
@@ -118,9 +119,9 @@ class BoltTest {
   void aFileThatIsCutOffIsRefused() throws IOException {
     try (FileChannel file = written(content(1000, 40))) {
       file.truncate(file.size() - 1);
-      assertThatThrownBy(() -> new BoltReader(file)).hasMessageContaining("cut off");
+      assertThatThrownBy(() -> new BoltReader(file)).hasMessageContaining("truncated");
       file.truncate(100);
-      assertThatThrownBy(() -> new BoltReader(file)).hasMessageContaining("cut off");
+      assertThatThrownBy(() -> new BoltReader(file)).hasMessageContaining("truncated");
       file.truncate(0);
       file.write(ByteBuffer.allocate(100_000), 0);
       assertThatThrownBy(() -> new BoltReader(file)).hasMessageContaining("not an etcd database");

@@ -97,7 +97,7 @@ class EtcdLogTest {
     Files.delete(file(1));
     assertThatThrownBy(this::read)
         .isInstanceOf(DamagedLogException.class)
-        .hasMessageContaining("lacks the file between");
+        .hasMessageContaining("is missing a WAL file between");
   }
 
   /** A single flipped bit anywhere must never cause silent data loss. */

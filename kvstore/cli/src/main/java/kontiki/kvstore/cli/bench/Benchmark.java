@@ -103,7 +103,7 @@ final class Benchmark {
             throw new BenchFailure(
                 "%s: %d keys already have the prefix '%s', and the benchmark would overwrite and"
                         .formatted(target.name(), found, keys.prefix().toStringUtf8())
-                    + " delete them: give another --prefix, or --yes");
+                    + " delete them: use another --prefix, or --yes");
           }
         });
   }

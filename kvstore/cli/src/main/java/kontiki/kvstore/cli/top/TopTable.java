@@ -51,7 +51,7 @@ final class TopTable {
   private static List<String> row(MemberView member) {
     var status = member.status();
     if (status == null) {
-      List<String> row = new ArrayList<>(List.of(member.name(), "silent"));
+      List<String> row = new ArrayList<>(List.of(member.name(), "down"));
       row.addAll(Collections.nCopies(HEADER.size() - row.size(), "-"));
       return row;
     }

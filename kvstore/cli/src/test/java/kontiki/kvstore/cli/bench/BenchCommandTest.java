@@ -192,7 +192,7 @@ class BenchCommandTest {
     var refused = bench("put --prefix mine/", SHORT);
     assertThat(refused.code()).isEqualTo(1);
     assertThat(refused.err())
-        .startsWith("error: A: 1 keys begin with 'mine/' already")
+        .startsWith("error: A: 1 keys already have the prefix 'mine/'")
         .contains("--yes")
         .hasLineCount(1);
     assertThat(etcd.etcdctl("", List.of("get", "mine/1")).out()).isEqualTo("mine/1\nx\n");

@@ -123,6 +123,6 @@ class ReportTest {
   void aSingleEventThatWasNotDeliveredIsAProblem() {
     var lost = List.of(round(100_000, 1, Map.of("EVENT_LOST", 1L)));
     assertThat(report(lost, List.of(round(1, 1))).problem())
-        .isEqualTo("kontiki: not every event came exactly once and in order (EVENT_LOST 1)");
+        .isEqualTo("kontiki: events were not delivered exactly once and in order (EVENT_LOST 1)");
   }
 }

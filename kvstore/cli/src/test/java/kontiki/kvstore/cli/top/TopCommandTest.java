@@ -89,14 +89,14 @@ class TopCommandTest {
     String down = "127.0.0.1:1";
     var result = top("--interval", "100ms", "--endpoints", etcd.endpoint() + "," + down);
     assertThat(result.code()).as(result.err()).isZero();
-    assertThat(result.out()).containsPattern("127.0.0.1:1 +silent").contains("\nm1 ", "refused");
+    assertThat(result.out()).containsPattern("127.0.0.1:1 +down").contains("\nm1 ", "refused");
   }
 
   @Test
   void whereNobodyAnswersTheCommandFails() {
     var result = top("--interval", "100ms", "--endpoints", "127.0.0.1:1");
     assertThat(result.code()).isEqualTo(1);
-    assertThat(result.err()).startsWith("error: no member answers: 127.0.0.1:1 (");
+    assertThat(result.err()).startsWith("error: no member is reachable: 127.0.0.1:1 (");
     assertThat(result.out()).isEmpty();
   }
 

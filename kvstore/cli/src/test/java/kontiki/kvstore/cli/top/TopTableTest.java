@@ -56,7 +56,7 @@ class TopTableTest {
             MEMBER  ROLE      TERM   INDEX  LAG     DB  IN USE  REQ/S  PUT/S     P99    FSYNC  WATCH  SLOW  PENDING
             m1      *leader      2  123456    0  25 MB   20 kB   1234   1000    <5ms     <2ms     12     1       30
             m2      follower     2  123450    6  25 MB   20 kB      -      -  longer  <1.024s      0     0        0
-            m3      silent       -       -    -      -       -      -      -       -        -      -     -        -
+            m3      down         -       -    -      -       -      -      -       -        -      -     -        -
             m1: memberID:161 alarm:NOSPACE
             m3: Connection refused\
             """);

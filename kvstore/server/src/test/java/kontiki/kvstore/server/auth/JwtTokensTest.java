@@ -159,14 +159,14 @@ class JwtTokensTest {
     key("a", "EC", "ec_paramgen_curve:P-256");
     for (String[] bad :
         new String[][] {
-          {"priv-key=" + file("a.key"), "sign-method="},
-          {"sign-method=HS1,priv-key=" + file("a.key"), "sign-method="},
-          {"sign-method=HS256,pub-key=" + file("a.pub"), "HS256 has one key"},
-          {"sign-method=ES256", "priv-key=FILE or pub-key=FILE is needed"},
+          {"priv-key=" + file("a.key"), "sign-method must be one of"},
+          {"sign-method=HS1,priv-key=" + file("a.key"), "sign-method must be one of"},
+          {"sign-method=HS256,pub-key=" + file("a.pub"), "HS256 uses a single secret key"},
+          {"sign-method=ES256", "priv-key=FILE or pub-key=FILE is required"},
           {"sign-method=ES384,priv-key=" + file("a.key"), "ES384"},
           {"sign-method=RS256,priv-key=" + file("a.key"), "RS256"},
           {"sign-method=ES256,priv-key=" + file("none.key"), "cannot read"},
-          {"sign-method=ES256,colour=red,priv-key=" + file("a.key"), "no option colour"},
+          {"sign-method=ES256,colour=red,priv-key=" + file("a.key"), "unknown option colour"},
           {"sign-method=ES256,sign-method=ES256,priv-key=x", "twice"},
         }) {
       assertThatThrownBy(() -> tokens(bad[0]))

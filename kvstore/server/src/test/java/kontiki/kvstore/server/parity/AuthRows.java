@@ -25,7 +25,7 @@ final class AuthRows {
             .and(
                 "AuthClusterTest.aTokenIsGoodAtEveryMember",
                 "AuthClusterTest.aSignedTokenOutlivesTheMemberAndNoChangeOfUsers",
-                "JwtTokensTest.itEndsAndCannotBeChanged"),
+                "JwtTokenProviderTest.rejectsExpiredOrTamperedToken"),
         Row.shown(
             71,
             "auth: the certificate's common name is a user, but not through the gateway",

@@ -12,13 +12,13 @@ final class LeaseRows {
     return List.of(
         Row.of(47, "lease: limits of the time to live, and ids", LeaseRows::grants),
         Row.of(48, "lease: keep alive, also of an unknown one", LeaseRows::keepAlive)
-            .and("LessorTest.renewalStartsTheTtlAnewUntilTheLeaseHasRunOut"),
+            .and("LessorTest.renewalResetsTtlUntilLeaseExpires"),
         Row.of(49, "lease: time to live, with keys", LeaseRows::timeToLive),
         Row.of(50, "lease: list", LeaseRows::list),
         Row.of(51, "lease: revoke deletes in the order of keys", LeaseRows::revoke),
         Row.of(52, "lease: another lease takes the key", LeaseRows::attach),
         Row.of(53, "lease: the end; a change of leaders only extends it", LeaseRows::expiry)
-            .and("LessorTest.onlyALeaderKnowsAndANewLeaderStartsEveryLeaseAnew"),
+            .and("LessorTest.onlyLeaderTracksLeasesAndNewLeaderResetsTtls"),
         Row.of(54, "lock and election", LeaseRows::locks)
             .and("ConcurrencyTest.locksAndElectionsAreEtcds"));
   }

@@ -17,7 +17,7 @@ final class OtherRows {
         Row.shown(
             45,
             "a slow watcher loses nothing and blocks nobody",
-            "WatchTest.aSlowWatcherLosesNothingAndHoldsNobodyBack"),
+            "WatchTest.slowWatcherLosesNoEventsAndBlocksNoOthers"),
         Row.shown(
             64,
             "a defragmentation holds nobody up",

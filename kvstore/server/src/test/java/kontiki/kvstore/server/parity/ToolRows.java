@@ -15,7 +15,7 @@ final class ToolRows {
             75,
             "HTTP: the JSON gateway",
             "GatewayTest.theGatewayIsEtcds",
-            "RoutesTest.everyRpcButRangeStreamHasAPath"),
+            "GatewayRoutesTest.everyRpcExceptRangeStreamHasPath"),
         Row.of(76, "etcdctl: formats", ToolRows::formats)
             .and("EtcdctlComparisonTest.readsPrintTheSame"),
         Row.of(77, "etcdctl: errors", ToolRows::errors)

@@ -43,7 +43,7 @@ class CheckpointsTest {
     CheckpointFiles offer = checkpoints.open(FOLLOWER, store);
     checkpoints.close(FOLLOWER);
     assertThat(directory.resolve("checkpoints")).isEmptyDirectory();
-    assertThatThrownBy(() -> read(offer)).hasMessageContaining("is gone");
+    assertThatThrownBy(() -> read(offer)).hasMessageContaining("no longer exists");
   }
 
   @Test
@@ -55,7 +55,7 @@ class CheckpointsTest {
     assertThat(offers).allSatisfy(offer -> assertThat(read(offer)).isNotEmpty());
     CheckpointFiles again = checkpoints.open(1, store);
     assertThat(read(again)).isNotEmpty();
-    assertThatThrownBy(() -> read(offers.getFirst())).hasMessageContaining("is gone");
+    assertThatThrownBy(() -> read(offers.getFirst())).hasMessageContaining("no longer exists");
   }
 
   private byte[] read(CheckpointFiles offer) {

@@ -98,7 +98,7 @@ class EntryReaderTest {
   void whatIsNotKnownIsNotPassedOver() {
     assertThatThrownBy(() -> read(message(new Field(1500, utf8("")))))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("no etcd up to 3.6 knows");
+        .hasMessageContaining("unknown to etcd 3.6 and earlier");
     assertThatThrownBy(() -> EntryReader.read(new RaftEntry(2, 1, 1, utf8("x"))))
         .isInstanceOf(IOException.class);
   }

@@ -164,7 +164,7 @@ class GatewayServerTest {
     assertThat(get("/").body()).isEqualTo("the service of this route has no ready pod\n");
     gateway.serve(unused());
     assertThat(get("/").statusCode()).isEqualTo(502);
-    assertThat(get("/").body()).isEqualTo("no pod of the service took the connection\n");
+    assertThat(get("/").body()).isEqualTo("cannot connect to any pod of the service\n");
     assertThat(gateway.say("GET / nonsense\n\n")).startsWith("HTTP/1.1 400 ");
     assertThat(gateway.say("GET / HTTP/1.1\nHost: a\nHost: b\n\n")).startsWith("HTTP/1.1 400 ");
     assertThat(gateway.say("GET / HTTP/1.1\nHost: a\nX: " + "x".repeat(40_000) + "\n\n"))
@@ -363,7 +363,7 @@ class GatewayServerTest {
       hasty.serve(pod.address());
       assertThat(hasty.say("GET / HTTP/1.1\nHost: a\nConnection: close\n\n"))
           .startsWith("HTTP/1.1 504 ")
-          .endsWith("the service did not answer in time\n");
+          .endsWith("the service did not respond in time\n");
       left.await();
     }
   }

@@ -49,9 +49,9 @@ class SealedFileTest {
     byte[] file = seal(content(100));
     assertThatThrownBy(() -> open(file, "open sesami".toCharArray()))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("the passphrase is another one");
+        .hasMessageContaining("the passphrase is wrong");
     assertThatThrownBy(() -> open(new byte[100], PHRASE))
-        .hasMessageContaining("no backup of a cluster");
+        .hasMessageContaining("not a cluster backup");
   }
 
   /**
@@ -64,8 +64,7 @@ class SealedFileTest {
     int head = Passphrase.MAGIC.length() + Passphrase.SALT_BYTES;
     int piece = Passphrase.PIECE_BYTES + Passphrase.TAG_BYTES;
     byte[] cut = Arrays.copyOf(file, head + 2 * piece);
-    assertThatThrownBy(() -> open(cut, PHRASE))
-        .hasMessage("the file is damaged, or a part of it is missing");
+    assertThatThrownBy(() -> open(cut, PHRASE)).hasMessage("the file is damaged or truncated");
     byte[] exchanged = file.clone();
     System.arraycopy(file, head, exchanged, head + piece, piece);
     System.arraycopy(file, head + piece, exchanged, head, piece);

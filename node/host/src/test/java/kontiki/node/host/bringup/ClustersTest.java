@@ -78,7 +78,7 @@ class ClustersTest {
     Path precious = Files.writeString(folder.resolve("thesis.txt"), "precious");
     assertThatThrownBy(() -> Clusters.checkFolder(folder))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("holds no cluster of Kontiki");
+        .hasMessageContaining("is not a Kontiki data directory");
     assertThat(precious).hasContent("precious");
     assertThatThrownBy(() -> Clusters.checkFolder(precious))
         .hasMessageContaining("not a directory");
@@ -87,7 +87,7 @@ class ClustersTest {
   @Test
   void aClusterOfAnotherMachineOrPlaceIsRefused() throws IOException {
     spec("another-machine", folder).write(new Layout(folder).spec());
-    assertThatThrownBy(() -> Clusters.checkFolder(folder)).hasMessageContaining("another machine");
+    assertThatThrownBy(() -> Clusters.checkFolder(folder)).hasMessageContaining("another host");
     spec(ClusterSpec.thisMachine(), Path.of("/elsewhere")).write(new Layout(folder).spec());
     assertThatThrownBy(() -> Clusters.checkFolder(folder)).hasMessageContaining("/elsewhere");
   }
@@ -97,7 +97,7 @@ class ClustersTest {
     Files.writeString(new Layout(folder).spec(), "{\"id\": \"x\"}");
     assertThatThrownBy(() -> Clusters.checkFolder(folder))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("cluster.json is not a cluster's description: it has no machine");
+        .hasMessageContaining("cluster.json is not a valid cluster spec: missing field machine");
   }
 
   @Test
@@ -108,6 +108,6 @@ class ClustersTest {
         .doesNotThrowAnyException();
     assertThatThrownBy(() -> Clusters.checkOnlyHere(folder.resolve("other"), running))
         .hasMessageContaining("is in " + folder + ", not in " + folder.resolve("other"))
-        .hasMessageContaining("'./kontiki down --data-dir " + folder + "' ends it");
+        .hasMessageContaining("'./kontiki down --data-dir " + folder + "' removes it");
   }
 }

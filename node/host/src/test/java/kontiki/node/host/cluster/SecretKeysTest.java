@@ -85,7 +85,8 @@ class SecretKeysTest {
         """);
     assertThatThrownBy(() -> SecretKeys.read(file))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("was written by somebody else (it is not for secrets alone)");
+        .hasMessageContaining(
+            "is not managed by Kontiki (its resources are not exactly [secrets])");
     assertThat(SecretKeys.arePlain(file.getParent())).isFalse();
   }
 }

@@ -85,7 +85,7 @@ class UserKubeconfigTest {
     UserKubeconfig user = new UserKubeconfig(file);
     assertThatThrownBy(user::check)
         .isInstanceOf(IOException.class)
-        .hasMessageContaining(file + " is no kubeconfig");
+        .hasMessageContaining(file + " is not a valid kubeconfig");
     assertThatThrownBy(() -> user.merge(ADDED)).isInstanceOf(IOException.class);
     assertThatThrownBy(() -> user.remove("kontiki")).isInstanceOf(IOException.class);
     assertThat(file).hasContent("not: [yaml");

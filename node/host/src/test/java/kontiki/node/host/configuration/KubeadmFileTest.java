@@ -216,12 +216,12 @@ systemReserved: {cpu: 100m}
     for (String[] one :
         new String[][] {
           {CLUSTER.replace("v1beta3", "v1beta1"), "has apiVersion kubeadm.k8s.io/v1beta1: use"},
-          {CLUSTER + "---\n" + CLUSTER, "two documents of the kind ClusterConfiguration"},
+          {CLUSTER + "---\n" + CLUSTER, "two documents of kind ClusterConfiguration"},
           {CLUSTER + "networking: {}\n", "key \"networking\" already set in map"},
           {CLUSTER + "\tdns: {}\n", "error converting YAML"},
-          {"kind: Pod\n", "nothing is known of Pod"},
+          {"kind: Pod\n", "unknown kind Pod"},
           {"a: b\n", "a document has no kind"},
-          {"- a\n", "is no mapping"},
+          {"- a\n", "is not a mapping"},
           {"", "it has no InitConfiguration, ClusterConfiguration or JoinConfiguration"},
         }) {
       assertThatThrownBy(() -> translate(one[0], INIT))

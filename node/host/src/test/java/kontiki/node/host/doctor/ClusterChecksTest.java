@@ -83,9 +83,9 @@ class ClusterChecksTest {
     assertThat(ClusterChecks.skew("b", now.minusSeconds(50), earliest, now)).isEmpty();
     assertThat(ClusterChecks.skew("b", now.plusSeconds(5), earliest, now)).isEmpty();
     assertThat(ClusterChecks.skew("b", now.plusSeconds(30), earliest, now).map(Result::message))
-        .contains("the clock of b is about 30 s ahead of this machine's");
+        .contains("the clock of b is about 30 s ahead of this host's");
     assertThat(ClusterChecks.skew("b", now.minusSeconds(90), earliest, now).map(Result::message))
-        .contains("the clock of b is about 90 s behind this machine's");
+        .contains("the clock of b is about 90 s behind this host's");
   }
 
   @Test

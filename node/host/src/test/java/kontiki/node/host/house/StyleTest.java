@@ -30,7 +30,7 @@ class StyleTest {
           "kontiki.node.gateway.wire.GatewayServer",
           // The local ports of 'ctl port-forward' carry the user's own protocol, on loopback by
           // default.
-          "kontiki.orchestrator.cli.PortForwarder",
+          "kontiki.orchestrator.cli.stream.PortForwarder",
           // The Unix socket of the fake container runtime used while recording AOT caches.
           "kontiki.node.host.record.PretendedEngine",
           // A byte-level proxy between members, on loopback, that cuts and delays their traffic.
@@ -135,7 +135,7 @@ class StyleTest {
                         // Kubernetes specifies.
                         && !one.startsWith("kontiki.node.proxy.HealthCheckPorts")
                         // Enabled by --insecure-skip-tls-verify.
-                        && !one.equals("kontiki.kvstore.cli.Connection")
+                        && !one.equals("kontiki.kvstore.cli.ConnectionConfig")
                         && !one.startsWith("kontiki.kvstore.server.MemberCertificates")))
         .isEmpty();
   }

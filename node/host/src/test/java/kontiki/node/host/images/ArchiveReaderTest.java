@@ -150,7 +150,7 @@ class ArchiveReaderTest {
     assertThatThrownBy(() -> read(Arrays.copyOf(zipped, zipped.length - 4)))
         .hasMessageContaining("truncated");
     assertThatThrownBy(() -> read(ImageArchive.pause(Architecture.ARM64).tar()))
-        .hasMessageContaining("is for linux/arm64, but this machine is linux/amd64");
+        .hasMessageContaining("is for linux/arm64, but this host is linux/amd64");
     assertThatThrownBy(() -> read("text\n".repeat(200).getBytes(UTF_8)))
         .hasMessageContaining("not a tar archive");
     assertThatThrownBy(() -> read(pack("gnu"))).hasMessageContaining("not 'docker export'");

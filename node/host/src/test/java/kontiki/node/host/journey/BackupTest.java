@@ -150,7 +150,7 @@ class BackupTest {
     Path wrong = Files.createDirectories(folder.resolve("wrong"));
     assertThatThrownBy(() -> ClusterBackup.read(file, "another".toCharArray(), wrong))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("the passphrase is another one");
+        .hasMessageContaining("the passphrase is wrong");
 
     ClusterSpec after = machine(2);
     Path parts = Files.createDirectories(folder.resolve("parts"));

@@ -184,7 +184,7 @@ class GatewayApiTest {
       awaitStatus(CLASSES, "'reason':'Accepted'");
       awaitStatus(GATEWAYS, "'attachedRoutes':1");
       awaitStatus(HTTP, "'reason':'Accepted'");
-      assertThat(ask(gateway.port("gateway runs"))).contains(" 302 ", "http://b.test");
+      assertThat(ask(gateway.port("gateway started"))).contains(" 302 ", "http://b.test");
       create(
           GRPC,
           "default",

@@ -98,7 +98,7 @@ class JoiningTest {
     List<String> others = List.of("sha256:" + "0".repeat(64));
     assertThatThrownBy(() -> new Discovery(server, token, others).find())
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("has another key");
+        .hasMessageContaining("does not match --discovery-token-ca-cert-hash");
 
     JoinTarget target = new Discovery(server, token, pins).find();
     ClusterSpec spec =

@@ -173,6 +173,6 @@ class PlanesTest {
         PkiDirectory.create(one.layout().pki(), CertificateNames.plan(one), InstantSource.system());
     assertThatThrownBy(() -> StoreMembers.connect(client(one), pki))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("no member of the store answers at https://127.0.9.7:2379");
+        .hasMessageContaining("no etcd member responds at https://127.0.9.7:2379");
   }
 }

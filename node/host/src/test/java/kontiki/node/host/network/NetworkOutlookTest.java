@@ -61,14 +61,14 @@ class NetworkOutlookTest {
     assertThat(outlook.isWell()).isFalse();
     assertThat(outlook.problems())
         .containsExactly(
-            "alpha, beta do not reach gamma at 10.0.0.3:10256 since 2026-12-01T12:00:00Z: the port"
-                + " is refused. The proxy of gamma does not run, which '"
+            "alpha, beta are unable to reach gamma at 10.0.0.3:10256 since 2026-12-01T12:00:00Z:"
+                + " connection refused. The proxy on gamma is not running (check '"
                 + Called.NAME
-                + " status' there explains, or a firewall rejects the port",
-            "gamma does not reach beta at 10.0.0.2:10256 since 2026-12-01T12:00:00Z: a certificate"
-                + " is not accepted (what the system says). '"
+                + " status' there), or a firewall rejects the port",
+            "gamma is unable to reach beta at 10.0.0.2:10256 since 2026-12-01T12:00:00Z: a"
+                + " certificate was rejected (what the system says). Run '"
                 + Called.NAME
-                + " pki verify' helps");
+                + " pki verify' for details");
     assertThat(outlook.toJson().strings("problems")).isEqualTo(outlook.problems());
   }
 
@@ -85,8 +85,9 @@ class NetworkOutlookTest {
     assertThat(outlook.problems())
         .containsExactly(
             "gamma is not Ready: Kubelet stopped posting node status.",
-            "alpha, this machine do not reach gamma at 10.0.0.3:10256 since 2026-12-01T12:00:00Z:"
-                + " no answer. Its machine is off or hangs, or the network between them is cut");
+            "alpha, this machine are unable to reach gamma at 10.0.0.3:10256 since"
+                + " 2026-12-01T12:00:00Z: no response. Its host is down or hung, or the network is"
+                + " partitioned");
     assertThat(outlook.text()).contains("gamma            10.0.0.3         no     ?        0 of 1");
   }
 
@@ -97,13 +98,14 @@ class NetworkOutlookTest {
     assertThat(outlook.isWell()).isFalse();
     assertThat(outlook.text())
         .endsWith(
-            "alpha says nothing of its ways yet: it has just started, or its release is older");
+            "alpha has not reported its connectivity yet: it has just started, or runs an older"
+                + " release");
   }
 
   @Test
   void oneNodeHasNobodyToReach() {
     assertThat(new NetworkOutlook(List.of(node(ALPHA)), "").text())
-        .endsWith("There is one node, and so no way between nodes.");
+        .endsWith("There is only one node, so there are no connections to check.");
   }
 
   @Test
@@ -113,6 +115,6 @@ class NetworkOutlookTest {
             .mapToObj(i -> node(new Peer("n" + i, "10.0.1." + i), open(ALPHA, 100)))
             .toList();
     assertThat(new NetworkOutlook(many, "").text())
-        .endsWith("Each node watches 8 others, and reaches them.");
+        .endsWith("Each node probes 8 others, and reaches them.");
   }
 }

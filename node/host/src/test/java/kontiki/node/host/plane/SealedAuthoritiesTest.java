@@ -92,7 +92,7 @@ class SealedAuthoritiesTest {
 
     files.remove("node_ca.key");
     assertThatThrownBy(() -> SealedAuthorities.write(files, second))
-        .hasMessageContaining("has not handed on node_ca.key");
+        .hasMessageContaining("has not uploaded node_ca.key");
   }
 
   @Test
@@ -110,7 +110,7 @@ class SealedAuthoritiesTest {
     SealedAuthorities.write(SealedAuthorities.read(first), second);
     ClusterPlan plan = ClusterPlan.of(List.of(), List.of(), List.of());
     assertThatThrownBy(() -> PkiDirectory.create(second.root(), plan, InstantSource.system()))
-        .hasMessageContaining("must come from there: health (missing)");
+        .hasMessageContaining("must issue these certificates: health (missing)");
 
     SealedAuthorities.addBrought(first, second);
     PkiDirectory.create(second.root(), plan, InstantSource.system());
@@ -133,7 +133,7 @@ class SealedAuthoritiesTest {
         .doesNotContain("secret");
     assertThatThrownBy(() -> SealedAuthorities.open(sealed, SealedAuthorities.newKey()))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("--certificate-key does not open")
+        .hasMessageContaining("--certificate-key does not decrypt")
         .hasMessageContaining("init phase upload-certs");
     Map<String, String> exchanged = new TreeMap<>(sealed);
     exchanged.put("a", sealed.get("b"));

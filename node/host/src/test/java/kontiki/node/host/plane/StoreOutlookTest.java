@@ -29,16 +29,16 @@ class StoreOutlookTest {
   @Test
   void itSaysWhatCanBeLost() {
     assertThat(text(Set.of(1L), ONE))
-        .isEqualTo("Store: 1 member, n1 (10.0.0.1). None may be lost.");
+        .isEqualTo("Store: 1 member, n1 (10.0.0.1). It tolerates no member failure.");
     assertThat(text(Set.of(1L, 2L), ONE, member(2, true)))
         .isEqualTo(
-            "Store: 1 member, n1 (10.0.0.1). None may be lost. n2 (10.0.0.2) follows without a"
-                + " vote, until a third control plane joins.");
+            "Store: 1 member, n1 (10.0.0.1). It tolerates no member failure. n2 (10.0.0.2) is a"
+                + " learner (non-voting) until a third control plane joins.");
     assertThat(text(Set.of(1L, 2L, 3L), ONE, TWO, THREE)).endsWith("It survives the loss of 1.");
     assertThat(text(Set.of(1L, 2L), ONE, TWO, THREE))
-        .endsWith("; away: n3 (10.0.0.3). None more may be lost.");
+        .endsWith("; unreachable: n3 (10.0.0.3). It tolerates no further failure.");
     assertThat(text(Set.of(1L), ONE, TWO, THREE))
-        .endsWith("There is no majority: nothing can be written until 1 more are back.");
+        .endsWith("Quorum is lost: writes fail until 1 more voting member(s) recover.");
   }
 
   /** A member that was added but has never started does not count towards quorum. */
@@ -46,6 +46,6 @@ class StoreOutlookTest {
   void whoHasNeverRunIsNotCounted() {
     Member expected = Member.newBuilder().setID(4).addPeerURLs("https://10.0.0.4:2380").build();
     assertThat(text(Set.of(1L, 2L, 3L), ONE, TWO, THREE, expected))
-        .endsWith("It survives the loss of 1. 10.0.0.4 follows without a vote.");
+        .endsWith("It survives the loss of 1. 10.0.0.4 is a learner (non-voting).");
   }
 }

@@ -202,7 +202,7 @@ class SupervisorTest {
         process(
             "x", "echo 'error: no such thing'; echo 'Picked up OPTIONS: /ERROR/a.jar'; exit 3"));
     await(() -> report("x").restarts() >= 1);
-    assertThat(report("x").problem()).isEqualTo("it ended with exit code 3 (error: no such thing)");
+    assertThat(report("x").problem()).isEqualTo("it exited with code 3 (error: no such thing)");
     assertThat(LogFile.lastError(spec.layout().log("x"))).contains("error: no such thing");
   }
 

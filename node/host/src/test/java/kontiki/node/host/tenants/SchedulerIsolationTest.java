@@ -103,7 +103,7 @@ class SchedulerIsolationTest extends IsolationProperty {
     Map<String, Decision> decisions = new HashMap<>();
     for (PodInfo pod : pods) {
       Decision decision = placement.decide(pod, cluster, new Random(1));
-      assertThat(decision.toString()).doesNotContain("made the plugin");
+      assertThat(decision.toString()).doesNotContain("caused plugin");
       decisions.put(pod.key(), decision);
     }
     return (Decision.Placed) decisions.get(BYSTANDER + "/pending");

@@ -38,7 +38,7 @@ class SpareMemberTest {
     SpareMember.await(
         () -> {
           if (asked[0]++ == 0) {
-            throw new IOException("no member of the store answers");
+            throw new IOException("no etcd member responds");
           }
           return answers.remove();
         },
@@ -49,13 +49,13 @@ class SpareMemberTest {
   @Test
   void isNotAwaitedForEver() {
     assertThatThrownBy(() -> SpareMember.await(() -> store(1L, 2L), Duration.ZERO))
-        .hasMessageContaining("away: m3")
-        .hasMessageEndingWith("What has not restarted runs on as it was");
+        .hasMessageContaining("unreachable: m3")
+        .hasMessageEndingWith("Components that were not restarted keep running unchanged");
     SpareMember.Question silent =
         () -> {
-          throw new IOException("no member of the store answers");
+          throw new IOException("no etcd member responds");
         };
     assertThatThrownBy(() -> SpareMember.await(silent, Duration.ZERO))
-        .hasMessageStartingWith("no member of the store answers. ");
+        .hasMessageStartingWith("no etcd member responds. ");
   }
 }

@@ -123,9 +123,9 @@ class UpgradeTest {
     assertThat(Patience.until(SOON, () -> Files.exists(folder.resolve("ran")))).isTrue();
     assertThatThrownBy(() -> upgrade().run(plan))
         .isInstanceOf(IOException.class)
-        .hasMessageStartingWith("kn1/node does not come up with ")
+        .hasMessageStartingWith("kn1/node did not become healthy with ")
         .hasMessageContaining("last error: error: no such flag")
-        .hasMessageEndingWith("install the release before and run it with that");
+        .hasMessageEndingWith("install the previous release and run it with that");
     assertThat(plan.parts().getLast().process().isAlive()).as("the next one runs on").isTrue();
   }
 

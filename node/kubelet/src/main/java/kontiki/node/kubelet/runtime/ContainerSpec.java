@@ -95,12 +95,12 @@ public final class ContainerSpec {
                 objects, around.fields(), (volume, path) -> file(around, volume, path), budget)
             .of(pod, container);
     String name = container.getName();
-    Path words = RunFiles.prepare(paths, pod.getMetadata(), name, around.attempt());
+    Path terminationFile = RunFiles.prepare(paths, pod.getMetadata(), name, around.attempt());
     String wordsPath =
         Objects.requireNonNullElse(container.getTerminationMessagePath(), "/dev/termination-log");
     ContainerMounts mounts = new ContainerMounts(paths, parts, relabeling, pod, around);
     mounts.addVolumes(container, variables, budget);
-    mounts.addPodFile(wordsPath, words);
+    mounts.addPodFile(wordsPath, terminationFile);
     return ContainerConfig.newBuilder()
         .setMetadata(ContainerMetadata.newBuilder().setName(name).setAttempt(around.attempt()))
         .setImage(
@@ -130,7 +130,7 @@ public final class ContainerSpec {
         .putAnnotations(
             Labels.TERMINATION_MESSAGE_POLICY,
             Objects.requireNonNullElse(container.getTerminationMessagePolicy(), "File"))
-        .putAnnotations(Labels.TERMINATION_FILE, words.toString())
+        .putAnnotations(Labels.TERMINATION_FILE, terminationFile.toString())
         .putAnnotations(
             Labels.GRACE_PERIOD,
             Objects.toString(pod.getSpec().getTerminationGracePeriodSeconds(), "30"))

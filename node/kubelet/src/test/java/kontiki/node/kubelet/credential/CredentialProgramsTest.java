@@ -99,11 +99,12 @@ class CredentialProgramsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "name: login|name: ../login|is no name of a file",
-        "name: login|name: logout|cannot be run",
+        "name: login|name: ../login|is not a valid file name",
+        "name: login|name: logout|is missing or not executable",
         "kubelet.k8s.io/v1|kubelet.k8s.io/v9|apiVersion: unknown version",
         "1h|soon|defaultCacheDuration: a duration is required",
-        "args:|tokenAttributes: {requireServiceAccount: true}\\n  args:|tokenAttributes: this node",
+        "args:|tokenAttributes: {requireServiceAccount: true}\\n"
+            + "  args:|tokenAttributes: service account tokens",
       })
   void whatIsWrongIsNamed(String part, String other, String message) {
     assertThatThrownBy(() -> open(CONFIGURATION.replace(part, other.replace("\\n", "\n"))))

@@ -80,7 +80,7 @@ class FileTreesTest {
               root.subdirectory(new FileName("\376?%41+ \n"), 0700, root.status().gid());
           OpenPath fifo = root.child(FileName.of("fifo"))) {
         odd.createFile(FileName.of("\u00e9")).close();
-        assertThatThrownBy(() -> fifo.readLast(1)).hasMessage("it is not a regular file");
+        assertThatThrownBy(() -> fifo.readLast(1)).hasMessage("not a regular file");
       }
     }
     assertThat(DeepTree.list(volume)).hasSize(4);

@@ -42,7 +42,7 @@ class StaticPodTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "kind: Pod|kind: Job|it must have apiVersion: v1 and kind: Pod",
+        "kind: Pod|kind: Job|the manifest must have apiVersion: v1 and kind: Pod",
         "name: web|name: ''|metadata.name: Required value",
         "image: 'nginx:1'|image: ''|spec.containers[0].image: Required value",
         "spec: {|spec: {serviceAccountName: a, |static pods may not reference serviceaccounts",

@@ -168,7 +168,8 @@ class ClaimedVolumesTest {
     disks().delete(handle);
     disks().delete(handle);
     assertThat(directory.resolve("disks")).isEmptyDirectory();
-    assertThatThrownBy(() -> disks().delete("../pods")).hasMessageContaining("no volume is called");
+    assertThatThrownBy(() -> disks().delete("../pods"))
+        .hasMessageContaining("invalid volume handle");
     Files.createDirectories(directory.resolve("disks/.gone-pvc-1/half"));
     assertThat(disks()).isNotNull();
     assertThat(directory.resolve("disks")).as("what was interrupted is ended").isEmptyDirectory();
@@ -203,7 +204,7 @@ class ClaimedVolumesTest {
   void whatTheNodeCannotMountIsNamed() {
     bind(uid(), spec -> spec.withNewGlusterfs().withEndpoints("e").withPath("p").endGlusterfs());
     assertThatThrownBy(this::place)
-        .hasMessageContaining("cannot mount a volume of the kind \"glusterfs\"");
+        .hasMessageContaining("volume type \"glusterfs\" is not supported");
   }
 
   @Test

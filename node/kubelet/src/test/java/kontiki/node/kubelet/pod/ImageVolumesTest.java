@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ImageVolumesTest {
   private static final String REFUSAL =
       "MountVolume.SetUp failed for volume \"files\" : this node cannot mount images as volumes:"
-          + " its container engine fake does not show their files";
+          + " its container runtime fake does not support image mounts";
 
   @TempDir private Path directory;
 

@@ -51,7 +51,7 @@ class ContainerSpecTest {
     Container enabled = mounting("Enabled");
     assertThatThrownBy(() -> of(enabled, false))
         .isInstanceOf(ContainerConfigException.class)
-        .hasMessageContaining("volume \"data\" is to be mounted read-only recursively");
+        .hasMessageContaining("volume \"data\" requests a recursive read-only mount");
   }
 
   @Test

@@ -102,11 +102,11 @@ class SettingsFlagsTest {
   void whatIsWrongIsNamedWithItsPlace() throws IOException {
     Files.writeString(file, "kind: KubeletConfiguration");
     assertThatThrownBy(() -> read("--config=" + file))
-        .hasMessageContaining(file + ": it must have apiVersion: kubelet.config.k8s.io/v1beta1");
+        .hasMessageContaining(file + ": must have apiVersion: kubelet.config.k8s.io/v1beta1");
     assertThatThrownBy(() -> read("--eviction-hard=memory.available"))
-        .hasMessageContaining("--eviction-hard: write NAME<VALUE");
+        .hasMessageContaining("--eviction-hard: expected NAME<VALUE");
     assertThatThrownBy(() -> read("--image-credential-provider-bin-dir=/bin"))
-        .hasMessageContaining("belong together");
+        .hasMessageContaining("must be set together");
   }
 
   @Test
@@ -129,11 +129,11 @@ class SettingsFlagsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "--pod-max-pids=many, podPidsLimit: write a number",
-    "--container-log-max-size=10MB, containerLogMaxSize: write a size",
-    "--container-log-max-files=1, containerLogMaxFiles: write a number from 2",
+    "--pod-max-pids=many, podPidsLimit: must be a number",
+    "--container-log-max-size=10MB, containerLogMaxSize: must be a size",
+    "--container-log-max-files=1, containerLogMaxFiles: must be a number from 2",
     "--image-gc-high-threshold=70, 80 must be less than imageGCHighThresholdPercent",
-    "--minimum-image-ttl-duration=-1s, imageMinimumGCAge: write a time"
+    "--minimum-image-ttl-duration=-1s, imageMinimumGCAge: must be a duration"
   })
   void aWrongLimitIsNamed(String flag, String words) {
     assertThatThrownBy(() -> read(flag)).hasMessageContaining(words);

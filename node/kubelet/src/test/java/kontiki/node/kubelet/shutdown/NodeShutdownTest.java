@@ -67,8 +67,8 @@ class NodeShutdownTest {
 
   @ParameterizedTest(name = "{0} {1}")
   @CsvSource({
-    "10s, 11s, shutdownGracePeriodCriticalPods: it must not be longer",
-    "soon, 0s, shutdownGracePeriod: \"soon\" is no duration",
+    "10s, 11s, shutdownGracePeriodCriticalPods: must not be longer",
+    "soon, 0s, shutdownGracePeriod: \"soon\" is not a valid duration",
   })
   void whatIsWrongIsNamed(String whole, String critical, String message) {
     assertThatThrownBy(() ->

@@ -107,6 +107,6 @@ class VolumeFiguresTest {
     assertThat(disk.isSameAs(Disk.of(cache, NOW))).isTrue();
     assertThat(disk.isSameAs(Disk.of(Path.of("/proc"), NOW))).isFalse();
     assertThatThrownBy(() -> Disk.of(folder.resolve("none"), NOW))
-        .hasMessageContaining("does not tell its size");
+        .hasMessageContaining("cannot get file system stats");
   }
 }

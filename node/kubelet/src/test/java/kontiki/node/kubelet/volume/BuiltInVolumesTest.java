@@ -78,7 +78,7 @@ class BuiltInVolumesTest {
     node.change("v", "{'volumeMode':'Filesystem'}");
     assertThatThrownBy(() -> node.prepare(pod)).hasMessageContaining("is a block device");
     node.change("v", "{'volumeMode':'Block','local':{'path':'%s'}}".formatted(directory));
-    assertThatThrownBy(() -> node.prepare(pod)).hasMessageContaining("is no block device");
+    assertThatThrownBy(() -> node.prepare(pod)).hasMessageContaining("is not a block device");
   }
 
   @Test

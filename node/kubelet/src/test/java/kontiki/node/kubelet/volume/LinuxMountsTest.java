@@ -45,7 +45,7 @@ class LinuxMountsTest {
         .isInstanceOf(IOException.class)
         .message()
         .containsAnyOf(
-            "kernel has no client for volumes of the kind \"nfs\"",
+            "kernel does not support \"nfs\" volumes",
             "install the package nfs-common",
             "cannot mount 127.0.0.1:/nothing: mount.nfs");
     assertThat(mounts.isMounted(directory)).isFalse();

@@ -215,7 +215,7 @@ class ObjectVolumesTest {
           'data','projected':{'sources':[{'clusterTrustBundle':{'path':'a'}}]} | clusterTrustBundle is not supported
           'data','projected':{'sources':[{'podCertificate':{}}]}               | podCertificate is not supported
           'data','emptyDir':{'medium':'HugePages'}                             | "HugePages" is not supported
-          '../data','emptyDir':{}                                              | cannot be the name of a directory
+          '../data','emptyDir':{}                                              | is not a valid directory name
           'data','downwardAPI':{'items':[{'path':'a/../../b','fieldRef':{'fieldPath':'metadata.name'}}]} | leaves its volume
           """)
   void whatCannotBeProvidedIsRefused(String volume, String message) {

@@ -100,7 +100,7 @@ class VolumeAdvisoriesTest {
             "p",
             "{'volumes':[{'name':'data','gitRepo':{'repository':'%s'}}]}".formatted(directory));
     assertThatThrownBy(() -> node.prepare(pod))
-        .hasMessageContaining("cannot mount a volume of the kind \"gitRepo\"");
+        .hasMessageContaining("volume type \"gitRepo\" is not supported");
   }
 
   /** CVE-2025-0426. */

@@ -25,7 +25,8 @@ class VolumeCallsTest {
           return server.get();
         };
     for (int i = 0; i < 3; i++) {
-      assertThatThrownBy(() -> calls.call(volume, access)).hasMessageContaining("does not respond");
+      assertThatThrownBy(() -> calls.call(volume, access))
+          .hasMessageContaining("is not responding");
     }
     assertThat(started).hasValueLessThanOrEqualTo(1);
     server.complete(true);

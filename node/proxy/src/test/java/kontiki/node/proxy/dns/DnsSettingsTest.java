@@ -44,12 +44,12 @@ class DnsSettingsTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "stubDomains | {\"a\": [\"server\"]} | stubDomains: 'server' is no address",
-        "stubDomains | {\"a\": \"1.2.3.4\"} | stubDomains: a list of at most 3 addresses",
-        "stubDomains | {\"a..b\": []} | stubDomains: a label has 1 to 63 octets",
-        "upstreamNameservers | 8.8.8.8 | upstreamNameservers is no JSON",
-        "rewrites | [] | rewrites is no JSON object",
-        "rewrites | {\"*.a\": \"b\"} | rewrites: '*.a' and what it stands for both begin with *",
+        "stubDomains | {\"a\": [\"server\"]} | stubDomains: 'server' is not an IP address",
+        "stubDomains | {\"a\": \"1.2.3.4\"} | stubDomains: expected a list of at most 3 addresses",
+        "stubDomains | {\"a..b\": []} | stubDomains: a DNS label must have 1 to 63 bytes",
+        "upstreamNameservers | 8.8.8.8 | upstreamNameservers is not valid JSON",
+        "rewrites | [] | rewrites is not a JSON object",
+        "rewrites | {\"*.a\": \"b\"} | rewrites: '*.a' and its target must both start with *",
       })
   void whatMakesNoSenseIsNamed(String key, String value, String problem) {
     assertThatThrownBy(() -> DnsSettings.of(Map.of(key, value)))

@@ -145,7 +145,7 @@ class ServiceRulesTest {
                 false,
                 0,
                 List.of()))
-        .hasMessageContaining("not the name of a port");
+        .hasMessageContaining("not a valid Service port name");
   }
 
   @Test

@@ -41,7 +41,7 @@ class CasesTest {
     if (one.held()) {
       assertThat(one.fits(found)).as("%s%nfound  %s%nwanted %s", one, found, one.errors()).isTrue();
     } else {
-      assertThat(one.fits(found)).as("%s is held now: take away its mark", one).isFalse();
+      assertThat(one.fits(found)).as("%s is now enforced: remove its ! mark", one).isFalse();
     }
   }
 

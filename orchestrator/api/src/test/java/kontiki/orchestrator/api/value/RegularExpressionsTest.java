@@ -59,7 +59,7 @@ class RegularExpressionsTest {
       })
   void refusesWhatTheLibraryNeverFinishesCompiling(String text) {
     assertThatThrownBy(() -> RegularExpressions.compile(text))
-        .hasMessageContaining("without regard to case");
+        .hasMessageContaining("case-insensitively");
   }
 
   @Test

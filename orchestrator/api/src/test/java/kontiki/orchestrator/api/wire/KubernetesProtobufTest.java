@@ -119,7 +119,7 @@ class KubernetesProtobufTest {
     }
     assertThat(refused).isGreaterThan(1000);
     assertThatThrownBy(() -> KubernetesProtobuf.decode(new byte[] {1, 2, 3}))
-        .hasMessageContaining("do not begin with k8s");
+        .hasMessageContaining("missing the k8s");
   }
 
   @Test
@@ -129,6 +129,6 @@ class KubernetesProtobufTest {
                 Json.parseObject(
                     "{\"kind\":\"Pod\",\"apiVersion\":\"v1\",\"spec\":{\"containers\":\"x\"}}")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("string x does not fit []v1.Container");
+        .hasMessageContaining("string x does not match type []v1.Container");
   }
 }

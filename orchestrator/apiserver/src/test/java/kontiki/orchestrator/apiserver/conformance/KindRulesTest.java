@@ -117,7 +117,7 @@ class KindRulesTest {
   void aComponentIsHealthyWhileItRenewsItsLease(Api api) throws Exception {
     String path = Api.all("v1/componentstatuses");
     String leases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
-    assertThat(api.get(path + "/scheduler").toString()).contains("nobody holds the lease");
+    assertThat(api.get(path + "/scheduler").toString()).contains("has no holder");
     String lease =
         "'metadata':{'name':'kube-%s'},'spec':{'holderIdentity':'a','leaseDurationSeconds':15,'renewTime':'%d-01-01T00:00:00.000000Z'}";
     api.create(leases, lease.formatted("controller-manager", 2001));

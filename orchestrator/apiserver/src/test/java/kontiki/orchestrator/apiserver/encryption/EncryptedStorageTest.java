@@ -136,7 +136,7 @@ class EncryptedStorageTest extends StorageContract {
     storage.use(EncryptionSettings.NONE);
     create(SECRET, "{}");
     storage.use(settings("secrets", keys(Algorithm.AESGCM, "one", 1)));
-    assertThatThrownBy(() -> storage.get(SECRET)).hasMessageContaining("add the provider identity");
+    assertThatThrownBy(() -> storage.get(SECRET)).hasMessageContaining("add the identity provider");
     storage.use(settings("secrets", keys(Algorithm.AESGCM, "one", 1), new Identity()));
     assertThat(found(SECRET)).isEqualTo("{}");
     assertThat(storage.isCurrent(SECRET)).isFalse();

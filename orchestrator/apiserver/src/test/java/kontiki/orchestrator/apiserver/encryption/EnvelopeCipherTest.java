@@ -48,14 +48,13 @@ class EnvelopeCipherTest {
   @Test
   void aServiceThatIsNotThereOrNotWellIsNamed() throws Exception {
     try (EnvelopeCipher cipher = open()) {
-      assertThat(cipher.problem()).contains("the key service vault at ", "UNAVAILABLE");
+      assertThat(cipher.problem()).contains("call to KMS plugin vault at ", "UNAVAILABLE");
       assertThatThrownBy(() -> cipher.encrypt(VALUE, PLACE)).hasMessageContaining("vault");
     }
     try (TestKeyService service = TestKeyService.at(folder.resolve("kms.sock"))) {
       service.health("sealed");
       try (EnvelopeCipher cipher = open()) {
-        assertThat(cipher.problem())
-            .isEqualTo("the key service vault says that it is not well: sealed");
+        assertThat(cipher.problem()).isEqualTo("KMS plugin vault is unhealthy: sealed");
       }
     }
   }

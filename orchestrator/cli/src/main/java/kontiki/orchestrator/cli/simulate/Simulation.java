@@ -290,7 +290,7 @@ final class Simulation implements AutoCloseable {
 
   private void latencies() {
     progress.begin("");
-    say("%n%-24s %9s %9s %9s %9s".formatted("latency in ms", "p50", "p99", "greatest", "calls"));
+    say("%n%-24s %9s %9s %9s %9s".formatted("latency in ms", "p50", "p99", "max", "calls"));
     for (var one : calls.latencies().entrySet()) {
       AtomicHistogram micros = one.getValue();
       say(

@@ -42,7 +42,7 @@ class ReportTest {
             "median (range)  new  old  new / old",
             "requests/s  150 (100..200)  50 (50..50)  3.00 (2.00..4.00)",
             "server CPU ms/request  1.875 (1.250..2.500)  -  -",
-            "server grows by MB  5 (5..5)  -  -",
+            "server RSS growth MB  5 (5..5)  -  -",
             "requests  600  200",
             "errors  0  0");
   }

@@ -47,6 +47,6 @@ class SimulationOptionsTest {
   @Test
   void anUnknownKindIsAnsweredWithAll() {
     assertThatThrownBy(() -> options("--kind=odd"))
-        .hasMessageContaining("'odd' is none of plain, node-affinity, pod-anti-affinity");
+        .hasMessageContaining("'odd' is not one of plain, node-affinity, pod-anti-affinity");
   }
 }

@@ -107,7 +107,7 @@ class BalancerPlanTest {
   void anotherSpellingDoesNotTakeAnAddress() {
     Service owner = having("owner", "fd00::a", service("a", "TCP", "fd00::a"));
     assertThat(steps(owner, service("b", "TCP", "FD00:0::A")).getFirst())
-        .contains("is another service's");
+        .contains("is in use by another Service");
   }
 
   @Test

@@ -86,12 +86,12 @@ class SchedulerFileTest {
       delimiter = '|',
       textBlock =
           """
-          extenders: [{urlPrefix: a}]                    | extenders: this scheduler does not know that
-          profiles: [{schedulerName: a}, {schedulerName: a}] | profiles: two have the schedulerName a
-          profiles: [{plugins: {filter: {enabled: [{name: Mine}]}}}] | profiles[0].plugins.filter.enabled: there is no plug-in "Mine"
-          profiles: [{pluginConfig: [{name: Mine}]}]     | profiles[0].pluginConfig: there is no plug-in with settings [Mine]
-          percentageOfNodesToScore: 101                  | percentageOfNodesToScore: it must be between 0 and 100
-          podInitialBackoffSeconds: 0                    | podInitialBackoffSeconds: it must be between 1 and a day's seconds
+          extenders: [{urlPrefix: a}]                    | extenders: unknown or unsupported field
+          profiles: [{schedulerName: a}, {schedulerName: a}] | profiles: duplicate schedulerName a
+          profiles: [{plugins: {filter: {enabled: [{name: Mine}]}}}] | profiles[0].plugins.filter.enabled: unknown plugin "Mine"
+          profiles: [{pluginConfig: [{name: Mine}]}]     | profiles[0].pluginConfig: unknown or non-configurable plugins [Mine]
+          percentageOfNodesToScore: 101                  | percentageOfNodesToScore: must be between 0 and 100
+          podInitialBackoffSeconds: 0                    | podInitialBackoffSeconds: must be between 1 and 86400
           """)
   void whatCannotBeIsRefusedWithItsPlace(String text, String reason) {
     assertThatThrownBy(() -> parse(text))
