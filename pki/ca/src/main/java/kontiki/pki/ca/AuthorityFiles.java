@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.PkiFiles;
 
 /**
  * All files of one set's CA, as text by file name, for replication to other hosts: the CA bundle,
@@ -28,14 +30,14 @@ import java.util.stream.Collectors;
 public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   private static final String BUNDLE = "ca.crt";
   private static final String KEY = "ca.key";
-  private static final String REVOKED = "ca.crl";
+  private static final String CRL = "ca.crl";
   private static final String NEXT = "next-ca.crt";
   private static final String NEXT_KEY = "next-ca.key";
 
   /** The files that a host without signing rights may have. */
-  private static final Set<String> PUBLIC = Set.of(BUNDLE, REVOKED);
+  private static final Set<String> PUBLIC = Set.of(BUNDLE, CRL);
 
-  private static final int SHOWN_BYTES = 8;
+  private static final int DIGEST_BYTES = 8;
 
   public AuthorityFiles {
     texts = Map.copyOf(texts);
@@ -43,7 +45,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
 
   /** Reads the files under the directory lock, so the result never reflects a partial change. */
   public static AuthorityFiles read(PkiDirectory directory, CertificateSet set) {
-    return directory.change(() -> {
+    return directory.withLock(() -> {
       Map<String, String> texts = new TreeMap<>();
       for (Map.Entry<String, Path> file : files(directory, set).entrySet()) {
         if (Files.exists(file.getValue())) {
@@ -55,13 +57,13 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   }
 
   private static Map<String, Path> files(PkiDirectory directory, CertificateSet set) {
-    Path folder = directory.root().resolve(set.directory());
+    Path setDirectory = directory.root().resolve(set.directory());
     return Map.of(
         BUNDLE, directory.authority(set),
         KEY, directory.authorityKey(set),
-        REVOKED, Revocations.beside(directory.authority(set)),
-        NEXT, folder.resolve("next").resolve(BUNDLE),
-        NEXT_KEY, folder.resolve("next").resolve(KEY));
+        CRL, Revocations.beside(directory.authority(set)),
+        NEXT, setDirectory.resolve("next").resolve(BUNDLE),
+        NEXT_KEY, setDirectory.resolve("next").resolve(KEY));
   }
 
   /** Returns a copy with only the CA bundle and the CRL, and no keys. */
@@ -109,7 +111,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
             digest.update((name + " " + text.length() + "\n").getBytes(StandardCharsets.UTF_8));
             digest.update(text.getBytes(StandardCharsets.ISO_8859_1));
           });
-      return HexFormat.of().formatHex(digest.digest(), 0, SHOWN_BYTES);
+      return HexFormat.of().formatHex(digest.digest(), 0, DIGEST_BYTES);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
@@ -119,22 +121,22 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
    * Returns the digest of the files that were last in sync on all hosts; empty if they never were.
    */
   public static String agreed(PkiDirectory directory, CertificateSet set) {
-    Path file = agreement(directory, set);
-    return directory.change(() -> Files.exists(file) ? PkiFiles.read(file) : "");
+    Path file = syncedDigestFile(directory, set);
+    return directory.withLock(() -> Files.exists(file) ? PkiFiles.read(file) : "");
   }
 
   /** Records that these files are now in sync with the other hosts. */
   public void agree(PkiDirectory directory) {
     if (!agreed(directory, set).equals(digest())) {
       var unused =
-          directory.change(() -> {
-            PkiFiles.writePublic(agreement(directory, set), digest());
+          directory.withLock(() -> {
+            PkiFiles.writePublic(syncedDigestFile(directory, set), digest());
             return set;
           });
     }
   }
 
-  private static Path agreement(PkiDirectory directory, CertificateSet set) {
+  private static Path syncedDigestFile(PkiDirectory directory, CertificateSet set) {
     return directory.authority(set).resolveSibling(".agreed");
   }
 
@@ -146,30 +148,30 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
    */
   public void adopt(PkiDirectory directory, Instant now) {
     var unused =
-        directory.change(() -> {
-          RevocationRegister register = new RevocationRegister(directory);
-          List<X509CRL> before = register.lists(set);
+        directory.withLock(() -> {
+          CrlStore crlStore = new CrlStore(directory);
+          List<X509CRL> before = crlStore.crls(set);
           writeTo(directory);
           agree(directory);
-          List<X509Certificate> trusted = new Authorities(directory).bundle(set);
+          List<X509Certificate> trusted = new CaStore(directory).bundle(set);
           Set<BigInteger> lost =
               serials(
                   before.stream()
-                      .filter(list ->
-                          trusted.stream().anyMatch(one -> Revocations.isSignedBy(list, one)))
+                      .filter(
+                          crl -> trusted.stream().anyMatch(one -> Revocations.isSignedBy(crl, one)))
                       .toList());
-          lost.removeAll(serials(register.lists(set)));
+          lost.removeAll(serials(crlStore.crls(set)));
           if (!lost.isEmpty() && Files.exists(directory.authorityKey(set))) {
-            register.revoke(set, lost, now);
+            crlStore.revoke(set, lost, now);
           }
           return set;
         });
   }
 
-  private static Set<BigInteger> serials(List<X509CRL> lists) {
+  private static Set<BigInteger> serials(List<X509CRL> crls) {
     Set<BigInteger> serials = new HashSet<>();
-    for (X509CRL list : lists) {
-      Set<? extends X509CRLEntry> revoked = list.getRevokedCertificates();
+    for (X509CRL crl : crls) {
+      Set<? extends X509CRLEntry> revoked = crl.getRevokedCertificates();
       if (revoked != null) {
         revoked.forEach(one -> serials.add(one.getSerialNumber()));
       }
@@ -188,19 +190,19 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
         Pem.certificates(
             Objects.requireNonNullElse(texts.get(BUNDLE), ""), set.directory() + "/" + BUNDLE);
     Map<String, Path> files = files(directory, set);
-    Path authority = directory.authority(set);
+    Path caFile = directory.authority(set);
     var unused =
-        directory.change(() -> {
-          PkiFiles.makeDirectory(authority.resolveSibling("."));
-          Set<X509Certificate> both = new LinkedHashSet<>(bundle);
-          if (Files.exists(authority)) {
-            both.addAll(new Authorities(directory).bundle(set));
+        directory.withLock(() -> {
+          PkiFiles.createDirectories(caFile.resolveSibling("."));
+          Set<X509Certificate> merged = new LinkedHashSet<>(bundle);
+          if (Files.exists(caFile)) {
+            merged.addAll(new CaStore(directory).bundle(set));
           }
           PkiFiles.writePublic(
-              authority, both.stream().map(Pem::encode).collect(Collectors.joining()));
+              caFile, merged.stream().map(Pem::encode).collect(Collectors.joining()));
           write(files, KEY);
-          write(files, REVOKED);
-          PkiFiles.writePublic(authority, Objects.requireNonNull(texts.get(BUNDLE)));
+          write(files, CRL);
+          PkiFiles.writePublic(caFile, Objects.requireNonNull(texts.get(BUNDLE)));
           write(files, NEXT_KEY);
           write(files, NEXT);
           return set;
@@ -213,7 +215,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
     if (text == null) {
       Files.deleteIfExists(file);
     } else if (!Files.exists(file) || !PkiFiles.read(file).equals(text)) {
-      PkiFiles.makeDirectory(file.resolveSibling("."));
+      PkiFiles.createDirectories(file.resolveSibling("."));
       if (PUBLIC.contains(name) || name.equals(NEXT)) {
         PkiFiles.writePublic(file, text);
       } else {

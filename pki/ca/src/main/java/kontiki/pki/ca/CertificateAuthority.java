@@ -19,6 +19,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import kontiki.pki.ca.internal.x509.KeyUsages;
+import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
+import kontiki.pki.ca.internal.x509.P256Keys;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -49,9 +52,9 @@ import org.jspecify.annotations.Nullable;
  * serial numbers, and subject and authority key identifiers. The CA can sign only leaf
  * certificates. Immutable and thread-safe.
  */
-final class CertificateAuthority {
-  static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
-  static final Duration LEAF_LIFE = Duration.ofDays(365);
+public final class CertificateAuthority {
+  static final Duration CA_VALIDITY = Duration.ofDays(3650);
+  static final Duration LEAF_VALIDITY = Duration.ofDays(365);
 
   /**
    * How far certificates are backdated for hosts whose clocks are behind. Backdating is capped at a
@@ -66,22 +69,22 @@ final class CertificateAuthority {
   private final X509Certificate certificate;
   private final PrivateKey key;
 
-  CertificateAuthority(X509Certificate certificate, PrivateKey key) {
+  public CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     this.certificate = certificate;
     this.key = key;
   }
 
   /** Creates a self-signed CA for {@code keys}. */
-  static CertificateAuthority selfSigned(String commonName, KeyPair keys, Instant now) {
+  public static CertificateAuthority selfSigned(String commonName, KeyPair keys, Instant now) {
     X500Name name = subject(commonName, List.of());
     try {
       JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
       X509v3CertificateBuilder builder =
           new JcaX509v3CertificateBuilder(
               name,
-              serial(),
-              from(now, AUTHORITY_LIFE),
-              Date.from(now.plus(AUTHORITY_LIFE)),
+              newSerial(),
+              notBefore(now, CA_VALIDITY),
+              Date.from(now.plus(CA_VALIDITY)),
               name,
               keys.getPublic());
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
@@ -97,22 +100,23 @@ final class CertificateAuthority {
     }
   }
 
-  X509Certificate certificate() {
+  public X509Certificate certificate() {
     return certificate;
   }
 
-  X509Certificate issue(LeafPlan leaf, PublicKey subjectKey, Instant now) {
-    return issue(leaf, subjectKey, LEAF_LIFE, now);
+  X509Certificate issue(LeafCertificateSpec leaf, PublicKey subjectKey, Instant now) {
+    return issue(leaf, subjectKey, LEAF_VALIDITY, now);
   }
 
-  X509Certificate issue(LeafPlan leaf, PublicKey subjectKey, Duration life, Instant now) {
+  X509Certificate issue(
+      LeafCertificateSpec leaf, PublicKey subjectKey, Duration validity, Instant now) {
     try {
       X500Name name = subject(leaf.commonName(), leaf.groups());
-      X509v3CertificateBuilder builder = leaf(name, subjectKey, life, now);
+      X509v3CertificateBuilder builder = leafBuilder(name, subjectKey, validity, now);
       builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
-      builder.addExtension(Extension.extendedKeyUsage, false, purposes(leaf.use()));
+      builder.addExtension(Extension.extendedKeyUsage, false, extendedKeyUsage(leaf.use()));
       if (!leaf.sans().isEmpty()) {
-        builder.addExtension(Extension.subjectAlternativeName, false, names(leaf.sans()));
+        builder.addExtension(Extension.subjectAlternativeName, false, subjectAltNames(leaf.sans()));
       }
       return sign(builder, key);
     } catch (CertIOException | GeneralSecurityException e) {
@@ -121,9 +125,11 @@ final class CertificateAuthority {
   }
 
   /** Signs a CSR with its requested subject and SANs, but with the given usages. */
-  X509Certificate issue(CertificateRequest request, KeyUsages usages, Duration life, Instant now) {
+  X509Certificate issue(
+      CertificateRequest request, KeyUsages usages, Duration validity, Instant now) {
     try {
-      X509v3CertificateBuilder builder = leaf(request.subject(), request.key(), life, now);
+      X509v3CertificateBuilder builder =
+          leafBuilder(request.subject(), request.key(), validity, now);
       if (usages.bits() != 0) {
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(usages.bits()));
       }
@@ -140,13 +146,18 @@ final class CertificateAuthority {
     }
   }
 
-  private X509v3CertificateBuilder leaf(
-      X500Name name, PublicKey subjectKey, Duration life, Instant now)
+  private X509v3CertificateBuilder leafBuilder(
+      X500Name name, PublicKey subjectKey, Duration validity, Instant now)
       throws CertIOException, GeneralSecurityException {
     JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
     X509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
-            name(), serial(), from(now, life), until(now, life), name, subjectKey);
+            name(),
+            newSerial(),
+            notBefore(now, validity),
+            notAfter(now, validity),
+            name,
+            subjectKey);
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
     builder.addExtension(
         Extension.subjectKeyIdentifier, false, identifiers.createSubjectKeyIdentifier(subjectKey));
@@ -157,22 +168,22 @@ final class CertificateAuthority {
     return builder;
   }
 
-  static KeyPair newKeys() {
+  public static KeyPair newKeys() {
     try {
-      return P256.newKeys(RANDOM);
+      return P256Keys.newKeys(RANDOM);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("P-256 is not available in this JDK", e);
     }
   }
 
   /** Encodes the private key as PEM. */
-  static String encode(KeyPair keys) {
+  public static String encode(KeyPair keys) {
     return keys.getPrivate() instanceof ECPrivateKey key
         ? Pem.encodeEcPair((ECPublicKey) keys.getPublic(), key)
         : Pem.encode(keys.getPrivate());
   }
 
-  static KeyPair newRsaKeys() {
+  public static KeyPair newRsaKeys() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
       generator.initialize(2048, RANDOM);
@@ -183,37 +194,37 @@ final class CertificateAuthority {
   }
 
   /** Caps the expiry at the CA's, because a chain is valid only while all its certificates are. */
-  private Date until(Instant now, Duration life) {
-    Instant end = now.plus(life);
-    Instant authorityEnd = certificate.getNotAfter().toInstant();
-    return Date.from(end.isBefore(authorityEnd) ? end : authorityEnd);
+  private Date notAfter(Instant now, Duration validity) {
+    Instant end = now.plus(validity);
+    Instant caExpiry = certificate.getNotAfter().toInstant();
+    return Date.from(end.isBefore(caExpiry) ? end : caExpiry);
   }
 
-  private static Date from(Instant now, Duration life) {
-    return Date.from(now.minus(skew(life)));
+  private static Date notBefore(Instant now, Duration validity) {
+    return Date.from(now.minus(skew(validity)));
   }
 
-  private static Duration skew(Duration life) {
-    Duration part = Duration.ofSeconds(life.toSeconds() / 4);
-    return part.compareTo(CLOCK_SKEW) < 0 ? part : CLOCK_SKEW;
+  private static Duration skew(Duration validity) {
+    Duration quarter = Duration.ofSeconds(validity.toSeconds() / 4);
+    return quarter.compareTo(CLOCK_SKEW) < 0 ? quarter : CLOCK_SKEW;
   }
 
   /**
    * Returns the validity period that a certificate was issued with, so that its replacement gets
-   * the same. Falls back to {@link #LEAF_LIFE} if the certificate was capped at its CA's expiry or
-   * was never valid.
+   * the same. Falls back to {@link #LEAF_VALIDITY} if the certificate was capped at its CA's expiry
+   * or was never valid.
    *
    * @param signers the CAs that may have signed the certificate
    */
-  static Duration life(X509Certificate leaf, Collection<X509Certificate> signers) {
+  static Duration originalValidity(X509Certificate leaf, Collection<X509Certificate> signers) {
     if (signers.stream().anyMatch(signer -> signer.getNotAfter().equals(leaf.getNotAfter()))) {
-      return LEAF_LIFE;
+      return LEAF_VALIDITY;
     }
     long seconds =
         Duration.between(leaf.getNotBefore().toInstant(), leaf.getNotAfter().toInstant())
             .toSeconds();
     if (seconds <= 0) {
-      return LEAF_LIFE;
+      return LEAF_VALIDITY;
     }
     long skew = CLOCK_SKEW.toSeconds();
     // Undo the backdating: a quarter of the validity, rounded down, or the full clock skew.
@@ -224,7 +235,7 @@ final class CertificateAuthority {
    * Returns a positive 128-bit serial number. RFC 5280 allows 20 octets, and 64 random bits are
    * required.
    */
-  private static BigInteger serial() {
+  private static BigInteger newSerial() {
     return new BigInteger(127, RANDOM).setBit(127);
   }
 
@@ -234,7 +245,7 @@ final class CertificateAuthority {
     return builder.addRDN(BCStyle.CN, commonName).build();
   }
 
-  private static ExtendedKeyUsage purposes(LeafPlan.Use use) {
+  private static ExtendedKeyUsage extendedKeyUsage(LeafCertificateSpec.Use use) {
     List<KeyPurposeId> purposes = new ArrayList<>();
     if (use.server) {
       purposes.add(KeyPurposeId.id_kp_serverAuth);
@@ -245,7 +256,7 @@ final class CertificateAuthority {
     return new ExtendedKeyUsage(purposes.toArray(KeyPurposeId[]::new));
   }
 
-  static GeneralNames names(List<String> sans) {
+  static GeneralNames subjectAltNames(List<String> sans) {
     return new GeneralNames(
         sans.stream().map(CertificateAuthority::name).toArray(GeneralName[]::new));
   }
@@ -260,9 +271,9 @@ final class CertificateAuthority {
    * Returns this CA's CRL (RFC 5280) with the given serial numbers added. The CRL is valid until
    * the CA expires, so an old CRL stays in effect.
    *
-   * @param present the current CRL, signed by this CA; null if there is none
+   * @param currentCrl the current CRL, signed by this CA; null if there is none
    */
-  X509CRL revoke(@Nullable X509CRL present, Collection<BigInteger> serials, Instant now) {
+  X509CRL revoke(@Nullable X509CRL currentCrl, Collection<BigInteger> serials, Instant now) {
     boolean[] usage = certificate.getKeyUsage();
     if (usage != null && !usage[CRL_SIGN]) {
       throw new PkiException(
@@ -274,8 +285,8 @@ final class CertificateAuthority {
       X509v2CRLBuilder builder = new X509v2CRLBuilder(name(), today);
       builder.setNextUpdate(certificate.getNotAfter());
       BigInteger number = BigInteger.ONE;
-      if (present != null) {
-        X509CRLHolder before = new X509CRLHolder(present.getEncoded());
+      if (currentCrl != null) {
+        X509CRLHolder before = new X509CRLHolder(currentCrl.getEncoded());
         builder.addCRL(before);
         Extension last = before.getExtension(Extension.cRLNumber);
         if (last != null) {
@@ -306,8 +317,8 @@ final class CertificateAuthority {
   private static ContentSigner signer(PrivateKey key) throws GeneralSecurityException {
     String algorithm = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
     try {
-      return key instanceof ECPrivateKey ec && P256.isCurveOf(ec)
-          ? P256.signer(ec, RANDOM)
+      return key instanceof ECPrivateKey ec && P256Keys.isCurveOf(ec)
+          ? P256Keys.signer(ec, RANDOM)
           : new JcaContentSignerBuilder(algorithm).build(key);
     } catch (OperatorCreationException e) {
       throw new GeneralSecurityException(e);

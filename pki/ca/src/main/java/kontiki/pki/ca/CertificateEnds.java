@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import kontiki.pki.ca.ListedCertificate.Kind;
+import kontiki.pki.ca.internal.files.IssuedCertificateStore;
+import kontiki.pki.ca.internal.inspect.ListedCertificate;
+import kontiki.pki.ca.internal.inspect.ListedCertificate.Kind;
 
 /**
  * The expiry times of a host's CAs and certificates. They are published to other hosts as one line,
@@ -45,7 +47,7 @@ public record CertificateEnds(List<End> all) {
     for (ListedCertificate one : ListedCertificate.of(directory, Instant.EPOCH)) {
       if (one.kind() != Kind.ISSUED && one.certificate().isPresent()) {
         Instant until = one.certificate().get().getNotAfter().toInstant();
-        ends.add(new End(one.set(), IssuedCertificates.fileName(one.name()), until));
+        ends.add(new End(one.set(), IssuedCertificateStore.fileName(one.name()), until));
       }
     }
     return new CertificateEnds(ends);
@@ -70,9 +72,9 @@ public record CertificateEnds(List<End> all) {
     }
     try {
       Instant until = Instant.ofEpochSecond(Long.parseLong(text.substring(equals + 1)));
-      String name = IssuedCertificates.fileName(text.substring(slash + 1, equals));
+      String name = IssuedCertificateStore.fileName(text.substring(slash + 1, equals));
       return CertificateSet.named(text.substring(0, slash)).map(set -> new End(set, name, until));
-    } catch (NumberFormatException | DateTimeException other) {
+    } catch (NumberFormatException | DateTimeException malformed) {
       return Optional.empty();
     }
   }

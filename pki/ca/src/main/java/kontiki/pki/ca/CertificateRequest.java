@@ -53,17 +53,17 @@ public final class CertificateRequest {
       if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key))) {
         throw new PkiException("the CSR is not signed with its own key");
       }
-      CertificateRequest read =
+      CertificateRequest parsed =
           new CertificateRequest(
               request,
               key,
               CertificateSubject.of(new X500Principal(request.getSubject().getEncoded())));
       // Fields are decoded lazily. Decode them now so that a malformed CSR fails here.
-      var unused = read.commonName();
-      for (NameKind kind : read.nameKinds()) {
-        var ignored = read.names(kind);
+      var unused = parsed.commonName();
+      for (NameKind kind : parsed.nameKinds()) {
+        var ignored = parsed.names(kind);
       }
-      return read;
+      return parsed;
     } catch (PkiException e) {
       throw e;
     } catch (IOException
@@ -146,7 +146,7 @@ public final class CertificateRequest {
 
   /** Returns the requested SAN extension, or null. */
   @Nullable Extension names() {
-    Extensions asked = request.getRequestedExtensions();
-    return asked == null ? null : asked.getExtension(Extension.subjectAlternativeName);
+    Extensions requested = request.getRequestedExtensions();
+    return requested == null ? null : requested.getExtension(Extension.subjectAlternativeName);
   }
 }

@@ -68,21 +68,21 @@ public record ClusterPlan(
   }
 
   /** Names are used as file names and common names; a DNS-1123 subdomain is safe for both. */
-  private static void checkName(String what, String name) {
+  private static void checkName(String kind, String name) {
     if (!name.matches("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?")) {
       throw new PkiException(
-          what
+          kind
               + " name '"
               + name
               + "' is not a DNS name: use lower case letters, digits, '-' and '.'");
     }
   }
 
-  private static void checkUnique(String what, List<String> names) {
+  private static void checkUnique(String kind, List<String> names) {
     Set<String> seen = new HashSet<>();
     for (String name : names) {
       if (!seen.add(name)) {
-        throw new PkiException(what + " name '" + name + "' is specified more than once");
+        throw new PkiException(kind + " name '" + name + "' is specified more than once");
       }
     }
   }

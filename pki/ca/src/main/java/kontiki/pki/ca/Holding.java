@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import kontiki.pki.ca.internal.files.PkiFiles;
 
 /**
  * A certificate chain and its private key. Immutable.
@@ -16,9 +17,9 @@ import java.util.Optional;
  */
 public record Holding(List<X509Certificate> chain, PrivateKey key) {
   /** How long to wait for a renewal in progress, which writes the key and then the certificate. */
-  private static final Duration RENEWED_WITHIN = Duration.ofSeconds(2);
+  private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /**
    * Loads a pair by its name in a PKI directory, such as {@code apiserver/admin}, or by a
@@ -26,13 +27,13 @@ public record Holding(List<X509Certificate> chain, PrivateKey key) {
    *
    * @throws PkiException if a file is missing, or the key does not match the certificate
    */
-  static Holding of(String what, PkiDirectory directory) throws IOException {
-    Optional<Renewal.Leaf> leaf = Renewal.Leaf.parse(what);
+  static Holding of(String source, PkiDirectory directory) throws IOException {
+    Optional<Renewal.Leaf> leaf = Renewal.Leaf.parse(source);
     Path certificate =
-        leaf.map(one -> directory.certificate(one.set(), one.name())).orElse(Path.of(what));
+        leaf.map(one -> directory.certificate(one.set(), one.name())).orElse(Path.of(source));
     Path key =
         leaf.map(one -> directory.key(one.set(), one.name()))
-            .orElse(Path.of(what.replaceFirst("(\\.[a-z]+)?$", ".key")));
+            .orElse(Path.of(source.replaceFirst("(\\.[a-z]+)?$", ".key")));
     return read(certificate, key);
   }
 
@@ -42,11 +43,11 @@ public record Holding(List<X509Certificate> chain, PrivateKey key) {
         throw new PkiException(file + ": no such file");
       }
     }
-    Holding holding = settled(certificate, key);
-    if (!holding.isWhole()) {
+    Holding pair = settled(certificate, key);
+    if (!pair.isWhole()) {
       throw new PkiException(key + ": does not match " + certificate);
     }
-    return holding;
+    return pair;
   }
 
   /** Reads both files once. During a renewal, the key may not match the certificate. */
@@ -61,17 +62,17 @@ public record Holding(List<X509Certificate> chain, PrivateKey key) {
    * is no earlier pair to fall back on. A mismatch that remains after the wait is permanent.
    */
   public static Holding settled(Path certificate, Path key) throws IOException {
-    long end = System.nanoTime() + RENEWED_WITHIN.toNanos();
-    Holding holding = present(certificate, key);
+    long deadline = System.nanoTime() + RENEWAL_TIMEOUT.toNanos();
+    Holding pair = present(certificate, key);
     try {
-      while (!holding.isWhole() && System.nanoTime() < end) {
-        Thread.sleep(PAUSE);
-        holding = present(certificate, key);
+      while (!pair.isWhole() && System.nanoTime() < deadline) {
+        Thread.sleep(POLL_INTERVAL);
+        pair = present(certificate, key);
       }
-    } catch (InterruptedException ended) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
-    return holding;
+    return pair;
   }
 
   /** Returns whether the key matches the certificate. */
@@ -81,6 +82,6 @@ public record Holding(List<X509Certificate> chain, PrivateKey key) {
 
   @Override
   public String toString() {
-    return "Holding[" + Holder.of(chain.getFirst()) + "]";
+    return "Holding[" + SubjectIdentity.of(chain.getFirst()) + "]";
   }
 }

@@ -28,15 +28,16 @@ public final class HostNames {
     if (names == null) {
       return false;
     }
-    String wanted = canonical(host);
-    String below = wanted.substring(wanted.indexOf('.') + 1);
+    String expected = canonical(host);
+    String parentDomain = expected.substring(expected.indexOf('.') + 1);
     return names.stream()
         .anyMatch(name -> {
           String value = canonical(String.valueOf(name.get(1)));
           return switch ((Integer) name.get(0)) {
             case DNS_NAME ->
-                value.equals(wanted) || (wanted.contains(".") && value.equals("*." + below));
-            case IP_ADDRESS -> value.equals(wanted);
+                value.equals(expected)
+                    || (expected.contains(".") && value.equals("*." + parentDomain));
+            case IP_ADDRESS -> value.equals(expected);
             default -> false;
           };
         });

@@ -7,6 +7,7 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.util.List;
+import kontiki.pki.ca.internal.x509.P256Keys;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.Extensions;
@@ -47,13 +48,13 @@ public final class KeyRequest {
             new Extension(
                 Extension.subjectAlternativeName,
                 false,
-                CertificateAuthority.names(hosts).getEncoded());
+                CertificateAuthority.subjectAltNames(hosts).getEncoded());
         builder.addAttribute(
             PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, new Extensions(names));
       }
       byte[] request =
           builder
-              .build(P256.signer((ECPrivateKey) keys.getPrivate(), new SecureRandom()))
+              .build(P256Keys.signer((ECPrivateKey) keys.getPrivate(), new SecureRandom()))
               .getEncoded();
       return new KeyRequest(keys, Pem.encode("CERTIFICATE REQUEST", request));
     } catch (IOException e) {
@@ -74,7 +75,7 @@ public final class KeyRequest {
   }
 
   /** Returns whether the certificate is for this key. */
-  boolean isFor(X509Certificate certificate) {
+  boolean matches(X509Certificate certificate) {
     return certificate.getPublicKey().equals(keys.getPublic());
   }
 }

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  * client that only reads its identity never loads Bouncy Castle. Stateless and thread-safe.
  */
 public final class Pem {
-  private static final int LINE = 64;
+  private static final int LINE_LENGTH = 64;
 
   /** DER of the AlgorithmIdentifier {rsaEncryption, NULL}. */
   private static final byte[] RSA = hex("300d06092a864886f70d0101010500");
@@ -175,17 +175,18 @@ public final class Pem {
   }
 
   static String encode(String label, byte[] der) {
-    String body = Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(der);
+    String body = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
     return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
   }
 
-  private static Block first(String text, String origin, Predicate<String> wanted, String what) {
+  private static Block first(
+      String text, String origin, Predicate<String> wanted, String description) {
     for (Block block : blocks(text, origin)) {
       if (wanted.test(block.label)) {
         return block;
       }
     }
-    throw new PkiException(origin + ": contains no PEM " + what);
+    throw new PkiException(origin + ": contains no PEM " + description);
   }
 
   /**
@@ -204,7 +205,7 @@ public final class Pem {
       int labelEnd = text.indexOf("-----", begin + 11);
       String label = labelEnd < 0 ? "" : text.substring(begin + 11, labelEnd);
       int end =
-          labelEnd < 0 || label.length() > LINE
+          labelEnd < 0 || label.length() > LINE_LENGTH
               ? -1
               : text.indexOf("-----END " + label + "-----", labelEnd + 5);
       if (end < 0) {

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
+import kontiki.pki.ca.internal.inspect.PkiVerifier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -23,15 +24,15 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       PkiCommand.Init.class,
-      ListCommand.class,
-      VerifyCommand.class,
-      RenewCommand.class,
-      IssueCommand.class,
-      InspectCommand.class,
-      ExportCommand.class,
-      ImportCommand.class,
-      RevokeCommand.class,
-      RotateCommand.class
+      PkiListCommand.class,
+      PkiVerifyCommand.class,
+      PkiRenewCommand.class,
+      PkiIssueCommand.class,
+      PkiInspectCommand.class,
+      PkiExportCommand.class,
+      PkiImportCommand.class,
+      PkiRevokeCommand.class,
+      PkiRotateCommand.class
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -78,7 +79,7 @@ public final class PkiCommand implements Runnable {
   }
 
   /** The {@code --dir} option. */
-  static final class Place {
+  static final class DirOption {
     @Option(
         names = "--dir",
         paramLabel = "DIR",
@@ -108,7 +109,7 @@ public final class PkiCommand implements Runnable {
       })
   static final class Init implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
-    @picocli.CommandLine.Mixin private Place place = new Place();
+    @picocli.CommandLine.Mixin private DirOption dirOption = new DirOption();
 
     @Option(
         names = "--members",
@@ -155,27 +156,27 @@ public final class PkiCommand implements Runnable {
               List.of(apiServerSans),
               clusterDomain,
               serviceAddress);
-      boolean there = Files.exists(place.path());
-      PkiDirectory made = PkiDirectory.create(place.path(), plan, InstantSource.system());
+      boolean existed = Files.exists(dirOption.path());
+      PkiDirectory created = PkiDirectory.create(dirOption.path(), plan, InstantSource.system());
       int certificates = 0;
       for (CertificateSet set : CertificateSet.values()) {
-        certificates += PkiVerifier.names(made, set).size();
+        certificates += PkiVerifier.leafNames(created, set).size();
       }
       PrintWriter out = spec.commandLine().getOut();
       out.printf(
           "%s: %d CAs, %d certificates and the service-account key are %s%n",
-          place.path(),
+          dirOption.path(),
           CertificateSet.values().length,
           certificates,
-          there ? "complete" : "created");
+          existed ? "complete" : "created");
       return 0;
     }
 
-    private <T> List<T> parse(String[] all, BiFunction<String, List<String>, T> maker) {
-      return Arrays.stream(all).map(one -> parse(one, maker)).toList();
+    private <T> List<T> parse(String[] all, BiFunction<String, List<String>, T> factory) {
+      return Arrays.stream(all).map(one -> parse(one, factory)).toList();
     }
 
-    private <T> T parse(String one, BiFunction<String, List<String>, T> maker) {
+    private <T> T parse(String one, BiFunction<String, List<String>, T> factory) {
       int equals = one.indexOf('=');
       String name = equals < 0 ? one : one.substring(0, equals);
       List<String> sans = equals < 0 ? List.of() : List.of(one.substring(equals + 1).split("\\+"));
@@ -183,7 +184,7 @@ public final class PkiCommand implements Runnable {
         throw new ParameterException(
             spec.commandLine(), "'" + one + "' is not of the form NAME[=SAN[+SAN]]");
       }
-      return maker.apply(name, sans);
+      return factory.apply(name, sans);
     }
   }
 }

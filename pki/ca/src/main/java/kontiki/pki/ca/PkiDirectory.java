@@ -27,6 +27,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,10 +52,10 @@ public final class PkiDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(PkiDirectory.class);
 
   /** One lock per directory. The file lock excludes other processes, but not other threads. */
-  private static final Map<Path, ReentrantLock> TURNS = new ConcurrentHashMap<>();
+  private static final Map<Path, ReentrantLock> LOCKS = new ConcurrentHashMap<>();
 
   private final Path root;
-  private final Authorities authorities = new Authorities(this);
+  private final CaStore caStore = new CaStore(this);
 
   private PkiDirectory(Path root) {
     this.root = root;
@@ -61,10 +64,10 @@ public final class PkiDirectory {
   /** Opens the directory, creating it if needed, to receive certificates signed by other hosts. */
   public static PkiDirectory empty(Path root) {
     try {
-      PkiFiles.makeDirectory(root);
+      PkiFiles.createDirectories(root);
       return new PkiDirectory(root);
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.explain(e), e);
+      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
     }
   }
 
@@ -90,10 +93,10 @@ public final class PkiDirectory {
   /** Creates only the given sets. The service-account key is created with the API server's set. */
   public static PkiDirectory create(
       Path root, ClusterPlan plan, Set<CertificateSet> sets, InstantSource clock) {
-    List<LeafPlan> leaves =
-        LeafPlan.of(plan).stream().filter(leaf -> sets.contains(leaf.set())).toList();
+    List<LeafCertificateSpec> leaves =
+        LeafCertificateSpec.of(plan).stream().filter(leaf -> sets.contains(leaf.set())).toList();
     PkiDirectory directory = new PkiDirectory(root);
-    directory.change(() -> {
+    directory.withLock(() -> {
       directory.issue(sets, leaves, clock.instant());
       return directory;
     });
@@ -101,31 +104,31 @@ public final class PkiDirectory {
   }
 
   /** An action that runs under the directory lock and returns a result. */
-  interface Change<T> {
-    T make() throws IOException;
+  interface LockedAction<T> {
+    T run() throws IOException;
   }
 
   /** Runs an action under the directory lock, which is reentrant. */
-  <T> T change(Change<T> change) {
-    ReentrantLock turn =
-        TURNS.computeIfAbsent(root.toAbsolutePath().normalize(), _ -> new ReentrantLock());
-    turn.lock();
+  <T> T withLock(LockedAction<T> action) {
+    ReentrantLock threadLock =
+        LOCKS.computeIfAbsent(root.toAbsolutePath().normalize(), _ -> new ReentrantLock());
+    threadLock.lock();
     try {
-      if (turn.getHoldCount() > 1) {
-        return change.make();
+      if (threadLock.getHoldCount() > 1) {
+        return action.run();
       }
-      PkiFiles.makeDirectory(root);
+      PkiFiles.createDirectories(root);
       try (FileChannel channel =
               FileChannel.open(
                   root.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
           FileLock lock = channel.lock()) {
         assert lock.isValid();
-        return change.make();
+        return action.run();
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.explain(e), e);
+      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
     } finally {
-      turn.unlock();
+      threadLock.unlock();
     }
   }
 
@@ -135,11 +138,11 @@ public final class PkiDirectory {
 
   /** Installs a set's CA bundle without its key, as a host does when it joins a cluster. */
   public void trust(CertificateSet set, String bundle) {
-    List<X509Certificate> authorities = Pem.certificates(bundle, "the CA bundle");
-    change(() -> {
-      PkiFiles.makeDirectory(root.resolve(set.directory()));
+    List<X509Certificate> caStore = Pem.certificates(bundle, "the CA bundle");
+    withLock(() -> {
+      PkiFiles.createDirectories(root.resolve(set.directory()));
       PkiFiles.writePublic(
-          authority(set), authorities.stream().map(Pem::encode).collect(Collectors.joining()));
+          authority(set), caStore.stream().map(Pem::encode).collect(Collectors.joining()));
       return set;
     });
   }
@@ -148,20 +151,20 @@ public final class PkiDirectory {
    * Installs a certificate that was signed on another host. The certificate and key are stored in
    * one file, with both names as symlinks to it, so that they still match after a crash.
    */
-  public void install(CertificateSet set, String name, String certificate, KeyRequest made) {
+  public void install(CertificateSet set, String name, String certificate, KeyRequest keyRequest) {
     X509Certificate leaf = Pem.certificates(certificate, "the new certificate").getFirst();
-    if (!made.isFor(leaf)) {
+    if (!keyRequest.matches(leaf)) {
       throw new PkiException(
           "the certificate for " + name + " is for another key: request a new one");
     }
-    change(() -> {
-      PkiFiles.makeDirectory(root.resolve(set.directory()));
-      Path both = root.resolve(set.directory()).resolve(name + ".pem");
-      PkiFiles.writePrivate(both, certificate + made.key());
+    withLock(() -> {
+      PkiFiles.createDirectories(root.resolve(set.directory()));
+      Path combinedFile = root.resolve(set.directory()).resolve(name + ".pem");
+      PkiFiles.writePrivate(combinedFile, certificate + keyRequest.key());
       for (Path link : List.of(certificate(set, name), key(set, name))) {
         if (!Files.isSymbolicLink(link)) {
           Files.deleteIfExists(link);
-          Files.createSymbolicLink(link, both.getFileName());
+          Files.createSymbolicLink(link, combinedFile.getFileName());
         }
       }
       LOG.info("installed certificate set={} name={}", set.directory(), name);
@@ -195,14 +198,14 @@ public final class PkiDirectory {
     return root.resolve("service-account.pub");
   }
 
-  private void issue(Set<CertificateSet> sets, List<LeafPlan> leaves, Instant now)
+  private void issue(Set<CertificateSet> sets, List<LeafCertificateSpec> leaves, Instant now)
       throws IOException {
     Map<CertificateSet, CertificateAuthority> signers = new EnumMap<>(CertificateSet.class);
     for (CertificateSet set : sets) {
-      if (authorities.isElsewhere(set)) {
-        new ImportedSet(this, set).requireWhole(leaves, now);
+      if (caStore.isExternal(set)) {
+        new CertificateSetImporter(this, set).requireComplete(leaves, now);
       } else {
-        signers.put(set, authorities.getOrMake(set, now));
+        signers.put(set, caStore.getOrCreate(set, now));
       }
     }
     // Issue in parallel: generating an RSA key takes as long as everything else together.
@@ -211,7 +214,7 @@ public final class PkiDirectory {
       if (sets.contains(CertificateSet.API_SERVER)) {
         issued.add(executor.submit(this::createServiceAccountKey));
       }
-      for (LeafPlan leaf : leaves) {
+      for (LeafCertificateSpec leaf : leaves) {
         CertificateAuthority signer = signers.get(leaf.set());
         if (signer != null) {
           issued.add(executor.submit(() -> issue(leaf, signer, now)));
@@ -238,12 +241,17 @@ public final class PkiDirectory {
     }
   }
 
-  private @Nullable Void issue(LeafPlan leaf, CertificateAuthority authority, Instant now)
+  private @Nullable Void issue(LeafCertificateSpec leaf, CertificateAuthority ca, Instant now)
       throws IOException {
-    Optional<String> reason = reasonToIssue(leaf, authority.certificate(), now);
+    Optional<String> reason = reasonToIssue(leaf, ca.certificate(), now);
     if (reason.isPresent()) {
       var unused =
-          issue(leaf, LeafPlan.newKeys(leaf.set(), leaf.name()), authority, life(leaf), now);
+          issue(
+              leaf,
+              LeafCertificateSpec.newKeys(leaf.set(), leaf.name()),
+              ca,
+              originalValidity(leaf),
+              now);
       LOG.info(
           "issued certificate set={} name={} reason={}",
           leaf.set().directory(),
@@ -254,32 +262,36 @@ public final class PkiDirectory {
   }
 
   /** Returns the validity period that the existing certificate for this spec was issued with. */
-  Duration life(LeafPlan leaf) throws IOException {
+  Duration originalValidity(LeafCertificateSpec leaf) throws IOException {
     Path file = certificate(leaf.set(), leaf.name());
     if (!Files.exists(file)) {
-      return CertificateAuthority.LEAF_LIFE;
+      return CertificateAuthority.LEAF_VALIDITY;
     }
     try {
-      return CertificateAuthority.life(
+      return CertificateAuthority.originalValidity(
           Pem.certificates(PkiFiles.read(file), file.toString()).getFirst(),
-          authorities.bundle(leaf.set()));
+          caStore.bundle(leaf.set()));
     } catch (PkiException unreadable) {
       // The certificate is being replaced because it is unreadable, so use the default.
-      return CertificateAuthority.LEAF_LIFE;
+      return CertificateAuthority.LEAF_VALIDITY;
     }
   }
 
   /** Writes the key and then the certificate. A concurrent reader keeps using its current pair. */
   X509Certificate issue(
-      LeafPlan leaf, KeyPair keys, CertificateAuthority authority, Duration life, Instant now)
+      LeafCertificateSpec leaf,
+      KeyPair keys,
+      CertificateAuthority ca,
+      Duration validity,
+      Instant now)
       throws IOException {
-    X509Certificate certificate = authority.issue(leaf, keys.getPublic(), life, now);
+    X509Certificate certificate = ca.issue(leaf, keys.getPublic(), validity, now);
     PkiFiles.writePrivate(key(leaf.set(), leaf.name()), CertificateAuthority.encode(keys));
     PkiFiles.writePublic(certificate(leaf.set(), leaf.name()), Pem.encode(certificate));
     return certificate;
   }
 
-  private Optional<String> reasonToIssue(LeafPlan leaf, X509Certificate authority, Instant now)
+  private Optional<String> reasonToIssue(LeafCertificateSpec leaf, X509Certificate ca, Instant now)
       throws IOException {
     Path certificateFile = certificate(leaf.set(), leaf.name());
     Path keyFile = key(leaf.set(), leaf.name());
@@ -290,9 +302,9 @@ public final class PkiDirectory {
       X509Certificate certificate =
           Pem.certificates(PkiFiles.read(certificateFile), certificateFile.toString()).getFirst();
       PrivateKey key = Pem.privateKey(PkiFiles.read(keyFile), keyFile.toString());
-      return new RevocationRegister(this).revoked(leaf.set(), certificate).isPresent()
+      return new CrlStore(this).revocationTime(leaf.set(), certificate).isPresent()
           ? Optional.of("revoked")
-          : Chains.unfit(certificate, key, leaf, authority, now);
+          : CertificateChecks.mismatchReason(certificate, key, leaf, ca, now);
     } catch (PkiException e) {
       return Optional.of("unreadable");
     }
@@ -315,7 +327,8 @@ public final class PkiDirectory {
       PkiFiles.writePublic(publicFile, Pem.encode(keys.getPublic()));
     } else if (!Files.exists(publicFile)) {
       PrivateKey key = Pem.privateKey(PkiFiles.read(keyFile), keyFile.toString());
-      PkiFiles.writePublic(publicFile, Pem.encode(Chains.publicKeyOf(key, keyFile.toString())));
+      PkiFiles.writePublic(
+          publicFile, Pem.encode(CertificateChecks.publicKeyOf(key, keyFile.toString())));
     }
     return null;
   }

@@ -15,6 +15,10 @@ import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.inspect.PkiVerifier;
+import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 
 /**
  * Reissues the certificates of a directory with new keys and the same names and usages. No cluster
@@ -38,7 +42,7 @@ public final class Renewal {
     }
   }
 
-  private static final Duration SHORTEST = Duration.ofSeconds(2);
+  private static final Duration MIN_RETRY_INTERVAL = Duration.ofSeconds(2);
 
   private final PkiDirectory directory;
   private final InstantSource clock;
@@ -56,16 +60,17 @@ public final class Renewal {
         if (!Files.isDirectory(directory.root().resolve(set.directory()))) {
           continue;
         }
-        for (String name : PkiVerifier.names(directory, set)) {
+        for (String name : PkiVerifier.leafNames(directory, set)) {
           if (Files.exists(directory.certificate(set, name))) {
             all.add(new Leaf(set, name));
           }
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.explain(e), e);
+      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
     }
-    all.sort(Comparator.comparing(leaf -> LeafPlan.isForPeople(leaf.set, leaf.name)));
+    all.sort(
+        Comparator.comparing(leaf -> LeafCertificateSpec.isUserCertificate(leaf.set, leaf.name)));
     return all;
   }
 
@@ -81,12 +86,12 @@ public final class Renewal {
     try {
       X509Certificate certificate = certificate(directory.certificate(leaf.set, leaf.name));
       return !hasKey(leaf, certificate)
-          || new RevocationRegister(directory).revoked(leaf.set, certificate).isPresent()
+          || new CrlStore(directory).revocationTime(leaf.set, certificate).isPresent()
           || isOutdated(leaf.set, certificate)
-          || (!clock.instant().isBefore(due(certificate))
-              && certificate.getNotAfter().before(authorityEnd(leaf.set)));
+          || (!clock.instant().isBefore(renewalTime(certificate))
+              && certificate.getNotAfter().before(caExpiry(leaf.set)));
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.explain(e), e);
+      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
     }
   }
 
@@ -102,15 +107,15 @@ public final class Renewal {
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.explain(e), e);
+      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
     }
     return outdated;
   }
 
   private boolean isOutdated(CertificateSet set, X509Certificate certificate) throws IOException {
-    return new Authorities(directory)
+    return new CaStore(directory)
         .signer(set)
-        .filter(signer -> !Chains.signedBy(certificate, signer))
+        .filter(signer -> !CertificateChecks.isSignedBy(certificate, signer))
         .isPresent();
   }
 
@@ -118,31 +123,32 @@ public final class Renewal {
    * Returns when to check again: as soon as the next certificate is due. An overdue certificate
    * whose renewal failed is retried more often as its expiry approaches.
    *
-   * @param longest the maximum delay from now
+   * @param maxDelay the maximum delay from now
    */
-  public Instant next(Duration longest) {
+  public Instant next(Duration maxDelay) {
     Instant now = clock.instant();
-    Duration pause = longest;
+    Duration delay = maxDelay;
     try {
       for (Leaf leaf : all()) {
         X509Certificate certificate = certificate(directory.certificate(leaf.set, leaf.name));
-        Duration ahead = Duration.between(now, due(certificate));
-        if (!ahead.isPositive()) {
-          ahead = Duration.between(now, certificate.getNotAfter().toInstant()).abs().dividedBy(10);
+        Duration untilDue = Duration.between(now, renewalTime(certificate));
+        if (!untilDue.isPositive()) {
+          untilDue =
+              Duration.between(now, certificate.getNotAfter().toInstant()).abs().dividedBy(10);
         }
-        pause = ahead.compareTo(pause) < 0 ? ahead : pause;
+        delay = untilDue.compareTo(delay) < 0 ? untilDue : delay;
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.explain(e), e);
+      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
     }
-    return now.plus(pause.compareTo(SHORTEST) < 0 ? SHORTEST : pause);
+    return now.plus(delay.compareTo(MIN_RETRY_INTERVAL) < 0 ? MIN_RETRY_INTERVAL : delay);
   }
 
   /** Returns the time at which two thirds of the validity period have passed. */
-  static Instant due(X509Certificate certificate) {
-    Instant begin = certificate.getNotBefore().toInstant();
-    Duration life = Duration.between(begin, certificate.getNotAfter().toInstant());
-    return begin.plus(life.multipliedBy(2).dividedBy(3));
+  static Instant renewalTime(X509Certificate certificate) {
+    Instant notBefore = certificate.getNotBefore().toInstant();
+    Duration validity = Duration.between(notBefore, certificate.getNotAfter().toInstant());
+    return notBefore.plus(validity.multipliedBy(2).dividedBy(3));
   }
 
   private boolean hasKey(Leaf leaf, X509Certificate certificate) throws IOException {
@@ -154,7 +160,7 @@ public final class Renewal {
     return Pem.matches(certificate, key);
   }
 
-  private Date authorityEnd(CertificateSet set) throws IOException {
+  private Date caExpiry(CertificateSet set) throws IOException {
     return certificate(directory.authority(set)).getNotAfter();
   }
 
@@ -172,37 +178,42 @@ public final class Renewal {
   /**
    * Reissues a certificate with a given validity period.
    *
-   * @param life the validity period for this and later renewals; empty to keep the current one
+   * @param validity the validity period for this and later renewals; empty to keep the current one
    */
-  public Instant renew(Leaf leaf, Optional<Duration> life) {
+  public Instant renew(Leaf leaf, Optional<Duration> validity) {
     // Generate the key before taking the lock, so that other changes do not wait for it.
-    KeyPair keys = LeafPlan.newKeys(leaf.set, leaf.name);
-    return directory.change(() -> {
+    KeyPair keys = LeafCertificateSpec.newKeys(leaf.set, leaf.name);
+    return directory.withLock(() -> {
       Path file = directory.certificate(leaf.set, leaf.name);
       if (!all().contains(leaf)) {
         throw new PkiException(file + ": no such certificate: see `kontiki pki list`");
       }
-      LeafPlan plan = plan(leaf, certificate(file), file);
+      LeafCertificateSpec plan = specOf(leaf, certificate(file), file);
       Instant now = clock.instant();
-      CertificateAuthority authority = new Authorities(directory).present(leaf.set, now);
-      Duration chosen = life.isPresent() ? life.get() : directory.life(plan);
-      return directory.issue(plan, keys, authority, chosen, now).getNotAfter().toInstant();
+      CertificateAuthority ca = new CaStore(directory).load(leaf.set, now);
+      Duration chosen = validity.isPresent() ? validity.get() : directory.originalValidity(plan);
+      return directory.issue(plan, keys, ca, chosen, now).getNotAfter().toInstant();
     });
   }
 
   /** Derives the spec from the existing certificate. */
-  private static LeafPlan plan(Leaf leaf, X509Certificate present, Path file) {
-    Holder holder = Holder.of(present);
-    if (holder.hasMore()) {
+  private static LeafCertificateSpec specOf(Leaf leaf, X509Certificate current, Path file) {
+    SubjectIdentity subject = SubjectIdentity.of(current);
+    if (subject.hasExtraAttributes()) {
       throw new PkiException(
           file
               + ": was not issued by `kontiki pki`: renew it with its issuer ("
-              + present.getSubjectX500Principal()
+              + current.getSubjectX500Principal()
               + ")");
     }
-    LeafPlan.Use use = LeafPlan.use(leaf.set, leaf.name);
-    return new LeafPlan(
-        leaf.set, leaf.name, holder.name(), holder.groups(), use, Chains.sans(present));
+    LeafCertificateSpec.Use use = LeafCertificateSpec.use(leaf.set, leaf.name);
+    return new LeafCertificateSpec(
+        leaf.set,
+        leaf.name,
+        subject.name(),
+        subject.groups(),
+        use,
+        CertificateChecks.sans(current));
   }
 
   private static X509Certificate certificate(Path file) throws IOException {

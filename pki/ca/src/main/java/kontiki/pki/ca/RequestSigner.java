@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.KeyUsages;
 
 /**
  * Signs CSRs with a CA on disk. The CA is read for each request, so a rotation takes effect
@@ -27,24 +29,24 @@ public final class RequestSigner {
    * Issues a certificate with the requested subject and SANs.
    *
    * @param usages Kubernetes usage names, such as {@code client auth}
-   * @param life the validity period, capped at the CA's expiry
+   * @param validity the validity period, capped at the CA's expiry
    * @return the certificate as PEM
    * @throws PkiException if the CA cannot be used, or a usage is unknown
    */
   public String sign(
-      CertificateRequest request, Collection<String> usages, Duration life, Instant now) {
+      CertificateRequest request, Collection<String> usages, Duration validity, Instant now) {
     try {
-      PrivateKey own = Pem.privateKey(PkiFiles.read(key), key.toString());
+      PrivateKey caKey = Pem.privateKey(PkiFiles.read(key), key.toString());
       List<X509Certificate> bundle =
           Pem.certificates(PkiFiles.read(certificate), certificate.toString());
       // During a CA rotation, the file contains both CAs.
       X509Certificate signer =
           bundle.stream()
-              .filter(one -> Pem.matches(one, own))
+              .filter(one -> Pem.matches(one, caKey))
               .findFirst()
               .orElseThrow(() -> new PkiException(key + ": does not match " + certificate));
-      CertificateAuthority authority = new CertificateAuthority(signer, own);
-      return Pem.encode(authority.issue(request, KeyUsages.of(usages), life, now));
+      CertificateAuthority ca = new CertificateAuthority(signer, caKey);
+      return Pem.encode(ca.issue(request, KeyUsages.of(usages), validity, now));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -22,7 +22,7 @@ import java.util.Optional;
  * ca.crt}. Depends only on the JDK, because every client uses it. Stateless and thread-safe.
  */
 public final class Revocations {
-  private static final String ENDING = ".crl";
+  private static final String EXTENSION = ".crl";
   private static final int DER_SEQUENCE = 0x30;
 
   private Revocations() {}
@@ -31,28 +31,27 @@ public final class Revocations {
   public static Path beside(Path bundle) {
     String name = bundle.getFileName().toString();
     int dot = name.lastIndexOf('.');
-    return bundle.resolveSibling((dot < 1 ? name : name.substring(0, dot)) + ENDING);
+    return bundle.resolveSibling((dot < 1 ? name : name.substring(0, dot)) + EXTENSION);
   }
 
   /**
    * Reads the CRLs next to a bundle; empty if there is no CRL file.
    *
-   * @param authorities the CAs in the bundle
+   * @param cas the CAs in the bundle
    * @throws PkiException if a CRL is malformed or not signed by one of the CAs, because the revoked
    *     certificates are then unknown
    */
-  public static List<X509CRL> of(Path bundle, List<X509Certificate> authorities)
-      throws IOException {
+  public static List<X509CRL> of(Path bundle, List<X509Certificate> cas) throws IOException {
     Path file = beside(bundle);
     byte[] content;
     try {
       content = Files.readAllBytes(file);
-    } catch (NoSuchFileException none) {
+    } catch (NoSuchFileException missing) {
       return List.of();
     }
-    List<X509CRL> lists = parse(content, file.toString());
-    for (X509CRL list : lists) {
-      if (authorities.stream().noneMatch(authority -> isSignedBy(list, authority))) {
+    List<X509CRL> crls = parse(content, file.toString());
+    for (X509CRL crl : crls) {
+      if (cas.stream().noneMatch(ca -> isSignedBy(crl, ca))) {
         throw new PkiException(
             file
                 + ": a CRL is not signed by a CA in "
@@ -60,7 +59,7 @@ public final class Revocations {
                 + ": restore the correct CRL, or remove it together with its CA");
       }
     }
-    return lists;
+    return crls;
   }
 
   /**
@@ -69,21 +68,21 @@ public final class Revocations {
    * @param origin the source of the bytes, for error messages
    * @throws PkiException if the bytes are not CRLs
    */
-  public static List<X509CRL> parse(byte[] lists, String origin) {
+  public static List<X509CRL> parse(byte[] crls, String origin) {
     List<byte[]> all =
-        lists.length > 0 && lists[0] == DER_SEQUENCE
-            ? List.of(lists)
-            : Pem.blocks(new String(lists, StandardCharsets.ISO_8859_1), origin).stream()
+        crls.length > 0 && crls[0] == DER_SEQUENCE
+            ? List.of(crls)
+            : Pem.blocks(new String(crls, StandardCharsets.ISO_8859_1), origin).stream()
                 .filter(block -> block.label().equals("X509 CRL"))
                 .map(Pem.Block::der)
                 .toList();
     if (all.isEmpty()) {
       throw new PkiException(origin + ": no revocation list found");
     }
-    return all.stream().map(one -> list(one, origin)).toList();
+    return all.stream().map(one -> parseDer(one, origin)).toList();
   }
 
-  private static X509CRL list(byte[] der, String origin) {
+  private static X509CRL parseDer(byte[] der, String origin) {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
       return (X509CRL) factory.generateCRL(new ByteArrayInputStream(der));
@@ -93,9 +92,9 @@ public final class Revocations {
   }
 
   /** Returns when a certificate was revoked by its issuer; empty if it was not. */
-  public static Optional<Instant> revoked(List<X509CRL> lists, X509Certificate certificate) {
-    for (X509CRL list : lists) {
-      X509CRLEntry entry = list.getRevokedCertificate(certificate);
+  public static Optional<Instant> revoked(List<X509CRL> crls, X509Certificate certificate) {
+    for (X509CRL crl : crls) {
+      X509CRLEntry entry = crl.getRevokedCertificate(certificate);
       if (entry != null) {
         return Optional.of(entry.getRevocationDate().toInstant());
       }
@@ -104,12 +103,12 @@ public final class Revocations {
   }
 
   /** Returns whether the CRL is signed by the CA. */
-  public static boolean isSignedBy(X509CRL list, X509Certificate authority) {
-    if (!list.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
+  public static boolean isSignedBy(X509CRL crl, X509Certificate ca) {
+    if (!crl.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) {
       return false;
     }
     try {
-      list.verify(authority.getPublicKey());
+      crl.verify(ca.getPublicKey());
       return true;
     } catch (GeneralSecurityException e) {
       return false;

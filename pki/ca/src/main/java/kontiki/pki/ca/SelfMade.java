@@ -8,6 +8,8 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 
 /**
  * Generates a server certificate from a throwaway CA, whose key is discarded after signing.
@@ -16,7 +18,7 @@ import java.util.List;
  */
 public final class SelfMade {
   /** A certificate that expires sooner than this is regenerated. */
-  private static final Duration LEAST_LIFE = Duration.ofDays(30);
+  private static final Duration MIN_REMAINING_VALIDITY = Duration.ofDays(30);
 
   private SelfMade() {}
 
@@ -29,7 +31,7 @@ public final class SelfMade {
   public static void make(
       CertificateSet set, Path certificate, Path key, List<String> hosts, Instant now)
       throws IOException {
-    make(set, certificate, key, hosts, CertificateAuthority.LEAF_LIFE, now);
+    make(set, certificate, key, hosts, CertificateAuthority.LEAF_VALIDITY, now);
   }
 
   /**
@@ -39,7 +41,7 @@ public final class SelfMade {
   public static void makeLasting(
       CertificateSet set, Path certificate, Path key, List<String> hosts, Instant now)
       throws IOException {
-    make(set, certificate, key, hosts, CertificateAuthority.AUTHORITY_LIFE, now);
+    make(set, certificate, key, hosts, CertificateAuthority.CA_VALIDITY, now);
   }
 
   private static void make(
@@ -47,22 +49,22 @@ public final class SelfMade {
       Path certificate,
       Path key,
       List<String> hosts,
-      Duration life,
+      Duration validity,
       Instant now)
       throws IOException {
     if (Files.exists(certificate) && Files.exists(key)) {
-      X509Certificate own =
+      X509Certificate existing =
           Pem.certificates(PkiFiles.read(certificate), certificate.toString()).getFirst();
-      if (own.getNotAfter().toInstant().isAfter(now.plus(LEAST_LIFE))) {
+      if (existing.getNotAfter().toInstant().isAfter(now.plus(MIN_REMAINING_VALIDITY))) {
         return;
       }
     }
-    Pair made = pair(set, hosts, life, now);
-    PkiFiles.makeDirectory(certificate.resolveSibling("."));
+    Pair generated = pair(set, hosts, validity, now);
+    PkiFiles.createDirectories(certificate.resolveSibling("."));
     // Write the certificate last: its presence means that the pair is complete.
     Files.deleteIfExists(certificate);
-    PkiFiles.writePrivate(key, made.key);
-    PkiFiles.writePublic(certificate, made.certificates);
+    PkiFiles.writePrivate(key, generated.key);
+    PkiFiles.writePublic(certificate, generated.certificates);
   }
 
   /** A certificate followed by its CA certificate, and its key, as PEM. */
@@ -75,21 +77,24 @@ public final class SelfMade {
 
   /** Generates a pair in memory. */
   public static Pair pair(CertificateSet set, List<String> hosts, Instant now) {
-    return pair(set, hosts, CertificateAuthority.LEAF_LIFE, now);
+    return pair(set, hosts, CertificateAuthority.LEAF_VALIDITY, now);
   }
 
-  private static Pair pair(CertificateSet set, List<String> hosts, Duration life, Instant now) {
-    CertificateAuthority authority =
+  private static Pair pair(CertificateSet set, List<String> hosts, Duration validity, Instant now) {
+    CertificateAuthority ca =
         CertificateAuthority.selfSigned("kontiki self-made", CertificateAuthority.newKeys(), now);
     KeyPair keys = CertificateAuthority.newKeys();
-    LeafPlan.Use use = set == CertificateSet.STORE_PEER ? LeafPlan.Use.PEER : LeafPlan.Use.SERVER;
+    LeafCertificateSpec.Use use =
+        set == CertificateSet.STORE_PEER
+            ? LeafCertificateSpec.Use.PEER
+            : LeafCertificateSpec.Use.SERVER;
     X509Certificate leaf =
-        authority.issue(
-            new LeafPlan(set, "self-made", "kontiki", List.of(), use, hosts),
+        ca.issue(
+            new LeafCertificateSpec(set, "self-made", "kontiki", List.of(), use, hosts),
             keys.getPublic(),
-            life,
+            validity,
             now);
     return new Pair(
-        Pem.encode(leaf) + Pem.encode(authority.certificate()), CertificateAuthority.encode(keys));
+        Pem.encode(leaf) + Pem.encode(ca.certificate()), CertificateAuthority.encode(keys));
   }
 }

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.PkiFiles;
 
 /**
  * Files of one set, as text by name, for copying to another directory. Immutable.
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
  *     the set's directory
  */
 public record SetCopy(CertificateSet set, Map<String, String> texts) {
-  private static final String ELSEWHERE = "ca.elsewhere";
+  private static final String EXTERNAL_MARKER = "ca.elsewhere";
 
   /**
    * Matches leaf certificates, their keys and copies of issued certificates, but no path outside
@@ -32,8 +34,8 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
   /** Reads the files that all control-plane hosts share: the CA, and whether it is external. */
   public static SetCopy ofAuthority(PkiDirectory directory, CertificateSet set) {
     Map<String, String> texts = new TreeMap<>(AuthorityFiles.read(directory, set).texts());
-    if (new Authorities(directory).isElsewhere(set)) {
-      texts.put(ELSEWHERE, "yes");
+    if (new CaStore(directory).isExternal(set)) {
+      texts.put(EXTERNAL_MARKER, "yes");
     }
     return new SetCopy(set, texts);
   }
@@ -42,12 +44,13 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
    * Reads the files of this host only: its leaf certificates and its copies of issued certificates.
    */
   public static SetCopy ofLeaves(PkiDirectory directory, CertificateSet set) {
-    Path folder = directory.root().resolve(set.directory());
-    return directory.change(() -> {
+    Path setDirectory = directory.root().resolve(set.directory());
+    return directory.withLock(() -> {
       Map<String, String> texts = new TreeMap<>();
-      try (Stream<Path> files = Files.isDirectory(folder) ? Files.walk(folder) : Stream.empty()) {
+      try (Stream<Path> files =
+          Files.isDirectory(setDirectory) ? Files.walk(setDirectory) : Stream.empty()) {
         for (Path file : files.toList()) {
-          String name = folder.relativize(file).toString();
+          String name = setDirectory.relativize(file).toString();
           if (LEAF.matcher(name).matches()) {
             texts.put(name, PkiFiles.read(file));
           }
@@ -59,7 +62,7 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
 
   /** Returns whether the CA is external, so that its key is deliberately absent. */
   public boolean isSignedElsewhere() {
-    return texts.containsKey(ELSEWHERE);
+    return texts.containsKey(EXTERNAL_MARKER);
   }
 
   /** Returns the name of a required CA file that is missing; empty if the CA is complete. */
@@ -71,14 +74,14 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
 
   /** Writes the files to a directory, skipping names that are not valid in a set. */
   public void writeTo(PkiDirectory directory) {
-    AuthorityFiles authority = new AuthorityFiles(set, texts);
+    AuthorityFiles caFiles = new AuthorityFiles(set, texts);
     var unused =
-        directory.change(() -> {
-          if (authority.isPresent()) {
-            authority.writeTo(directory);
+        directory.withLock(() -> {
+          if (caFiles.isPresent()) {
+            caFiles.writeTo(directory);
           }
           if (isSignedElsewhere()) {
-            new Authorities(directory).keepElsewhere(set);
+            new CaStore(directory).markExternal(set);
           }
           for (Map.Entry<String, String> one : texts.entrySet()) {
             if (LEAF.matcher(one.getKey()).matches()) {
@@ -90,7 +93,7 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
   }
 
   private static void write(Path file, String text) throws IOException {
-    PkiFiles.makeDirectory(file.resolveSibling("."));
+    PkiFiles.createDirectories(file.resolveSibling("."));
     // A certificate file may also contain its key.
     if (text.contains("PRIVATE KEY")) {
       PkiFiles.writePrivate(file, text);

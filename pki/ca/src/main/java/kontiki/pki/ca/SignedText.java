@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * certificate chain, so a verifier needs only the CA. Stateless and thread-safe.
  */
 public final class SignedText {
-  private static final String BETWEEN = ".";
+  private static final String SEPARATOR = ".";
 
   private SignedText() {}
 
@@ -31,7 +31,7 @@ public final class SignedText {
             .map(SignedText::der)
             .map(Base64.getEncoder()::encodeToString)
             .collect(Collectors.joining(","))
-        + BETWEEN;
+        + SEPARATOR;
   }
 
   /**
@@ -42,15 +42,15 @@ public final class SignedText {
    * @throws PkiException if the certificate or key cannot be used
    */
   public static String sign(String text, Path certificate, Path key) throws IOException {
-    X509Certificate holder =
+    X509Certificate leaf =
         Pem.certificates(Files.readString(certificate), certificate.toString()).getFirst();
-    PrivateKey own = Pem.privateKey(Files.readString(key), key.toString());
-    if (!Pem.matches(holder, own)) {
+    PrivateKey privateKey = Pem.privateKey(Files.readString(key), key.toString());
+    if (!Pem.matches(leaf, privateKey)) {
       throw new PkiException(key + ": does not match " + certificate);
     }
     try {
-      Signature signature = Signature.getInstance(algorithm(own));
-      signature.initSign(own);
+      Signature signature = Signature.getInstance(algorithm(privateKey));
+      signature.initSign(privateKey);
       signature.update(text.getBytes(StandardCharsets.UTF_8));
       return beginning(certificate) + Base64.getEncoder().encodeToString(signature.sign());
     } catch (GeneralSecurityException e) {
@@ -61,37 +61,36 @@ public final class SignedText {
   /**
    * Verifies a signature and returns the common name of the signer.
    *
-   * @param authority a PEM file with the trusted CAs; the CRL file next to it also applies
+   * @param caFile a PEM file with the trusted CAs; the CRL file next to it also applies
    * @throws PkiException if verification fails; the message says why
    */
-  public static String signer(String text, String signature, Path authority, Instant now)
+  public static String signer(String text, String signature, Path caFile, Instant now)
       throws IOException {
-    List<X509Certificate> authorities =
-        Pem.certificates(Files.readString(authority), authority.toString());
-    int between = signature.indexOf(BETWEEN);
-    if (between < 0) {
+    List<X509Certificate> cas = Pem.certificates(Files.readString(caFile), caFile.toString());
+    int separatorIndex = signature.indexOf(SEPARATOR);
+    if (separatorIndex < 0) {
       throw new PkiException("it does not include a certificate");
     }
     try {
       List<X509Certificate> chain =
-          Arrays.stream(signature.substring(0, between).split(","))
+          Arrays.stream(signature.substring(0, separatorIndex).split(","))
               .map(SignedText::certificate)
               .toList();
-      X509Certificate holder = chain.getFirst();
-      Optional<String> broken = Chains.broken(chain, authorities, now);
-      if (broken.isPresent()) {
-        throw new PkiException("its certificate is not trusted: " + broken.get());
+      X509Certificate leaf = chain.getFirst();
+      Optional<String> chainError = CertificateChecks.chainError(chain, cas, now);
+      if (chainError.isPresent()) {
+        throw new PkiException("its certificate is not trusted: " + chainError.get());
       }
-      if (Revocations.revoked(Revocations.of(authority, authorities), holder).isPresent()) {
+      if (Revocations.revoked(Revocations.of(caFile, cas), leaf).isPresent()) {
         throw new PkiException("its certificate was revoked");
       }
-      Signature check = Signature.getInstance(algorithm(holder.getPublicKey()));
-      check.initVerify(holder.getPublicKey());
-      check.update(text.getBytes(StandardCharsets.UTF_8));
-      if (!check.verify(Base64.getDecoder().decode(signature.substring(between + 1)))) {
+      Signature verifier = Signature.getInstance(algorithm(leaf.getPublicKey()));
+      verifier.initVerify(leaf.getPublicKey());
+      verifier.update(text.getBytes(StandardCharsets.UTF_8));
+      if (!verifier.verify(Base64.getDecoder().decode(signature.substring(separatorIndex + 1)))) {
         throw new PkiException("it does not match the signed text");
       }
-      return Holder.of(holder).name();
+      return SubjectIdentity.of(leaf).name();
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new PkiException("it is malformed: " + e.getMessage(), e);
     }

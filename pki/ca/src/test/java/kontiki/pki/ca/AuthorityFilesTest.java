@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import kontiki.pki.ca.AuthorityRotation.Phase;
+import kontiki.pki.ca.CaRotation.Phase;
+import kontiki.pki.ca.internal.inspect.PkiVerifier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,19 +18,19 @@ import org.junit.jupiter.api.io.TempDir;
 class AuthorityFilesTest {
   private static final CertificateSet SET = CertificateSet.API_SERVER;
 
-  @TempDir Path folder;
-  private Cli here;
-  private PkiDirectory there;
+  @TempDir Path tempDir;
+  private PkiCliRunner source;
+  private PkiDirectory replica;
 
   @BeforeEach
-  void begin() {
-    here = Cli.init(folder.resolve("here"));
-    there = PkiDirectory.empty(folder.resolve("there"));
-    takeOver();
+  void setUp() {
+    source = PkiCliRunner.init(tempDir.resolve("here"));
+    replica = PkiDirectory.empty(tempDir.resolve("there"));
+    replicate();
   }
 
-  private void takeOver() {
-    AuthorityFiles.read(here.directory(), SET).adopt(there, Instant.now());
+  private void replicate() {
+    AuthorityFiles.read(source.directory(), SET).adopt(replica, Instant.now());
   }
 
   /**
@@ -37,31 +38,30 @@ class AuthorityFilesTest {
    * phase.
    */
   @Test
-  void followsFromAnyPhaseToAnyOther() throws IOException {
+  void replicatesBetweenAnyTwoRotationPhases() throws IOException {
     PkiDirectory.create(
-        there.root(), ClusterPlan.of(List.of(), List.of(), List.of()), InstantSource.system());
-    AuthorityRotation rotation =
-        new AuthorityRotation(here.directory(), SET, InstantSource.system());
-    Renewal renewal = new Renewal(there, InstantSource.system());
+        replica.root(), ClusterPlan.of(List.of(), List.of(), List.of()), InstantSource.system());
+    CaRotation rotation = new CaRotation(source.directory(), SET, InstantSource.system());
+    Renewal renewal = new Renewal(replica, InstantSource.system());
     for (int missed = 0; missed < Phase.values().length; missed++) {
       for (int phase = 0; phase <= missed; phase++) {
         rotation.run(rotation.phase());
       }
-      takeOver();
-      assertThat(AuthorityFiles.read(there, SET))
-          .isEqualTo(AuthorityFiles.read(here.directory(), SET));
+      replicate();
+      assertThat(AuthorityFiles.read(replica, SET))
+          .isEqualTo(AuthorityFiles.read(source.directory(), SET));
       renewal.outdated().forEach(renewal::renew);
       assertThat(renewal.outdated()).isEmpty();
-      assertThat(PkiVerifier.verify(there, Instant.now())).isEmpty();
+      assertThat(PkiVerifier.verify(replica, Instant.now())).isEmpty();
     }
   }
 
   @Test
-  void onlyControlPlanesGetKeys() {
-    AuthorityFiles shown = AuthorityFiles.read(here.directory(), SET).shown();
-    PkiDirectory node = PkiDirectory.empty(folder.resolve("node"));
+  void onlyControlPlaneHostsGetKeys() {
+    AuthorityFiles shown = AuthorityFiles.read(source.directory(), SET).shown();
+    PkiDirectory node = PkiDirectory.empty(tempDir.resolve("node"));
     shown.writeTo(node);
-    assertThat(node.authority(SET)).hasSameTextualContentAs(here.directory().authority(SET));
+    assertThat(node.authority(SET)).hasSameTextualContentAs(source.directory().authority(SET));
     assertThat(node.authorityKey(SET)).doesNotExist();
     assertThat(AuthorityFiles.read(node, SET).digest()).isEqualTo(shown.digest());
     assertThat(shown.toString()).doesNotContain("BEGIN");
@@ -69,16 +69,18 @@ class AuthorityFilesTest {
 
   /** The CRL from the other host does not include the local revocation yet. */
   @Test
-  void whatWasRevokedMeanwhileStaysSo() throws IOException {
-    here.run("revoke", SET.directory(), "--serial", "a1");
-    new Cli(there.root()).run("revoke", SET.directory(), "--serial", "b2");
-    takeOver();
+  void keepsConcurrentRevocations() throws IOException {
+    source.run("revoke", SET.directory(), "--serial", "a1");
+    new PkiCliRunner(replica.root()).run("revoke", SET.directory(), "--serial", "b2");
+    replicate();
     String lists =
-        new Cli(there.root()).run("inspect", Revocations.beside(there.authority(SET))).out();
+        new PkiCliRunner(replica.root())
+            .run("inspect", Revocations.beside(replica.authority(SET)))
+            .out();
     assertThat(lists).contains("a certificate revocation list, entries: 2", "a1 on ", "b2 on ");
-    assertThat(AuthorityFiles.agreed(there, SET))
-        .isEqualTo(AuthorityFiles.read(here.directory(), SET).digest())
-        .isNotEqualTo(AuthorityFiles.read(there, SET).digest());
-    assertThat(Files.exists(there.authorityKey(SET))).isTrue();
+    assertThat(AuthorityFiles.agreed(replica, SET))
+        .isEqualTo(AuthorityFiles.read(source.directory(), SET).digest())
+        .isNotEqualTo(AuthorityFiles.read(replica, SET).digest());
+    assertThat(Files.exists(replica.authorityKey(SET))).isTrue();
   }
 }

@@ -19,41 +19,41 @@ import picocli.CommandLine;
 
 /** Publishing certificate expiry times between hosts, and the warnings about them. */
 class CertificateEndsTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
   private Path root;
 
   @BeforeEach
   void init() {
-    root = Cli.init(folder.resolve("pki")).root();
+    root = PkiCliRunner.init(tempDir.resolve("pki")).root();
   }
 
   /** A cluster with a host named beta, or an unreachable cluster. */
-  private record Cluster(@Nullable CertificateEnds ofBeta) implements Followers {
+  private record FakeCluster(@Nullable CertificateEnds betaExpiries) implements Followers {
     @Override
     public void await(PkiDirectory directory, CertificateSet set, Consumer<String> progress) {}
 
     @Override
     public SortedMap<String, CertificateEnds> ends(PkiDirectory directory) throws IOException {
       SortedMap<String, CertificateEnds> ends = new TreeMap<>();
-      if (ofBeta == null) {
+      if (betaExpiries == null) {
         throw new IOException("no API server answers");
       }
-      ends.put("beta", ofBeta);
+      ends.put("beta", betaExpiries);
       return ends;
     }
   }
 
-  private Cli.Outcome list(Followers followers, String... more) {
+  private PkiCliRunner.Outcome list(Followers followers, String... more) {
     StringWriter out = new StringWriter();
     CommandLine line = new CommandLine(new PkiCommand(followers));
     line.setOut(new PrintWriter(out));
     line.setErr(new PrintWriter(out));
     String[] words = {"list", "--dir", root.toString(), more[0], more[1]};
-    return new Cli.Outcome(line.execute(words), out.toString());
+    return new PkiCliRunner.Outcome(line.execute(words), out.toString());
   }
 
   @Test
-  void goThroughALineOfText() throws IOException {
+  void roundTripsThroughText() throws IOException {
     CertificateEnds ends = CertificateEnds.of(PkiDirectory.open(root));
     assertThat(ends.all()).hasSizeGreaterThan(10);
     assertThat(ends.text()).contains("store-peer/m1=", "node/kontiki-node-ca=");
@@ -62,7 +62,7 @@ class CertificateEndsTest {
 
   /** A later release may publish more fields, and a compromised host may publish anything. */
   @Test
-  void whatIsNoEndIsLeftOut() {
+  void skipsMalformedEntries() {
     assertThat(CertificateEnds.parse("").all()).isEmpty();
     assertThat(
             CertificateEnds.parse("later/a=1,node/b,node/c=x,node/d=9223372036854775807,e").all())
@@ -71,26 +71,27 @@ class CertificateEndsTest {
   }
 
   @Test
-  void theListHasThoseOfOtherMachinesAndWarnsOfThem() {
+  void listsAndWarnsAboutCertificatesOfOtherHosts() {
     Instant soon = Instant.now().plus(Duration.ofDays(20));
-    Followers cluster = new Cluster(CertificateEnds.parse("node/beta=" + soon.getEpochSecond()));
-    Cli.Outcome calm = list(cluster, "--warn", "10d");
+    Followers cluster =
+        new FakeCluster(CertificateEnds.parse("node/beta=" + soon.getEpochSecond()));
+    PkiCliRunner.Outcome calm = list(cluster, "--warn", "10d");
     assertThat(calm.code()).isZero();
     assertThat(calm.out())
         .containsPattern("\nMACHINE +CERTIFICATE +EXPIRES +RESIDUAL TIME +SET\n")
         .containsPattern("\nbeta +beta +[^\n]+ UTC +19d +node\n")
         .doesNotContain("warning");
-    Cli.Outcome alarm = list(cluster, "--warn", "30d");
-    assertThat(alarm.code()).isEqualTo(ListCommand.ALARM);
+    PkiCliRunner.Outcome alarm = list(cluster, "--warn", "30d");
+    assertThat(alarm.code()).isEqualTo(PkiListCommand.EXIT_WARNING);
     assertThat(alarm.out()).contains("warning: node/beta of beta expires on ");
     assertThat(list(cluster, "-o", "json").out())
         .contains("{\"machine\":\"beta\",\"set\":\"node\",\"name\":\"beta\",\"until\":\"");
   }
 
   @Test
-  void whoCannotAskTheOthersIsTold() {
-    Cli.Outcome alarm = list(new Cluster(null), "--warn", "1d");
-    assertThat(alarm.code()).isEqualTo(ListCommand.ALARM);
+  void warnsWhenOtherHostsCannotBeQueried() {
+    PkiCliRunner.Outcome alarm = list(new FakeCluster(null), "--warn", "1d");
+    assertThat(alarm.code()).isEqualTo(PkiListCommand.EXIT_WARNING);
     assertThat(alarm.out())
         .contains("m1 ", "warning: cannot list the certificates of other hosts: no API server");
   }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class CertificateSetTest {
   @Test
-  void everySetHasAFolderOfItsOwn() {
+  void everySetHasItsOwnDirectory() {
     assertThat(Arrays.stream(CertificateSet.values()).map(CertificateSet::directory))
         .doesNotHaveDuplicates()
         .hasSize(5);

@@ -36,12 +36,12 @@ class CertificateSubjectTest {
         "CN=#0c02c0af",
         "CN=a,O=#1c0400000061"
       })
-  void refusesAnAmbiguousSubject(String name) {
+  void rejectsAmbiguousSubject(String name) {
     assertThatThrownBy(() -> read(name).user()).isInstanceOf(PkiException.class);
   }
 
   @Test
-  void aPemBlockWhoseMarkersOverlapIsRefused() {
+  void rejectsPemBlockWithOverlappingMarkers() {
     assertThatThrownBy(
             () -> Pem.certificates("-----BEGIN CERTIFICATE-----END CERTIFICATE-----", "tls.crt"))
         .isInstanceOf(PkiException.class)

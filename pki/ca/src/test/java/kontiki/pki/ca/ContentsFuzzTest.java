@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import kontiki.pki.ca.internal.files.Pkcs12Codec;
+import kontiki.pki.ca.internal.inspect.TrustedCaSets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,14 +21,14 @@ class ContentsFuzzTest {
   private static final int ROUNDS = 1_000;
   private static final int STORES = 100;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void brokenFilesAreRefusedInWords() throws IOException {
-    Cli cli = Cli.init(folder.resolve("pki"));
+    PkiCliRunner cli = PkiCliRunner.init(directory.resolve("pki"));
     PkiDirectory pki = cli.directory();
     cli.run("revoke", "node", "--serial", "1");
-    KnownSets sets = KnownSets.of(pki);
+    TrustedCaSets sets = TrustedCaSets.of(pki);
     List<byte[]> good = new ArrayList<>();
     for (Path file :
         List.of(
@@ -38,7 +40,7 @@ class ContentsFuzzTest {
     }
     add(good, KeyRequest.of("n1", "nodes", List.of("n1", "10.0.0.1")).pem());
     Holding holding = Holding.of("node/n1", pki);
-    byte[] store = Pkcs12.write(holding, List.of(), "x".toCharArray());
+    byte[] store = Pkcs12Codec.write(holding, List.of(), "x".toCharArray());
     Random random = new Random(SEED);
     int described = 0;
     for (int i = 0; i < ROUNDS; i++) {
@@ -49,8 +51,8 @@ class ContentsFuzzTest {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
       }
       try {
-        Contents read = Contents.read(bytes, "x"::toCharArray, "file");
-        assertThat(Inspection.of(read, sets, Instant.EPOCH)).isNotEmpty();
+        PkiFileContents read = PkiFileContents.read(bytes, "x"::toCharArray, "file");
+        assertThat(InspectionReport.of(read, sets, Instant.EPOCH)).isNotEmpty();
         described++;
       } catch (PkiException refused) {
         assertThat(refused.getMessage()).as("seed %d, round %d", SEED, i).isNotBlank();

@@ -36,12 +36,12 @@ class KeyRequestTest {
       -----END CERTIFICATE-----
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private String sign(KeyRequest made) {
     ClusterPlan plan = ClusterPlan.of(List.of(), List.of(), List.of());
     PkiDirectory pki =
-        PkiDirectory.create(folder.resolve("authority"), plan, InstantSource.system());
+        PkiDirectory.create(tempDir.resolve("authority"), plan, InstantSource.system());
     return new RequestSigner(pki.authority(SET), pki.authorityKey(SET))
         .sign(
             CertificateRequest.parse(made.pem()),
@@ -51,7 +51,7 @@ class KeyRequestTest {
   }
 
   @Test
-  void aRequestSaysWhatIsAskedFor() {
+  void csrContainsSubjectAndSans() {
     CertificateRequest request =
         CertificateRequest.parse(KeyRequest.of("system:node:n1", "system:nodes", HOSTS).pem());
     assertThat(request.commonName()).isEqualTo("system:node:n1");
@@ -64,7 +64,7 @@ class KeyRequestTest {
 
   @Test
   void certificateAndKeyAreReplacedTogether() throws IOException {
-    PkiDirectory own = PkiDirectory.empty(folder.resolve("own"));
+    PkiDirectory own = PkiDirectory.empty(tempDir.resolve("own"));
     KeyRequest first = KeyRequest.of("system:node:n1", "system:nodes", HOSTS);
     own.install(SET, "n1", sign(first), first);
     String before = Files.readString(own.key(SET, "n1"));
@@ -73,7 +73,7 @@ class KeyRequestTest {
 
     X509Certificate certificate =
         Pem.certificates(Files.readString(own.certificate(SET, "n1")), "it").getFirst();
-    assertThat(Chains.sans(certificate)).containsExactlyElementsOf(HOSTS);
+    assertThat(CertificateChecks.sans(certificate)).containsExactlyElementsOf(HOSTS);
     assertThat(
             Pem.matches(
                 certificate, Pem.privateKey(Files.readString(own.key(SET, "n1")), "its key")))
@@ -85,8 +85,8 @@ class KeyRequestTest {
   }
 
   @Test
-  void aCertificateForAnotherKeyIsRefused() {
-    PkiDirectory own = PkiDirectory.empty(folder.resolve("own"));
+  void rejectsCertificateForAnotherKey() {
+    PkiDirectory own = PkiDirectory.empty(tempDir.resolve("own"));
     KeyRequest one = KeyRequest.of("system:node:n1", "system:nodes", HOSTS);
     KeyRequest other = KeyRequest.of("system:node:n1", "system:nodes", HOSTS);
     assertThatThrownBy(() -> own.install(SET, "n1", sign(one), other))
@@ -96,7 +96,7 @@ class KeyRequestTest {
   }
 
   @Test
-  void aPinIsTheOneOfOpenssl() {
+  void pinMatchesOpenssl() {
     String pin = KeyPin.of(Pem.certificates(PINNED, "it").getFirst());
     assertThat(pin)
         .isEqualTo("sha256:9ad96c3b0ec94755ef2323f43c5096e45e23631312812659ed5d6bf16259b348");

@@ -16,6 +16,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.pki.ca.CertificateRequest.NameKind;
+import kontiki.pki.ca.internal.inspect.PkiVerifier;
+import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,7 +26,7 @@ import picocli.CommandLine;
 
 /** Tests the PKI commands, and checks their output with openssl. */
 class PkiCommandTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
   private Path root;
   private PkiDirectory pki;
 
@@ -32,7 +34,7 @@ class PkiCommandTest {
 
   @BeforeEach
   void init() {
-    root = folder.resolve("pki");
+    root = tempDir.resolve("pki");
     Outcome made =
         run(
             "init",
@@ -68,14 +70,14 @@ class PkiCommandTest {
   }
 
   /** Returns the reported problems, without the directory prefix. */
-  private List<String> defects() {
+  private List<String> problems() {
     Outcome found = verify();
     assertThat(found.code).isEqualTo(found.out.contains("keys are valid") ? 0 : 1);
     return found.out.lines().map(line -> line.replace(root + "/", "")).toList();
   }
 
   @Test
-  void listsAsKubeadmDoes() {
+  void listsInKubeadmFormat() {
     Outcome listed = run("list", "--dir", root.toString());
     assertThat(listed.code).isZero();
     List<String> lines = listed.out.lines().toList();
@@ -91,13 +93,13 @@ class PkiCommandTest {
   }
 
   @Test
-  void findsNoDefectInWhatItMade() {
+  void newDirectoryPassesVerification() {
     assertThat(verify())
         .isEqualTo(new Outcome(0, root + ": all certificates and keys are valid\n"));
   }
 
   @Test
-  void saysEachDefectInALine() throws IOException {
+  void reportsOneLinePerProblem() throws IOException {
     Files.setPosixFilePermissions(
         pki.key(CertificateSet.NODE, "n1"), PosixFilePermissions.fromString("rw-r--r--"));
     Files.delete(pki.key(CertificateSet.STORE_PEER, "m2"));
@@ -106,7 +108,7 @@ class PkiCommandTest {
         pki.certificate(CertificateSet.API_SERVER_NODE, "n1"),
         StandardCopyOption.REPLACE_EXISTING);
     Files.delete(pki.serviceAccountPublicKey());
-    assertThat(defects())
+    assertThat(problems())
         .containsExactly(
             "store-peer/m2.key: is missing",
             "apiserver-node/n1.key: does not match "
@@ -122,7 +124,7 @@ class PkiCommandTest {
   }
 
   @Test
-  void saysWhatHasExpired() throws IOException {
+  void reportsExpiredCertificates() throws IOException {
     Instant later = Instant.now().plus(Duration.ofDays(400));
     assertThat(PkiVerifier.verify(pki, later))
         .hasSize(18)
@@ -134,13 +136,13 @@ class PkiCommandTest {
   }
 
   @Test
-  void explainsWrongInput() {
-    assertThat(run("verify", "--dir", folder.resolve("none").toString()))
+  void reportsInvalidInput() {
+    assertThat(run("verify", "--dir", tempDir.resolve("none").toString()))
         .isEqualTo(
             new Outcome(
                 1,
                 "error: "
-                    + folder.resolve("none")
+                    + tempDir.resolve("none")
                     + ": no such directory: create it with `kontiki pki init`\n"));
     assertThat(run("init", "--dir", root.toString(), "--members", "M1").out)
         .startsWith("error: member name 'M1' is not a DNS name");
@@ -149,12 +151,12 @@ class PkiCommandTest {
   }
 
   @Test
-  void opensslAgrees() throws Exception {
+  void opensslVerifiesCertificates() throws Exception {
     for (CertificateSet set : CertificateSet.values()) {
-      for (String name : PkiVerifier.names(pki, set)) {
+      for (String name : PkiVerifier.leafNames(pki, set)) {
         Path leaf = pki.certificate(set, name);
         for (boolean server : new boolean[] {true, false}) {
-          LeafPlan.Use use = LeafPlan.use(set, name);
+          LeafCertificateSpec.Use use = LeafCertificateSpec.use(set, name);
           Outcome verdict =
               openssl(
                   "verify",
@@ -187,10 +189,10 @@ class PkiCommandTest {
   }
 
   private String request(String... more) throws Exception {
-    Path request = folder.resolve("eve.csr");
+    Path request = tempDir.resolve("eve.csr");
     List<String> command = new ArrayList<>();
     command.addAll(List.of("req", "-new", "-newkey", "rsa:2048", "-nodes"));
-    command.addAll(List.of("-keyout", folder.resolve("eve.key") + "", "-out", request + ""));
+    command.addAll(List.of("-keyout", tempDir.resolve("eve.key") + "", "-out", request + ""));
     command.addAll(List.of("-subj", "/O=dev/O=ops/CN=eve"));
     command.addAll(List.of(more));
     assertThat(openssl(command.toArray(String[]::new)).code).isZero();
@@ -198,7 +200,7 @@ class PkiCommandTest {
   }
 
   @Test
-  void signsWhatOpensslAsksFor() throws Exception {
+  void signsOpensslCsr() throws Exception {
     CertificateRequest request =
         CertificateRequest.parse(request("-addext", "subjectAltName=DNS:a.b,IP:10.0.0.7"));
     assertThat(request.commonName()).isEqualTo("eve");
@@ -207,7 +209,7 @@ class PkiCommandTest {
     CertificateSet set = CertificateSet.API_SERVER;
     RequestSigner signer = new RequestSigner(pki.authority(set), pki.authorityKey(set));
     List<String> usages = List.of("digital signature", "client auth");
-    Path signed = folder.resolve("eve.crt");
+    Path signed = tempDir.resolve("eve.crt");
     Files.writeString(signed, signer.sign(request, usages, Duration.ofHours(1), Instant.now()));
     assertThat(
             openssl(
@@ -232,19 +234,19 @@ class PkiCommandTest {
 
   /** Keys in the older PKCS#1 and SEC 1 formats, as openssl writes them. */
   @Test
-  void readsKeysOfOpensslsOtherForms() throws Exception {
-    Path ec = folder.resolve("ec.pem");
+  void readsLegacyOpensslKeyFormats() throws Exception {
+    Path ec = tempDir.resolve("ec.pem");
     assertThat(openssl("ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", ec + "").code)
         .isZero();
     assertThat(Files.readString(ec)).contains("BEGIN EC PRIVATE KEY");
-    Path ecPublic = folder.resolve("ec.pub");
+    Path ecPublic = tempDir.resolve("ec.pub");
     openssl("pkey", "-in", ec + "", "-pubout", "-out", ecPublic + "");
     assertThat(
             Pem.matches(
                 Pem.publicKey(Files.readString(ecPublic), "pub"),
                 Pem.privateKey(Files.readString(ec), "ec")))
         .isTrue();
-    Path rsa = folder.resolve("rsa.pem");
+    Path rsa = tempDir.resolve("rsa.pem");
     openssl("genrsa", "-traditional", "-out", rsa + "", "2048");
     assertThat(Files.readString(rsa)).contains("BEGIN RSA PRIVATE KEY");
     assertThat(Pem.privateKey(Files.readString(rsa), "rsa").getAlgorithm()).isEqualTo("RSA");

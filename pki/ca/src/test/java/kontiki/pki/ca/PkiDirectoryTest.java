@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import kontiki.pki.ca.internal.inspect.PkiVerifier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,13 +29,13 @@ class PkiDirectoryTest {
   private static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
   private static final InstantSource CLOCK = InstantSource.fixed(NOW);
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
   private Path root;
   private PkiDirectory pki;
 
   @BeforeEach
   void create() {
-    root = folder.resolve("pki");
+    root = tempDir.resolve("pki");
     pki = PkiDirectory.create(root, plan("10.200.0.1"), CLOCK);
   }
 
@@ -64,7 +65,7 @@ class PkiDirectoryTest {
   }
 
   @Test
-  void makesEveryNameOfThePlan() throws IOException {
+  void createsAllCertificatesOfPlan() throws IOException {
     assertThat(content().keySet().stream().filter(name -> name.endsWith(".crt")))
         .containsExactly(
             "apiserver-node/apiserver.crt",
@@ -90,7 +91,7 @@ class PkiDirectoryTest {
             "store-peer/ca.crt",
             "store-peer/m1.crt",
             "store-peer/m2.crt");
-    assertThat(Chains.sans(leaf(CertificateSet.API_SERVER, "apiserver")))
+    assertThat(CertificateChecks.sans(leaf(CertificateSet.API_SERVER, "apiserver")))
         .containsExactly(
             "kubernetes",
             "kubernetes.default",
@@ -108,7 +109,7 @@ class PkiDirectoryTest {
   }
 
   @Test
-  void keepsKeysFromOthers() throws IOException {
+  void keysAreReadableOnlyByOwner() throws IOException {
     try (Stream<Path> files = Files.walk(root)) {
       for (Path file : files.toList()) {
         String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
@@ -122,27 +123,28 @@ class PkiDirectoryTest {
   }
 
   @Test
-  void issuesFormsThatTheStandardAsksFor() throws Exception {
-    X509Certificate authority = leaf(CertificateSet.NODE, "ca");
+  void issuesStandardCompliantCertificates() throws Exception {
+    X509Certificate ca = leaf(CertificateSet.NODE, "ca");
     X509Certificate leaf = leaf(CertificateSet.NODE, "kn1");
-    assertThat(authority.getBasicConstraints()).isZero();
-    assertThat(authority.getNotAfter().toInstant()).isEqualTo(NOW.plus(Duration.ofDays(3650)));
+    assertThat(ca.getBasicConstraints()).isZero();
+    assertThat(ca.getNotAfter().toInstant()).isEqualTo(NOW.plus(Duration.ofDays(3650)));
     assertThat(leaf.getBasicConstraints()).isEqualTo(-1);
     assertThat(leaf.getNotAfter().toInstant()).isEqualTo(NOW.plus(Duration.ofDays(365)));
     assertThat(leaf.getNotBefore().toInstant()).isEqualTo(NOW.minus(Duration.ofMinutes(5)));
     assertThat(leaf.getSerialNumber().bitLength()).isEqualTo(128);
     assertThat(leaf.getSerialNumber().signum()).isEqualTo(1);
     assertThat(leaf.getSigAlgName()).isEqualTo("SHA256withECDSA");
-    assertThat(leaf.getExtendedKeyUsage()).containsExactly(Chains.SERVER_AUTH, Chains.CLIENT_AUTH);
+    assertThat(leaf.getExtendedKeyUsage())
+        .containsExactly(CertificateChecks.SERVER_AUTH, CertificateChecks.CLIENT_AUTH);
     assertThat(leaf(CertificateSet.API_SERVER_NODE, "kn1").getExtendedKeyUsage())
-        .containsExactly(Chains.SERVER_AUTH);
+        .containsExactly(CertificateChecks.SERVER_AUTH);
     assertThat(leaf(CertificateSet.STORE_CLIENT, "kv").getExtendedKeyUsage())
-        .containsExactly(Chains.CLIENT_AUTH);
+        .containsExactly(CertificateChecks.CLIENT_AUTH);
   }
 
   /** The fabric8 client reads only RSA keys without an extra library. */
   @Test
-  void givesPeopleAKeyOfTheMostCommonKind() throws Exception {
+  void adminGetsRsaKey() throws Exception {
     String pem = Files.readString(pki.key(CertificateSet.API_SERVER, "admin"));
     byte[] der = Base64.getMimeDecoder().decode(pem.replaceAll("-----.*-----", ""));
     assertThat(KeyFactory.getInstance("RSA").generatePrivate(new PKCS8EncodedKeySpec(der)))
@@ -150,19 +152,19 @@ class PkiDirectoryTest {
   }
 
   @Test
-  void createsOnceAndThenChangesNothing() throws IOException {
+  void createIsIdempotent() throws IOException {
     Map<String, String> before = content();
     PkiDirectory.create(root, plan("10.200.0.1"), CLOCK);
     assertThat(content()).isEqualTo(before);
   }
 
   @Test
-  void reissuesOnlyWhatMissesAName() throws IOException {
+  void reissuesOnlyCertificatesMissingSan() throws IOException {
     Map<String, String> before = content();
     PkiDirectory.create(root, plan("10.200.0.1", "api.example.com"), CLOCK);
     assertThat(changed(before))
         .containsExactly("apiserver/apiserver.crt", "apiserver/apiserver.key");
-    assertThat(Chains.sans(leaf(CertificateSet.API_SERVER, "apiserver")))
+    assertThat(CertificateChecks.sans(leaf(CertificateSet.API_SERVER, "apiserver")))
         .contains("10.200.0.1", "api.example.com");
     Map<String, String> wide = content();
     PkiDirectory.create(root, plan("10.200.0.1"), CLOCK);
@@ -178,7 +180,7 @@ class PkiDirectoryTest {
   }
 
   @Test
-  void reissuesExpiredLeavesUnderTheSameAuthority() throws IOException {
+  void reissuesExpiredLeavesWithSameCa() throws IOException {
     Map<String, String> before = content();
     PkiDirectory.create(
         root, plan("10.200.0.1"), InstantSource.fixed(NOW.plus(Duration.ofDays(366))));
@@ -188,20 +190,20 @@ class PkiDirectoryTest {
   }
 
   @Test
-  void reissuesLeavesOfAnAuthorityThatWasReplacedOnPurpose() throws IOException {
+  void reissuesLeavesAfterCaIsReplaced() throws IOException {
     Files.delete(pki.certificate(CertificateSet.NODE, "kn1"));
     Files.delete(pki.certificate(CertificateSet.NODE, PkiDirectory.HEALTH));
     Files.delete(pki.authority(CertificateSet.NODE));
     Files.delete(pki.authorityKey(CertificateSet.NODE));
     Map<String, String> before = content();
     PkiDirectory.create(root, plan("10.200.0.1"), CLOCK);
-    X509Certificate authority = leaf(CertificateSet.NODE, "ca");
-    assertThat(Chains.signedBy(leaf(CertificateSet.NODE, "kn1"), authority)).isTrue();
+    X509Certificate ca = leaf(CertificateSet.NODE, "ca");
+    assertThat(CertificateChecks.isSignedBy(leaf(CertificateSet.NODE, "kn1"), ca)).isTrue();
     assertThat(content().get("node/kn1.key")).isNotEqualTo(before.get("node/kn1.key"));
   }
 
   @Test
-  void mendsALeafOfWhichHalfIsLost() throws IOException {
+  void reissuesLeafWithMissingCertificateOrKey() throws IOException {
     Files.delete(pki.key(CertificateSet.STORE_PEER, "m1"));
     Files.writeString(pki.certificate(CertificateSet.STORE_PEER, "m2"), "-----BEGIN CERT");
     PkiDirectory.create(root, plan("10.200.0.1"), CLOCK);
@@ -212,8 +214,8 @@ class PkiDirectoryTest {
    * A worker has its node's certificates, but no datastore sets, service-account keys or CA keys.
    */
   @Test
-  void aMachineWithoutAControlPlaneIsWhole() throws IOException {
-    PkiDirectory worker = PkiDirectory.empty(folder.resolve("worker"));
+  void workerDirectoryPassesVerification() throws IOException {
+    PkiDirectory worker = PkiDirectory.empty(tempDir.resolve("worker"));
     for (CertificateSet set :
         List.of(CertificateSet.API_SERVER, CertificateSet.API_SERVER_NODE, CertificateSet.NODE)) {
       worker.trust(set, Files.readString(pki.authority(set)));
@@ -235,24 +237,24 @@ class PkiDirectoryTest {
   }
 
   @Test
-  void refusesAnAuthorityWhoseKeyIsAnothers() throws IOException {
+  void rejectsCaWithMismatchedKey() throws IOException {
     Path key = pki.authorityKey(CertificateSet.NODE);
     Files.copy(
         pki.authorityKey(CertificateSet.STORE_PEER), key, StandardCopyOption.REPLACE_EXISTING);
-    refused(key + ": does not match " + pki.authority(CertificateSet.NODE));
+    assertRejected(key + ": does not match " + pki.authority(CertificateSet.NODE));
   }
 
   @Test
-  void refusesToReplaceAnAuthorityThatIsHalfGone() throws IOException {
-    Files.move(pki.authorityKey(CertificateSet.NODE), folder.resolve("kept.key"));
-    refused("the CA key is missing");
-    Files.move(folder.resolve("kept.key"), pki.authorityKey(CertificateSet.NODE));
+  void doesNotReplaceCaWithMissingFile() throws IOException {
+    Files.move(pki.authorityKey(CertificateSet.NODE), tempDir.resolve("kept.key"));
+    assertRejected("the CA key is missing");
+    Files.move(tempDir.resolve("kept.key"), pki.authorityKey(CertificateSet.NODE));
     Files.delete(pki.authority(CertificateSet.NODE));
-    refused("ca.crt: is missing but kn1.crt exists");
+    assertRejected("ca.crt: is missing but kn1.crt exists");
   }
 
   @Test
-  void refusesAnExpiredAuthority() throws IOException {
+  void rejectsExpiredCa() throws IOException {
     Map<String, String> before = content();
     assertThatThrownBy(() ->
             PkiDirectory.create(
@@ -262,7 +264,7 @@ class PkiDirectoryTest {
     assertThat(content()).isEqualTo(before);
   }
 
-  private void refused(String why) throws IOException {
+  private void assertRejected(String why) throws IOException {
     Map<String, String> before = content();
     assertThatThrownBy(() -> PkiDirectory.create(root, plan("10.200.0.1"), CLOCK))
         .isInstanceOf(PkiException.class)
@@ -271,22 +273,22 @@ class PkiDirectoryTest {
   }
 
   @Test
-  void refusesNamesThatAreTakenOrUnsafe() {
+  void rejectsReservedOrUnsafeNames() {
     assertThatThrownBy(() -> new ClusterPlan.Member("../m1", List.of()))
         .isInstanceOf(PkiException.class);
     assertThatThrownBy(() -> new ClusterPlan.NodePlan("CN=x", List.of()))
         .isInstanceOf(PkiException.class);
     ClusterPlan taken =
         ClusterPlan.of(List.of(new ClusterPlan.Member("kv", List.of())), List.of(), List.of());
-    assertThatThrownBy(() -> PkiDirectory.create(folder.resolve("other"), taken, CLOCK))
+    assertThatThrownBy(() -> PkiDirectory.create(tempDir.resolve("other"), taken, CLOCK))
         .isInstanceOf(PkiException.class)
         .hasMessageContaining("'kv' is taken");
-    assertThat(folder.resolve("other")).doesNotExist();
+    assertThat(tempDir.resolve("other")).doesNotExist();
   }
 
   @Test
-  void saysWhereItMayNotWrite() throws IOException {
-    Path file = Files.writeString(folder.resolve("file"), "");
+  void reportsUnwritablePath() throws IOException {
+    Path file = Files.writeString(tempDir.resolve("file"), "");
     assertThatThrownBy(() -> PkiDirectory.create(file.resolve("pki"), plan(), CLOCK))
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining(file.toString());

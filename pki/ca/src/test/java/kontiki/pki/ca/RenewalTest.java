@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import kontiki.pki.ca.internal.inspect.PkiVerifier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,7 @@ class RenewalTest {
   private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
   private static final int LEAVES = 16;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private PkiDirectory pki;
 
@@ -38,7 +39,7 @@ class RenewalTest {
             List.of("api.example.com"),
             "cluster.local",
             "10.96.0.1");
-    pki = PkiDirectory.create(folder.resolve("pki"), plan, () -> BEGIN);
+    pki = PkiDirectory.create(tempDir.resolve("pki"), plan, () -> BEGIN);
   }
 
   private Renewal after(Duration time) {
@@ -55,7 +56,7 @@ class RenewalTest {
   }
 
   @Test
-  void isDueAfterTwoThirdsOfItsTime() throws IOException {
+  void isDueAfterTwoThirdsOfValidity() throws IOException {
     assertThat(due(after(Duration.ofDays(242)))).isEmpty();
     Renewal renewal = after(Duration.ofDays(244));
     assertThat(due(renewal)).hasSize(LEAVES);
@@ -67,8 +68,9 @@ class RenewalTest {
           .isEqualTo(until)
           .isEqualTo(BEGIN.plus(Duration.ofDays(244 + 365)));
       assertThat(now.getSubjectX500Principal()).isEqualTo(before.getSubjectX500Principal());
-      assertThat(Chains.sans(now)).isEqualTo(Chains.sans(before));
-      assertThat(Chains.purposes(now)).isEqualTo(Chains.purposes(before));
+      assertThat(CertificateChecks.sans(now)).isEqualTo(CertificateChecks.sans(before));
+      assertThat(CertificateChecks.extendedKeyUsages(now))
+          .isEqualTo(CertificateChecks.extendedKeyUsages(before));
       assertThat(now.getPublicKey()).isNotEqualTo(before.getPublicKey());
     }
     assertThat(due(renewal)).isEmpty();
@@ -77,7 +79,7 @@ class RenewalTest {
 
   /** Exact to the second, however often the certificate is renewed. */
   @Test
-  void aNewOneLastsAsLongAsTheOneBefore() {
+  void renewalKeepsValidityPeriod() {
     Renewal renewal = after(Duration.ofDays(1));
     Renewal.Leaf leaf = new Renewal.Leaf(CertificateSet.STORE_CLIENT, "kv");
     for (long seconds : new long[] {60, 61, 62, 63, 1199, 1200, 1201, 3600, 86_400 * 400L}) {
@@ -90,7 +92,7 @@ class RenewalTest {
   }
 
   @Test
-  void oneThatNeverWasGoodIsFollowedByOneThatIs() {
+  void neverValidCertificateIsRenewedAsValid() {
     Renewal renewal = after(Duration.ofDays(1));
     Renewal.Leaf leaf = new Renewal.Leaf(CertificateSet.STORE_CLIENT, "kv");
     Instant gone = renewal.renew(leaf, Optional.of(Duration.ofDays(-2)));
@@ -100,7 +102,7 @@ class RenewalTest {
 
   /** The new key is written first, so a crash after that leaves it with the old certificate. */
   @Test
-  void goesOnWhereARenewalWasInterrupted() throws IOException {
+  void resumesInterruptedRenewal() throws IOException {
     Path other = pki.key(CertificateSet.STORE_PEER, "m1");
     Path key = pki.key(CertificateSet.NODE, "n1");
     Files.copy(other, key, StandardCopyOption.REPLACE_EXISTING);
@@ -113,14 +115,14 @@ class RenewalTest {
   }
 
   @Test
-  void leavesWhatEndsWithItsAuthority() {
+  void skipsCertificateThatExpiresWithItsCa() {
     Renewal late = after(Duration.ofDays(3600));
     late.all().forEach(late::renew);
     assertThat(due(after(Duration.ofDays(3640)))).isEmpty();
   }
 
   @Test
-  void changesNothingWithoutTheAuthoritysKey() throws IOException {
+  void changesNothingWithoutCaKey() throws IOException {
     Path key = pki.authorityKey(CertificateSet.STORE_PEER);
     Files.delete(key);
     Renewal.Leaf leaf = new Renewal.Leaf(CertificateSet.STORE_PEER, "m1");
@@ -147,7 +149,7 @@ class RenewalTest {
   }
 
   @Test
-  void theCommandRenewsWhatIsNamed() throws IOException {
+  void commandRenewsNamedCertificates() throws IOException {
     assertThat(run(0, "store-client/kv", "store-client/m1"))
         .matches(
             "store-client/kv: renewed, valid until [^\n"

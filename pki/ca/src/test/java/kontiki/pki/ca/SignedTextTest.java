@@ -17,13 +17,13 @@ import org.junit.jupiter.api.io.TempDir;
 class SignedTextTest {
   private static final Instant NOW = Instant.now();
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private PkiDirectory pki(String name) {
     ClusterPlan plan =
         ClusterPlan.of(List.of(), List.of(new ClusterPlan.NodePlan("n1", List.of())), List.of());
     return PkiDirectory.create(
-        folder.resolve(name), plan, Set.of(CertificateSet.NODE), InstantSource.fixed(NOW));
+        tempDir.resolve(name), plan, Set.of(CertificateSet.NODE), InstantSource.fixed(NOW));
   }
 
   private static String sign(PkiDirectory pki, String text) throws IOException {
@@ -32,36 +32,36 @@ class SignedTextTest {
   }
 
   @Test
-  void aSignatureTellsWhoseItIs() throws IOException {
+  void signatureIdentifiesSigner() throws IOException {
     PkiDirectory pki = pki("pki");
-    Path authority = pki.authority(CertificateSet.NODE);
+    Path ca = pki.authority(CertificateSet.NODE);
     String signature = sign(pki, "text");
     assertThat(signature)
         .startsWith(SignedText.beginning(pki.certificate(CertificateSet.NODE, "n1")));
-    assertThat(SignedText.signer("text", signature, authority, NOW)).isEqualTo("n1");
-    assertThatThrownBy(() -> SignedText.signer("other", signature, authority, NOW))
+    assertThat(SignedText.signer("text", signature, ca, NOW)).isEqualTo("n1");
+    assertThatThrownBy(() -> SignedText.signer("other", signature, ca, NOW))
         .isInstanceOf(PkiException.class)
         .hasMessageContaining("does not match the signed text");
     assertThatThrownBy(
-            () -> SignedText.signer("text", signature, authority, NOW.plus(Duration.ofDays(800))))
+            () -> SignedText.signer("text", signature, ca, NOW.plus(Duration.ofDays(800))))
         .isInstanceOf(PkiException.class)
         .hasMessageContaining("is not trusted");
     String foreign = sign(pki("other"), "text");
-    assertThatThrownBy(() -> SignedText.signer("text", foreign, authority, NOW))
+    assertThatThrownBy(() -> SignedText.signer("text", foreign, ca, NOW))
         .isInstanceOf(PkiException.class)
         .hasMessageContaining("is not trusted");
     for (String nonsense : List.of("", "text", ".", "a.b", signature.replace('.', ','))) {
-      assertThatThrownBy(() -> SignedText.signer("text", nonsense, authority, NOW))
+      assertThatThrownBy(() -> SignedText.signer("text", nonsense, ca, NOW))
           .isInstanceOf(PkiException.class);
     }
   }
 
   @Test
-  void whatARevokedCertificateSignsDoesNotCount() throws IOException {
+  void rejectsSignatureOfRevokedCertificate() throws IOException {
     PkiDirectory pki = pki("pki");
     String signature = sign(pki, "text");
     Path certificate = pki.certificate(CertificateSet.NODE, "n1");
-    Cli cli = new Cli(folder.resolve("pki"));
+    PkiCliRunner cli = new PkiCliRunner(tempDir.resolve("pki"));
     cli.run("revoke", certificate.toString());
     assertThatThrownBy(() ->
             SignedText.signer("text", signature, pki.authority(CertificateSet.NODE), Instant.now()))

@@ -1,0 +1,112 @@
+package kontiki.pki.ca;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import javax.security.auth.x500.X500Principal;
+import kontiki.pki.ca.internal.inspect.ListedCertificate;
+import kontiki.pki.ca.internal.inspect.ListedCertificate.Kind;
+
+/**
+ * Formats certificates as a table with the columns of {@code kubeadm certs check-expiration}.
+ * Stateless.
+ */
+final class CertificateTablePrinter {
+  private CertificateTablePrinter() {}
+
+  static List<String> format(
+      List<ListedCertificate> certificates,
+      SortedMap<String, CertificateEnds> others,
+      Instant now) {
+    List<List<String>> leaves = new ArrayList<>();
+    List<List<String>> cas = new ArrayList<>();
+    leaves.add(List.of("CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "CERTIFICATE AUTHORITY", "SET"));
+    cas.add(List.of("CERTIFICATE AUTHORITY", "EXPIRES", "RESIDUAL TIME", "SET"));
+    for (ListedCertificate one : certificates) {
+      String set = one.set().directory();
+      if (one.certificate().isEmpty()) {
+        leaves.add(List.of(one.name(), "<missing>", "", "", set));
+        continue;
+      }
+      X509Certificate certificate = one.certificate().get();
+      Instant notAfter = certificate.getNotAfter().toInstant();
+      String remaining =
+          one.revoked().isPresent()
+              ? "<revoked>"
+              : formatResidualTime(Duration.between(now, notAfter));
+      if (one.kind() == Kind.AUTHORITY) {
+        cas.add(List.of(one.name(), PkiCliFormats.formatTime(notAfter), remaining, set));
+      } else {
+        String issuer = commonName(certificate.getIssuerX500Principal());
+        leaves.add(List.of(one.name(), PkiCliFormats.formatTime(notAfter), remaining, issuer, set));
+      }
+    }
+    List<String> lines = new ArrayList<>(align(leaves));
+    lines.add("");
+    lines.addAll(align(cas));
+    if (!others.isEmpty()) {
+      lines.add("");
+      lines.addAll(align(hostRows(others, now)));
+    }
+    return lines;
+  }
+
+  private static List<List<String>> hostRows(
+      SortedMap<String, CertificateEnds> others, Instant now) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("MACHINE", "CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "SET"));
+    others.forEach((machine, expiries) -> {
+      for (CertificateEnds.End one : expiries.all()) {
+        String remaining = formatResidualTime(Duration.between(now, one.until()));
+        String notAfter = PkiCliFormats.formatTime(one.until());
+        rows.add(List.of(machine, one.name(), notAfter, remaining, one.set().directory()));
+      }
+    });
+    return rows;
+  }
+
+  /** Formats a duration like Kubernetes' short form, with only the largest unit. */
+  static String formatResidualTime(Duration remaining) {
+    if (remaining.isNegative()) {
+      return "<expired>";
+    }
+    long days = remaining.toDays();
+    if (days >= 365) {
+      return days / 365 + "y";
+    }
+    if (days > 0) {
+      return days + "d";
+    }
+    if (remaining.toHours() > 0) {
+      return remaining.toHours() + "h";
+    }
+    return remaining.toMinutes() > 0 ? remaining.toMinutes() + "m" : remaining.toSeconds() + "s";
+  }
+
+  private static String commonName(X500Principal principal) {
+    List<String> names = CertificateSubject.of(principal).commonNames();
+    return names.size() == 1 ? names.getFirst() : principal.getName();
+  }
+
+  private static List<String> align(List<List<String>> rows) {
+    int columns = rows.getFirst().size();
+    int[] widths = new int[columns];
+    for (List<String> row : rows) {
+      for (int i = 0; i < columns; i++) {
+        widths[i] = Math.max(widths[i], row.get(i).length());
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    for (List<String> row : rows) {
+      StringBuilder line = new StringBuilder();
+      for (int i = 0; i < columns; i++) {
+        line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 3);
+      }
+      lines.add(line.toString().stripTrailing());
+    }
+    return lines;
+  }
+}

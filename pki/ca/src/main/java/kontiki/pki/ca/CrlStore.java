@@ -1,0 +1,95 @@
+package kontiki.pki.ca;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.PkiFiles;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and updates the CRLs of a directory's CAs. Each CRL file is next to its CA bundle, where
+ * the processes that trust the CA read it too. Thread-safe.
+ */
+public final class CrlStore {
+  private final PkiDirectory directory;
+  private final CaStore caStore;
+
+  public CrlStore(PkiDirectory directory) {
+    this.directory = directory;
+    this.caStore = new CaStore(directory);
+  }
+
+  /**
+   * Returns when a certificate was revoked; empty if it was not.
+   *
+   * @throws PkiException if the set's CRLs cannot be parsed
+   */
+  Optional<Instant> revocationTime(CertificateSet set, X509Certificate certificate)
+      throws IOException {
+    return Revocations.revoked(crls(set), certificate);
+  }
+
+  /** Returns the set's CRLs: one for each CA that has revoked a certificate. */
+  public List<X509CRL> crls(CertificateSet set) throws IOException {
+    return Files.exists(directory.authority(set))
+        ? Revocations.of(directory.authority(set), caStore.bundle(set))
+        : List.of();
+  }
+
+  /**
+   * Adds serial numbers to the CRL of the set's CA. Existing entries keep their date.
+   *
+   * @throws PkiException if the CA cannot sign on this host, or the current CRL cannot be parsed
+   */
+  void revoke(CertificateSet set, Collection<BigInteger> serials, Instant now) {
+    var unused = directory.withLock(() -> write(set, serials, now));
+  }
+
+  private X509CRL write(CertificateSet set, Collection<BigInteger> serials, Instant now)
+      throws IOException {
+    CertificateAuthority ca = caStore.load(set, now);
+    X509CRL current = null;
+    List<X509CRL> all = new ArrayList<>();
+    for (X509CRL crl : crls(set)) {
+      if (Revocations.isSignedBy(crl, ca.certificate())) {
+        current = crl;
+      } else {
+        all.add(crl);
+      }
+    }
+    X509CRL next = ca.revoke(current, notYetRevoked(current, serials), now);
+    all.add(next);
+    PkiFiles.writePublic(Revocations.beside(directory.authority(set)), encode(all));
+    return next;
+  }
+
+  private static List<BigInteger> notYetRevoked(
+      @Nullable X509CRL current, Collection<BigInteger> serials) {
+    return serials.stream()
+        .distinct()
+        .filter(serial -> current == null || current.getRevokedCertificate(serial) == null)
+        .toList();
+  }
+
+  /** Encodes CRLs as PEM. */
+  static String encode(List<X509CRL> crls) {
+    StringBuilder text = new StringBuilder();
+    try {
+      for (X509CRL crl : crls) {
+        text.append(Pem.encode("X509 CRL", crl.getEncoded()));
+      }
+      return text.toString();
+    } catch (GeneralSecurityException e) {
+      throw new PkiException("cannot encode the CRL", e);
+    }
+  }
+}

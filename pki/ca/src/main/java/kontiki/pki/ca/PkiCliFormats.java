@@ -1,0 +1,79 @@
+package kontiki.pki.ca;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Argument converters and time formatting for the PKI commands. Stateless. */
+public final class PkiCliFormats {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("MMM dd, yyyy HH:mm 'UTC'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private PkiCliFormats() {}
+
+  /** Formats a time for display, to the minute. */
+  public static String formatTime(Instant time) {
+    return TIME.format(time);
+  }
+
+  /** Parses the name of a certificate set. */
+  static final class SetConverter implements ITypeConverter<CertificateSet> {
+    @Override
+    public CertificateSet convert(String text) {
+      return CertificateSet.named(text)
+          .orElseThrow(() ->
+              new TypeConversionException(
+                  "'"
+                      + text
+                      + "' is not one of "
+                      + Arrays.stream(CertificateSet.values())
+                          .map(CertificateSet::directory)
+                          .collect(Collectors.joining(", "))));
+    }
+  }
+
+  /** Parses a certificate usage. */
+  static final class UseConverter implements ITypeConverter<LeafCertificateSpec.Use> {
+    @Override
+    public LeafCertificateSpec.Use convert(String text) {
+      return switch (text) {
+        case "client" -> LeafCertificateSpec.Use.CLIENT;
+        case "server" -> LeafCertificateSpec.Use.SERVER;
+        case "peer" -> LeafCertificateSpec.Use.PEER;
+        default ->
+            throw new TypeConversionException("'" + text + "' is not one of client, server, peer");
+      };
+    }
+  }
+
+  /** Parses durations such as 90m, 12h, 30d, 2w and 1y. */
+  static final class DurationConverter implements ITypeConverter<Duration> {
+    private static final Pattern FORMAT = Pattern.compile("(\\d{1,6})([mhdwy])");
+
+    @Override
+    public Duration convert(String text) {
+      Matcher parts = FORMAT.matcher(text);
+      if (!parts.matches()) {
+        throw new TypeConversionException(
+            "'" + text + "' is not a duration such as 12h, 30d or 1y");
+      }
+      long number = Long.parseLong(parts.group(1));
+      return switch (parts.group(2)) {
+        case "m" -> Duration.ofMinutes(number);
+        case "h" -> Duration.ofHours(number);
+        case "d" -> Duration.ofDays(number);
+        case "w" -> Duration.ofDays(7 * number);
+        default -> Duration.ofDays(365 * number);
+      };
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package kontiki.pki.ca;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import kontiki.pki.ca.internal.files.KubeconfigCertificates;
+import kontiki.pki.ca.internal.files.Pkcs12Codec;
+import kontiki.pki.ca.internal.files.Pkcs12PassphraseOption;
+import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.inspect.TrustedCaSets;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki pki export}. */
+@Command(
+    name = "export",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Export a certificate, its key and the CA as one file: a PKCS #12 file for browsers and Java,"
+          + " or a kubeconfig.",
+      "Only the file's owner can read it."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  kontiki pki export alice.crt --pkcs12 alice.p12",
+      "  kontiki pki export alice.crt --kubeconfig alice.kubeconfig --server https://10.0.0.5:6443",
+      "  kontiki pki export store-client/kv --pkcs12 kv.p12 --passphrase-file secret"
+    })
+final class PkiExportCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+  @Mixin private Pkcs12PassphraseOption passphrase = new Pkcs12PassphraseOption();
+
+  @Parameters(
+      paramLabel = "SET/NAME|FILE",
+      description = "A name from 'kontiki pki list', or a .crt file with its .key next to it.")
+  private String source = "";
+
+  @ArgGroup(multiplicity = "1")
+  private OutputFormat format = new OutputFormat();
+
+  @Option(
+      names = "--server",
+      paramLabel = "URL",
+      description = "URL of the API server, for a kubeconfig.")
+  private @Nullable String server;
+
+  /** The mutually exclusive output options. */
+  static final class OutputFormat {
+    @Option(names = "--pkcs12", paramLabel = "FILE", description = "Write a PKCS #12 file.")
+    private @Nullable Path pkcs12;
+
+    @Option(names = "--kubeconfig", paramLabel = "FILE", description = "Write a kubeconfig.")
+    private @Nullable Path kubeconfig;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    PkiDirectory directory = PkiDirectory.open(dirOption.path());
+    Holding certAndKey = Holding.of(source, directory);
+    TrustedCaSets sets = TrustedCaSets.of(directory);
+    X509Certificate leaf = certAndKey.chain().getFirst();
+    CertificateSet set =
+        sets.signerOf(leaf)
+            .orElseThrow(() ->
+                new PkiException(
+                    source + ": not signed by any CA in " + dirOption.path() + ": check --dir"));
+    List<X509Certificate> cas =
+        Objects.requireNonNull(sets.sets().get(set), "certificate set").cas();
+    Path file =
+        Objects.requireNonNull(
+            format.pkcs12 == null ? format.kubeconfig : format.pkcs12, "output file");
+    PkiFiles.requireAbsent(file);
+    PkiFiles.writePrivate(
+        file,
+        format.pkcs12 == null
+            ? kubeconfig(certAndKey, set, cas).getBytes(StandardCharsets.UTF_8)
+            : Pkcs12Codec.write(certAndKey, cas, passphrase.readNew(source)));
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(file + ": " + SubjectIdentity.of(leaf) + ", with the CA of " + set.directory());
+    return 0;
+  }
+
+  private String kubeconfig(Holding certAndKey, CertificateSet set, List<X509Certificate> cas) {
+    if (server == null || !server.startsWith("https://")) {
+      throw new ParameterException(
+          spec.commandLine(), "--kubeconfig requires --server https://HOST:PORT");
+    }
+    if (set != CertificateSet.API_SERVER) {
+      throw new PkiException(
+          source
+              + ": belongs to the set "
+              + set.directory()
+              + ": a kubeconfig needs a certificate of the set apiserver");
+    }
+    return KubeconfigCertificates.write(
+        SubjectIdentity.of(certAndKey.chain().getFirst()).name(),
+        server,
+        pem(cas),
+        pem(certAndKey.chain()),
+        Pem.encode(certAndKey.key()));
+  }
+
+  private static String pem(List<X509Certificate> certificates) {
+    return certificates.stream().map(Pem::encode).collect(Collectors.joining());
+  }
+}

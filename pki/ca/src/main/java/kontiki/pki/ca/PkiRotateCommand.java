@@ -1,0 +1,111 @@
+package kontiki.pki.ca;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import kontiki.pki.ca.CaRotation.Phase;
+import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.IssuedCertificateStore;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki pki rotate}. */
+@Command(
+    name = "rotate",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Rotate the CA of a set while the cluster runs: trust both CAs, reissue all certificates with"
+          + " the new CA, then stop trusting the old CA.",
+      "Components that read --dir reload automatically, and the command waits for the cluster's"
+          + " other hosts. If you have copied the files elsewhere, use --step and update the copies"
+          + " after each phase.",
+      "If the rotation is interrupted, run the command again to resume it."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  kontiki pki rotate store-peer",
+      "  # run one phase at a time",
+      "  kontiki pki rotate apiserver --step"
+    })
+final class PkiRotateCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @ParentCommand private PkiCommand parent = new PkiCommand();
+  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+
+  @Parameters(
+      paramLabel = "SET",
+      converter = PkiCliFormats.SetConverter.class,
+      description = "The set, as shown by 'kontiki pki list'.")
+  private CertificateSet set = CertificateSet.STORE_PEER;
+
+  @Option(names = "--step", description = "Run only the next phase.")
+  private boolean step;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    PkiDirectory directory = PkiDirectory.open(dirOption.path());
+    CaRotation rotation = new CaRotation(directory, set, InstantSource.system());
+    PrintWriter out = spec.commandLine().getOut();
+    Phase phase = rotation.phase();
+    if (!step && phase != Phase.TRUST) {
+      // After an interruption, it is unknown which hosts have picked up the last phase.
+      awaitFollowers(directory);
+    }
+    while (true) {
+      if (phase == Phase.DROP && !step) {
+        requireNoOldCertificates(directory);
+      }
+      rotation.run(phase);
+      out.println(set.directory() + ": " + phase.completionMessage());
+      out.flush();
+      if (step || phase == Phase.DROP) {
+        return 0;
+      }
+      awaitFollowers(directory);
+      phase = rotation.phase();
+    }
+  }
+
+  private void awaitFollowers(PkiDirectory directory) throws IOException, InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    parent
+        .followers()
+        .await(
+            directory,
+            set,
+            progress -> {
+              out.println(set.directory() + ": " + progress);
+              out.flush();
+            });
+  }
+
+  /** Removing the old CA would silently lock out the holders of certificates that it issued. */
+  private void requireNoOldCertificates(PkiDirectory directory) throws IOException {
+    List<X509Certificate> issued =
+        new IssuedCertificateStore(directory).unexpired(set, InstantSource.system().instant());
+    X509Certificate ca = new CaStore(directory).bundle(set).getFirst();
+    String users =
+        issued.stream()
+            .filter(one -> !CertificateChecks.isSignedBy(one, ca))
+            .map(one -> SubjectIdentity.of(one).name())
+            .distinct()
+            .collect(Collectors.joining(", "));
+    if (!users.isEmpty()) {
+      throw new PkiException(
+          set.directory()
+              + ": both CAs are still trusted, because these users have a certificate from the old"
+              + " CA: "
+              + users
+              + ": issue new certificates to them, then finish with --step");
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package kontiki.pki.ca.internal.files;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.YamlFiles;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.common.FlowStyle;
+
+/** Extracts the certificates and keys from a kubeconfig, and generates kubeconfigs. Immutable. */
+public record KubeconfigCertificates(List<Section> sections) {
+  /**
+   * A cluster or user entry.
+   *
+   * @param title the heading to display
+   * @param pem its certificates and keys; empty if it has none
+   */
+  public record Section(String title, String pem) {}
+
+  /**
+   * Parses a kubeconfig.
+   *
+   * @param directory the base for relative paths
+   * @return empty if the text is not a kubeconfig
+   * @throws PkiException if a referenced file cannot be read, or a data field is not base64
+   */
+  public static Optional<KubeconfigCertificates> parse(String text, Path directory) {
+    Object tree;
+    try {
+      tree = YamlFiles.parse(text);
+    } catch (IllegalArgumentException notYaml) {
+      return Optional.empty();
+    }
+    if (!(tree instanceof Map<?, ?> document) || !"Config".equals(document.get("kind"))) {
+      return Optional.empty();
+    }
+    List<Section> sections = new ArrayList<>();
+    for (Map<?, ?> entry : entries(document.get("clusters"))) {
+      if (entry.get("cluster") instanceof Map<?, ?> cluster) {
+        String title = "cluster " + entry.get("name") + " at " + cluster.get("server");
+        sections.add(new Section(title, pem(cluster, "certificate-authority", directory)));
+      }
+    }
+    for (Map<?, ?> entry : entries(document.get("users"))) {
+      if (entry.get("user") instanceof Map<?, ?> user) {
+        sections.add(
+            new Section(
+                "user " + entry.get("name") + describeAuthMethod(user),
+                pem(user, "client-certificate", directory) + pem(user, "client-key", directory)));
+      }
+    }
+    return Optional.of(new KubeconfigCertificates(List.copyOf(sections)));
+  }
+
+  private static String describeAuthMethod(Map<?, ?> user) {
+    if (user.containsKey("token") || user.containsKey("tokenFile")) {
+      return ", authenticates with a token";
+    }
+    return user.containsKey("exec") ? ", authenticates with an exec plugin" : "";
+  }
+
+  private static List<Map<?, ?>> entries(@Nullable Object section) {
+    List<Map<?, ?>> entries = new ArrayList<>();
+    for (Object one : section instanceof List<?> list ? list : List.of()) {
+      if (one instanceof Map<?, ?> entry) {
+        entries.add(entry);
+      }
+    }
+    return entries;
+  }
+
+  private static String pem(Map<?, ?> from, String field, Path directory) {
+    if (from.get(field + "-data") instanceof String data) {
+      try {
+        return new String(Base64.getMimeDecoder().decode(data), StandardCharsets.ISO_8859_1) + "\n";
+      } catch (IllegalArgumentException e) {
+        throw new PkiException("the kubeconfig's " + field + "-data is not base64", e);
+      }
+    }
+    if (from.get(field) instanceof String path && !path.isEmpty()) {
+      try {
+        return PkiFiles.read(directory.resolve(path)) + "\n";
+      } catch (IOException e) {
+        throw new PkiException(
+            "cannot read a file referenced by the kubeconfig: " + PkiFiles.errorMessage(e), e);
+      }
+    }
+    return "";
+  }
+
+  /** Generates a kubeconfig with one cluster, user and context, and embedded certificates. */
+  public static String write(
+      String name, String server, String ca, String certificate, String key) {
+    Map<String, Object> document = new LinkedHashMap<>();
+    document.put("apiVersion", "v1");
+    document.put("kind", "Config");
+    document.put("current-context", name);
+    document.put(
+        "clusters",
+        entry(name, "cluster", "server", server, data("certificate-authority"), base64(ca)));
+    document.put(
+        "users",
+        entry(
+            name,
+            "user",
+            data("client-certificate"),
+            base64(certificate),
+            data("client-key"),
+            base64(key)));
+    document.put("contexts", entry(name, "context", "cluster", name, "user", name));
+    DumpSettings settings = DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).build();
+    return new Dump(settings).dumpToString(document);
+  }
+
+  private static List<Map<String, Object>> entry(
+      String name, String body, String key1, String one, String key2, String value2) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put(key1, one);
+    fields.put(key2, value2);
+    Map<String, Object> entry = new LinkedHashMap<>();
+    entry.put("name", name);
+    entry.put(body, fields);
+    return List.of(entry);
+  }
+
+  private static String data(String field) {
+    return field + "-data";
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
+  }
+}

@@ -1,0 +1,61 @@
+package kontiki.pki.ca;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import kontiki.pki.ca.internal.files.Pkcs12Codec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files give the same result however an editor saved them. */
+class TextFileEncodingTest {
+  private static final String PHRASE = "correct horse";
+
+  @TempDir Path tempDir;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void decodesSameTextFromEveryEncoding(String charset) throws IOException {
+    Path file =
+        Files.writeString(
+            tempDir.resolve("file"), "\uFEFFcafé\r\n\uFEFFtwo", Charset.forName(charset));
+    assertThat(TextFiles.read(file)).isEqualTo("café\r\ntwo");
+    assertThat(TextFiles.readPassphrase(file)).isEqualTo("café");
+    Files.writeString(file, PHRASE, Charset.forName(charset));
+    assertThat(TextFiles.read(file)).isEqualTo(PHRASE);
+    assertThat(TextFiles.passphraseProblem(TextFiles.readPassphrase(file).toCharArray()).isEmpty())
+        .isEqualTo(charset.equals("UTF-8"));
+  }
+
+  @Test
+  void reportsUnsupportedEncoding() throws IOException {
+    Path file = Files.writeString(tempDir.resolve("file"), "café", StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> TextFiles.read(file))
+        .hasMessage(file + " is not UTF-8 or UTF-16 text; save it as UTF-8");
+  }
+
+  @Test
+  void opensPkcs12WhosePassphraseHadBom() throws IOException {
+    ClusterPlan plan =
+        ClusterPlan.of(
+            List.of(new ClusterPlan.Member("m1", List.of("localhost"))),
+            List.of(),
+            List.of("localhost"));
+    PkiDirectory pki = PkiDirectory.create(tempDir.resolve("pki"), plan, InstantSource.system());
+    Holding own =
+        Holding.present(
+            pki.certificate(CertificateSet.API_SERVER, "admin"),
+            pki.key(CertificateSet.API_SERVER, "admin"));
+    byte[] file = Pkcs12Codec.write(own, List.of(), ("\uFEFF" + PHRASE).toCharArray());
+    assertThat(PkiFileContents.read(file, PHRASE::toCharArray, "file").keys()).hasSize(1);
+  }
+}
