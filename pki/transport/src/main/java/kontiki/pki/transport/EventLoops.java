@@ -26,7 +26,7 @@ public final class EventLoops {
   /** More loops than CPUs only add context switches. */
   static final int MAX_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 8);
 
-  private static final long END_MILLIS = 2_000;
+  private static final long SHUTDOWN_TIMEOUT_MILLIS = 2_000;
 
   private EventLoops() {}
 
@@ -46,22 +46,24 @@ public final class EventLoops {
   }
 
   /** Creates dedicated loops, started on demand, for connections that must not wait for others. */
-  static EventLoopGroup own(String name, int threads) {
+  static EventLoopGroup newGroup(String name, int threads) {
     return new MultiThreadIoEventLoopGroup(
         threads, new DefaultThreadFactory(name, true), Shared.factory());
   }
 
   /**
-   * Shuts down a group from {@link #own} and its connections, and waits for that with a timeout.
+   * Shuts down a group from {@link #newGroup} and its connections, and waits for that with a
+   * timeout.
    */
-  static void end(EventLoopGroup own) {
+  static void shutdown(EventLoopGroup group) {
     var _ =
-        own.shutdownGracefully(0, END_MILLIS, TimeUnit.MILLISECONDS)
-            .awaitUninterruptibly(END_MILLIS);
+        group
+            .shutdownGracefully(0, SHUTDOWN_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+            .awaitUninterruptibly(SHUTDOWN_TIMEOUT_MILLIS);
   }
 
   /** Returns the server channel type for Unix sockets, which requires epoll. */
-  static Class<? extends ServerChannel> localServerChannel() {
+  static Class<? extends ServerChannel> unixServerChannel() {
     return EpollServerDomainSocketChannel.class;
   }
 
@@ -70,7 +72,7 @@ public final class EventLoops {
   }
 
   /** Returns the client channel type for Unix sockets, which requires epoll. */
-  static Class<? extends DomainSocketChannel> localChannel() {
+  static Class<? extends DomainSocketChannel> unixClientChannel() {
     return EpollDomainSocketChannel.class;
   }
 

@@ -20,22 +20,26 @@ public final class FrameClient implements AutoCloseable {
   private final EventLoopGroup loop;
   private final ReloadingSslContext tls;
   private final int maxFrameBytes;
-  private final Duration patience;
-  private final Duration handshake;
+  private final Duration connectTimeout;
+  private final Duration handshakeTimeout;
 
   /**
    * @param name the thread name
    * @param maxFrameBytes a peer that sends a larger frame is disconnected
-   * @param patience the timeout for the TCP connection
-   * @param handshake the timeout for the TLS handshake
+   * @param connectTimeout the timeout for the TCP connection
+   * @param handshakeTimeout the timeout for the TLS handshake
    */
   public FrameClient(
-      String name, TlsIdentity identity, int maxFrameBytes, Duration patience, Duration handshake) {
-    this.loop = EventLoops.own(name, 1);
+      String name,
+      TlsIdentity identity,
+      int maxFrameBytes,
+      Duration connectTimeout,
+      Duration handshakeTimeout) {
+    this.loop = EventLoops.newGroup(name, 1);
     this.tls = ReloadingSslContext.forClient(identity, List.of(FrameConnection.PROTOCOL));
     this.maxFrameBytes = maxFrameBytes;
-    this.patience = patience;
-    this.handshake = handshake;
+    this.connectTimeout = connectTimeout;
+    this.handshakeTimeout = handshakeTimeout;
   }
 
   /**
@@ -46,14 +50,14 @@ public final class FrameClient implements AutoCloseable {
    */
   public CompletableFuture<FrameConnection> connect(String host, int port, FrameHandler handler) {
     CompletableFuture<FrameConnection> opened = new CompletableFuture<>();
-    ChannelInitializer<Channel> connected =
+    ChannelInitializer<Channel> initializer =
         new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel channel) {
-            SslHandler encryption = tls.present().newHandler(channel.alloc(), host, port);
-            encryption.setHandshakeTimeoutMillis(handshake.toMillis());
+            SslHandler sslHandler = tls.currentContext().newHandler(channel.alloc(), host, port);
+            sslHandler.setHandshakeTimeoutMillis(handshakeTimeout.toMillis());
             var _ =
-                FrameConnection.on(channel, encryption, maxFrameBytes, handler)
+                FrameConnection.attach(channel, sslHandler, maxFrameBytes, handler)
                     .opened()
                     .whenComplete((connection, failure) -> {
                       if (failure == null) {
@@ -64,13 +68,14 @@ public final class FrameClient implements AutoCloseable {
                     });
           }
         };
-    Bootstrap attempt =
+    Bootstrap bootstrap =
         new Bootstrap()
             .group(loop)
             .channel(EventLoops.clientChannel())
             .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(patience.toMillis()))
-            .handler(connected);
+            .option(
+                ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()))
+            .handler(initializer);
     // Resolve off the event loop, so that DNS does not block the other connections.
     var _ =
         CompletableFuture.supplyAsync(
@@ -78,7 +83,7 @@ public final class FrameClient implements AutoCloseable {
             .thenAcceptAsync(
                 address -> {
                   var _ =
-                      attempt
+                      bootstrap
                           .connect(address)
                           .addListener(done -> {
                             if (!done.isSuccess()) {
@@ -101,8 +106,8 @@ public final class FrameClient implements AutoCloseable {
   }
 
   /** Runs a task on the connections' thread after a delay. */
-  public void later(Duration wait, Runnable task) {
-    var _ = loop.schedule(task, wait.toNanos(), TimeUnit.NANOSECONDS);
+  public void later(Duration delay, Runnable task) {
+    var _ = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Runs a task periodically on the connections' thread until the client is closed. */
@@ -115,6 +120,6 @@ public final class FrameClient implements AutoCloseable {
   /** Closes all connections. */
   @Override
   public void close() {
-    EventLoops.end(loop);
+    EventLoops.shutdown(loop);
   }
 }

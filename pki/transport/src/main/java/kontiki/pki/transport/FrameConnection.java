@@ -33,7 +33,7 @@ public final class FrameConnection {
   }
 
   /** Installs the TLS handler and the frame decoder on {@code channel}. */
-  static FrameConnection on(
+  static FrameConnection attach(
       Channel channel, SslHandler tls, int maxFrameBytes, FrameHandler handler) {
     FrameConnection connection = new FrameConnection(channel);
     channel
@@ -41,7 +41,7 @@ public final class FrameConnection {
         .addLast(
             tls,
             new LengthFieldBasedFrameDecoder(maxFrameBytes, 0, LENGTH_BYTES, 0, LENGTH_BYTES),
-            connection.new Events(handler));
+            connection.new InboundHandler(handler));
     return connection;
   }
 
@@ -85,10 +85,10 @@ public final class FrameConnection {
     var _ = channel.close();
   }
 
-  private final class Events extends SimpleChannelInboundHandler<ByteBuf> {
+  private final class InboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private final FrameHandler handler;
 
-    Events(FrameHandler handler) {
+    InboundHandler(FrameHandler handler) {
       this.handler = handler;
     }
 
@@ -98,13 +98,13 @@ public final class FrameConnection {
         if (handshake.isSuccess()) {
           opened.complete(FrameConnection.this);
         } else {
-          Throwable why = rootOf(handshake.cause());
+          Throwable reason = rootCause(handshake.cause());
           // Do not log port probes, which close without sending anything.
-          if (!(why instanceof ClosedChannelException)) {
+          if (!(reason instanceof ClosedChannelException)) {
             LOG.info(
                 "TLS handshake failed: remote={} reason=\"{}\"",
                 channel.remoteAddress(),
-                why.getMessage());
+                reason.getMessage());
           }
           opened.completeExceptionally(handshake.cause());
           close();
@@ -135,7 +135,7 @@ public final class FrameConnection {
     }
   }
 
-  private static Throwable rootOf(Throwable failure) {
+  private static Throwable rootCause(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() != null) {
       root = root.getCause();

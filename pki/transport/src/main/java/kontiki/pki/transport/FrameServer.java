@@ -28,12 +28,12 @@ public final class FrameServer implements AutoCloseable {
   private static final int BACKLOG = 128;
 
   private final EventLoopGroup loop;
-  private final ChannelGroup open;
+  private final ChannelGroup connections;
   private final List<Channel> listeners;
 
-  private FrameServer(EventLoopGroup loop, ChannelGroup open, List<Channel> listeners) {
+  private FrameServer(EventLoopGroup loop, ChannelGroup connections, List<Channel> listeners) {
     this.loop = loop;
-    this.open = open;
+    this.connections = connections;
     this.listeners = listeners;
   }
 
@@ -55,17 +55,17 @@ public final class FrameServer implements AutoCloseable {
     ReloadingSslContext tls =
         ReloadingSslContext.forServer(
             identity, ClientAuth.REQUIRE, List.of(FrameConnection.PROTOCOL));
-    EventLoopGroup loop = EventLoops.own(name, MAX_THREADS);
-    ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
-    ChannelInitializer<Channel> accepted =
+    EventLoopGroup loop = EventLoops.newGroup(name, MAX_THREADS);
+    ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+    ChannelInitializer<Channel> initializer =
         new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel channel) {
-            open.add(channel);
-            SslHandler handshake = tls.present().newHandler(channel.alloc());
-            handshake.setHandshakeTimeoutMillis(TransportLimits.DEFAULT.handshake().toMillis());
+            connections.add(channel);
+            SslHandler sslHandler = tls.currentContext().newHandler(channel.alloc());
+            sslHandler.setHandshakeTimeoutMillis(TransportLimits.DEFAULT.handshake().toMillis());
             channel.pipeline().addLast(new LingeringClose());
-            var _ = FrameConnection.on(channel, handshake, maxFrameBytes, handler);
+            var _ = FrameConnection.attach(channel, sslHandler, maxFrameBytes, handler);
           }
         };
     ServerBootstrap server =
@@ -75,20 +75,20 @@ public final class FrameServer implements AutoCloseable {
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .childHandler(accepted);
+            .childHandler(initializer);
     List<Channel> listeners = new ArrayList<>();
     for (InetSocketAddress address : addresses) {
       ChannelFuture bound = server.bind(address).awaitUninterruptibly();
       if (!bound.isSuccess()) {
-        EventLoops.end(loop);
+        EventLoops.shutdown(loop);
         Throwable cause = Objects.requireNonNull(bound.cause());
-        BindException refusal = new BindException(cause.getMessage());
-        refusal.initCause(cause);
-        throw refusal;
+        BindException failure = new BindException(cause.getMessage());
+        failure.initCause(cause);
+        throw failure;
       }
       listeners.add(bound.channel());
     }
-    return new FrameServer(loop, open, listeners);
+    return new FrameServer(loop, connections, listeners);
   }
 
   /** Returns the first listen address, with its actual port. */
@@ -99,7 +99,7 @@ public final class FrameServer implements AutoCloseable {
   @Override
   public void close() {
     listeners.forEach(listener -> listener.close().awaitUninterruptibly());
-    open.close().awaitUninterruptibly();
-    EventLoops.end(loop);
+    connections.close().awaitUninterruptibly();
+    EventLoops.shutdown(loop);
   }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import kontiki.pki.transport.internal.grpc.EndpointListResolverProvider;
 
 /**
  * Opens gRPC channels over mutual TLS or to Unix sockets. Connections opened after the identity
@@ -28,7 +29,7 @@ public final class GrpcChannels {
   private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
   /** The interval between attempts to connect to an unreachable endpoint. */
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+  private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(1);
 
   private GrpcChannels() {}
 
@@ -40,8 +41,9 @@ public final class GrpcChannels {
    * @throws IllegalArgumentException if an endpoint is not such a URI
    */
   public static ManagedChannel open(List<URI> endpoints, TlsIdentity identity) {
-    NettyChannelBuilder builder = NettyChannelBuilder.forTarget(FixedEndpoints.target(endpoints));
-    if (FixedEndpoints.arePlain(endpoints)) {
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forTarget(EndpointListResolverProvider.target(endpoints));
+    if (EndpointListResolverProvider.arePlaintext(endpoints)) {
       builder.usePlaintext();
     } else {
       builder.sslContext(
@@ -57,7 +59,7 @@ public final class GrpcChannels {
             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .build();
-    lookAgain(channel);
+    scheduleBackoffReset(channel);
     return channel;
   }
 
@@ -70,13 +72,13 @@ public final class GrpcChannels {
         NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
             .usePlaintext()
             .eventLoopGroup(EventLoops.group())
-            .channelType(EventLoops.localChannel(), DomainSocketAddress.class)
+            .channelType(EventLoops.unixClientChannel(), DomainSocketAddress.class)
             // Otherwise the {@code :authority} header is the socket's path, which servers reject.
             .overrideAuthority("localhost")
             // A unix socket has no keep-alive: unset the option that gRPC sets on every channel.
             .withOption(ChannelOption.SO_KEEPALIVE, null)
             .build();
-    lookAgain(channel);
+    scheduleBackoffReset(channel);
     return channel;
   }
 
@@ -84,17 +86,17 @@ public final class GrpcChannels {
    * Resets the reconnect backoff periodically. gRPC backs off for up to two minutes, and would take
    * that long to notice that a server is back after an outage.
    */
-  private static void lookAgain(ManagedChannel channel) {
+  private static void scheduleBackoffReset(ManagedChannel channel) {
     var _ =
         EventLoops.group()
             .schedule(
                 () -> {
                   if (!channel.isShutdown()) {
                     channel.resetConnectBackoff();
-                    lookAgain(channel);
+                    scheduleBackoffReset(channel);
                   }
                 },
-                LOOK_AGAIN.toMillis(),
+                RECONNECT_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
   }
 }

@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import kontiki.pki.transport.internal.netty.ConnectionWriteQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,13 +50,13 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
   private final HttpHandler handler;
   private final HttpExchange.Peer peer;
-  private final Deque<Object> waiting = new ArrayDeque<>();
+  private final Deque<Object> pipelined = new ArrayDeque<>();
   private @Nullable Http1Exchange current;
   private @Nullable ChannelHandlerContext context;
-  private @Nullable ConnectionQueue queue;
+  private @Nullable ConnectionWriteQueue queue;
   private boolean closing;
   private final TransportLimits limits;
-  private @Nullable Future<?> alarm;
+  private @Nullable Future<?> readTimer;
 
   Http1Connection(HttpHandler handler, HttpExchange.Peer peer, TransportLimits limits) {
     this.handler = handler;
@@ -64,11 +65,11 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** Precedes the codec, and starts the header timeout when the first bytes of a request arrive. */
-  final class FirstBytes extends ChannelInboundHandlerAdapter {
+  final class HeaderTimeoutStarter extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
       if (current == null) {
-        closeAfter(limits.requestHeader());
+        startReadTimer(limits.requestHeader());
       }
       ctx.fireChannelRead(message);
     }
@@ -82,14 +83,14 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     return limits;
   }
 
-  ConnectionQueue queue() {
+  ConnectionWriteQueue queue() {
     return Objects.requireNonNull(queue);
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     context = ctx;
-    queue = new ConnectionQueue(ctx.channel());
+    queue = new ConnectionWriteQueue(ctx.channel());
   }
 
   @Override
@@ -97,10 +98,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     if (closing) {
       ReferenceCountUtil.release(message);
     } else if (message instanceof ByteBuf raw && current != null) {
-      current.receivedRaw(raw);
+      current.onRawBytes(raw);
       adjustReading();
-    } else if (current != null && (!waiting.isEmpty() || current.requestEnded())) {
-      waiting.add(message);
+    } else if (current != null && (!pipelined.isEmpty() || current.requestEnded())) {
+      pipelined.add(message);
       adjustReading();
     } else {
       accept(message);
@@ -116,12 +117,12 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
       Http1Exchange exchange = current;
       if (exchange != null && message instanceof HttpContent content) {
         if (content.decoderResult().isFailure()) {
-          refuse(HttpResponseStatus.BAD_REQUEST, content.decoderResult());
+          reject(HttpResponseStatus.BAD_REQUEST, content.decoderResult());
           return;
         }
-        exchange.received(content.content(), content instanceof LastHttpContent);
-        if (exchange.finished()) {
-          finished(exchange);
+        exchange.onContent(content.content(), content instanceof LastHttpContent);
+        if (exchange.isFinished()) {
+          onExchangeFinished(exchange);
         } else {
           adjustReading();
         }
@@ -132,10 +133,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
   }
 
   private void begin(HttpRequest request) {
-    inTime();
+    cancelReadTimer();
     DecoderResult result = request.decoderResult();
     if (result.isFailure()) {
-      refuse(
+      reject(
           switch (result.cause()) {
             case TooLongHttpHeaderException e -> HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE;
             case TooLongHttpLineException e -> HttpResponseStatus.REQUEST_URI_TOO_LONG;
@@ -149,33 +150,34 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     exchange.start(handler);
   }
 
-  private void inTime() {
-    Future<?> set = alarm;
-    if (set != null) {
-      alarm = null;
-      var cancelled = set.cancel(false);
+  private void cancelReadTimer() {
+    Future<?> timer = readTimer;
+    if (timer != null) {
+      readTimer = null;
+      var cancelled = timer.cancel(false);
       assert cancelled || closing;
     }
   }
 
-  private void closeAfter(Duration most) {
-    if (alarm == null) {
-      alarm = context().executor().schedule(this::closeNow, most.toMillis(), TimeUnit.MILLISECONDS);
+  private void startReadTimer(Duration timeout) {
+    if (readTimer == null) {
+      readTimer =
+          context().executor().schedule(this::closeNow, timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
   /** Limits the wait for the unneeded rest of the current request. Called on the event loop. */
-  void awaitRest() {
-    closeAfter(limits.reading());
+  void awaitRequestEnd() {
+    startReadTimer(limits.reading());
   }
 
   /** Responds to a malformed request and closes the connection. */
-  private void refuse(HttpResponseStatus status, DecoderResult result) {
+  private void reject(HttpResponseStatus status, DecoderResult result) {
     LOG.debug("rejected a request: remote={} cause={}", peer.remote(), result.toString());
     Http1Exchange exchange = current;
     closing = true;
     if (exchange != null) {
-      exchange.failed(new IOException("the request is malformed"));
+      exchange.onFailed(new IOException("the request is malformed"));
       closeNow();
       return;
     }
@@ -186,13 +188,13 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** Finishes the exchange and starts the next request. Called on the event loop. */
-  void finished(Http1Exchange exchange) {
+  void onExchangeFinished(Http1Exchange exchange) {
     if (current != exchange) {
       return;
     }
     current = null;
-    inTime();
-    exchange.ended();
+    cancelReadTimer();
+    exchange.onCompleted();
     if (closing || !exchange.keepAlive()) {
       closing = true;
       var unused =
@@ -200,7 +202,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     while (current == null || !current.requestEnded()) {
-      Object next = waiting.poll();
+      Object next = pipelined.poll();
       if (next == null) {
         break;
       }
@@ -212,16 +214,16 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
   /** Pauses or resumes reading, depending on the buffered input. Called on the event loop. */
   void adjustReading() {
     Http1Exchange exchange = current;
-    boolean room =
-        waiting.size() < MAX_PIPELINED && (exchange == null || exchange.unread() < MAX_UNREAD);
+    boolean hasCapacity =
+        pipelined.size() < MAX_PIPELINED && (exchange == null || exchange.unread() < MAX_UNREAD);
     Channel channel = context().channel();
-    if (channel.config().isAutoRead() != room) {
-      channel.config().setAutoRead(room);
+    if (channel.config().isAutoRead() != hasCapacity) {
+      channel.config().setAutoRead(hasCapacity);
     }
   }
 
   /** Switches the connection to raw bytes for an upgraded protocol. Called on the event loop. */
-  void becomeRaw() {
+  void removeCodec() {
     // Bytes that the codec has already buffered are passed on unchanged.
     var codec = context().pipeline().remove(HttpServerCodec.class);
     assert codec != null;
@@ -252,14 +254,14 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     Http1Exchange exchange = current;
     current = null;
     closing = true;
-    if (alarm != null) {
-      var unused = alarm.cancel(false);
+    if (readTimer != null) {
+      var unused = readTimer.cancel(false);
     }
     if (exchange != null) {
-      exchange.failed(new IOException("the client has closed the connection"));
+      exchange.onFailed(new IOException("the client has closed the connection"));
     }
-    waiting.forEach(ReferenceCountUtil::release);
-    waiting.clear();
+    pipelined.forEach(ReferenceCountUtil::release);
+    pipelined.clear();
     ctx.fireChannelInactive();
   }
 

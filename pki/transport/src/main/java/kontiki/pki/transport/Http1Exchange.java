@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP exchange on an HTTP/1.1 connection. Its state is confined to the event loop. The {@link
- * HttpWire} methods may be called from any thread and go through the connection's queue.
+ * HttpExchangeTransport} methods may be called from any thread and go through the connection's
+ * queue.
  */
-final class Http1Exchange implements HttpWire {
+final class Http1Exchange implements HttpExchangeTransport {
   /** How much of an unread body is discarded in order to keep the connection alive. */
   static final int MAX_DISCARDED = 256 * 1024;
 
@@ -34,11 +35,11 @@ final class Http1Exchange implements HttpWire {
   private final boolean expectsContinue;
   private boolean keepAlive;
   private boolean requestEnded;
-  private boolean continued;
+  private boolean continueSent;
   private boolean responseEnded;
   private boolean handlerDone;
-  private boolean over;
-  private @Nullable RequestBody raw;
+  private boolean closed;
+  private @Nullable RequestBody upgradedInput;
   private int unread;
   private int discarded;
 
@@ -80,12 +81,12 @@ final class Http1Exchange implements HttpWire {
   }
 
   /** Returns whether there is nothing more to receive, send or run. */
-  boolean finished() {
+  boolean isFinished() {
     return handlerDone && responseEnded && (requestEnded || !keepAlive);
   }
 
   /** Handles a chunk of the request body. */
-  void received(ByteBuf content, boolean last) {
+  void onContent(ByteBuf content, boolean last) {
     int size = content.readableBytes();
     if (handlerDone) {
       discarded += size;
@@ -103,30 +104,30 @@ final class Http1Exchange implements HttpWire {
   }
 
   /** Handles bytes on an upgraded connection. */
-  void receivedRaw(ByteBuf bytes) {
+  void onRawBytes(ByteBuf bytes) {
     unread += bytes.readableBytes();
-    Objects.requireNonNull(raw, "not upgraded").offer(bytes);
+    Objects.requireNonNull(upgradedInput, "not upgraded").offer(bytes);
   }
 
   @Override
   public boolean upgrade(Headers headers, RequestBody inbound) {
-    connection.queue().add(() -> becomeRaw(headers, inbound));
+    connection.queue().add(() -> switchProtocols(headers, inbound));
     return true;
   }
 
-  private void becomeRaw(Headers headers, RequestBody inbound) {
-    if (over || !requestEnded) {
+  private void switchProtocols(Headers headers, RequestBody inbound) {
+    if (closed || !requestEnded) {
       inbound.fail(
           new IOException(
-              over
+              closed
                   ? "the client has closed the connection"
                   : "the client sent a body with its upgrade request"));
       abort();
       return;
     }
-    raw = inbound;
+    upgradedInput = inbound;
     keepAlive = false;
-    connection.becomeRaw();
+    connection.removeCodec();
     StringBuilder head = new StringBuilder("HTTP/1.1 101 Switching Protocols\r\n");
     headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
     var unused =
@@ -136,27 +137,27 @@ final class Http1Exchange implements HttpWire {
   }
 
   /** Called when the response has been sent. */
-  void ended() {
-    over = true;
-    exchange.closed(null);
+  void onCompleted() {
+    closed = true;
+    exchange.onClosed(null);
   }
 
-  void failed(IOException cause) {
-    over = true;
-    RequestBody upgraded = raw;
+  void onFailed(IOException cause) {
+    closed = true;
+    RequestBody upgraded = upgradedInput;
     if (upgraded != null) {
       upgraded.end();
     }
-    exchange.closed(cause);
+    exchange.onClosed(cause);
   }
 
   @Override
-  public void head(int status, Headers headers, boolean end) {
+  public void writeResponseHead(int status, Headers headers, boolean end) {
     connection.queue().add(() -> writeHead(status, headers, end));
   }
 
   private void writeHead(int status, Headers headers, boolean end) {
-    if (over) {
+    if (closed) {
       return;
     }
     DefaultHttpResponse response =
@@ -172,7 +173,7 @@ final class Http1Exchange implements HttpWire {
         response.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
       }
     }
-    if (expectsContinue && !continued && !requestEnded) {
+    if (expectsContinue && !continueSent && !requestEnded) {
       // The client may or may not send its body, so the start of the next request is ambiguous.
       keepAlive = false;
     }
@@ -188,56 +189,56 @@ final class Http1Exchange implements HttpWire {
     if (end) {
       var last = connection.context().write(LastHttpContent.EMPTY_LAST_CONTENT);
       assert last != null;
-      responseEnded();
+      endResponse();
     }
   }
 
   @Override
-  public void data(ByteBuf data, boolean end, Runnable written) {
+  public void writeBody(ByteBuf data, boolean end, Runnable written) {
     connection
         .queue()
         .add(() -> {
-          if (over) {
+          if (closed) {
             data.release();
             written.run();
             return;
           }
-          ChannelFuture sent = connection.context().write(piece(data, end));
+          ChannelFuture sent = connection.context().write(wrapContent(data, end));
           var unused = sent.addListener(done -> written.run());
           if (end) {
-            responseEnded();
+            endResponse();
           }
         });
   }
 
-  private Object piece(ByteBuf data, boolean end) {
-    if (raw != null) {
+  private Object wrapContent(ByteBuf data, boolean end) {
+    if (upgradedInput != null) {
       return data;
     }
     return end ? new DefaultLastHttpContent(data) : new DefaultHttpContent(data);
   }
 
-  private void responseEnded() {
+  private void endResponse() {
     responseEnded = true;
-    finish();
+    finishIfDone();
   }
 
-  private void finish() {
-    if (finished()) {
-      connection.finished(this);
+  private void finishIfDone() {
+    if (isFinished()) {
+      connection.onExchangeFinished(this);
     } else if (handlerDone && responseEnded) {
-      connection.awaitRest();
+      connection.awaitRequestEnd();
     }
   }
 
   @Override
-  public void bodyWanted() {
+  public void requestBodyData() {
     if (expectsContinue) {
       connection
           .queue()
           .add(() -> {
-            if (!over && !continued && !requestEnded) {
-              continued = true;
+            if (!closed && !continueSent && !requestEnded) {
+              continueSent = true;
               var unused =
                   connection
                       .context()
@@ -250,12 +251,12 @@ final class Http1Exchange implements HttpWire {
   }
 
   @Override
-  public void bodyTaken(int bytes) {
+  public void consumeBody(int bytes) {
     connection
         .queue()
         .add(() -> {
           unread -= bytes;
-          if (!over) {
+          if (!closed) {
             connection.adjustReading();
           }
         });
@@ -266,20 +267,20 @@ final class Http1Exchange implements HttpWire {
     connection
         .queue()
         .add(() -> {
-          if (!over) {
+          if (!closed) {
             connection.closeNow();
           }
         });
   }
 
   @Override
-  public void done() {
+  public void handlerFinished() {
     connection
         .queue()
         .add(() -> {
           handlerDone = true;
-          if (!over) {
-            finish();
+          if (!closed) {
+            finishIfDone();
           }
         });
   }

@@ -7,23 +7,27 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Map;
 import java.util.Set;
+import kontiki.pki.transport.internal.http.Http2ServerConnection;
+import kontiki.pki.transport.internal.http.Http2StreamAcceptor;
+import kontiki.pki.transport.internal.http.PeerClosedException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP exchange on one HTTP/2 stream. The stream callbacks run on the event loop. The {@link
- * HttpWire} methods may be called from any thread and go through the connection's queue.
+ * HttpExchangeTransport} methods may be called from any thread and go through the connection's
+ * queue.
  */
-final class Http2Exchange implements Http2Streams.Stream, HttpWire {
+final class Http2Exchange implements Http2StreamAcceptor.StreamHandler, HttpExchangeTransport {
   /** The HTTP/1.1 hop-by-hop headers, which HTTP/2 forbids (RFC 9113, 8.2.2). */
-  private static final Set<String> HOP_FIELDS =
+  private static final Set<String> HOP_BY_HOP_HEADERS =
       Set.of("connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade");
 
-  private final Http2Connection connection;
+  private final Http2ServerConnection connection;
   private final Http2Stream stream;
   private final HttpExchange exchange;
 
   private Http2Exchange(
-      Http2Connection connection,
+      Http2ServerConnection connection,
       Http2Stream stream,
       HttpExchange.Request request,
       HttpExchange.Peer peer) {
@@ -36,19 +40,19 @@ final class Http2Exchange implements Http2Streams.Stream, HttpWire {
 
   /** Creates the exchange and starts its handler. */
   static Http2Exchange start(
-      Http2Connection connection,
+      Http2ServerConnection connection,
       Http2Stream stream,
       Http2Headers headers,
       boolean end,
       HttpExchange.Peer peer,
       HttpHandler handler) {
-    Http2Exchange made = new Http2Exchange(connection, stream, request(headers), peer);
+    Http2Exchange created = new Http2Exchange(connection, stream, request(headers), peer);
     if (end) {
-      made.exchange.requestBody().end();
+      created.exchange.requestBody().end();
     }
-    var thread = Thread.startVirtualThread(() -> made.exchange.run(handler));
+    var thread = Thread.startVirtualThread(() -> created.exchange.run(handler));
     assert thread.isVirtual();
-    return made;
+    return created;
   }
 
   private static HttpExchange.Request request(Http2Headers headers) {
@@ -87,15 +91,15 @@ final class Http2Exchange implements Http2Streams.Stream, HttpWire {
   }
 
   @Override
-  public void closed() {
-    exchange.closed(new PeerClosedException("the client has closed the stream"));
+  public void unbatchedWrite() {
+    exchange.onClosed(new PeerClosedException("the client has closed the stream"));
   }
 
   @Override
-  public void head(int status, Headers headers, boolean end) {
+  public void writeResponseHead(int status, Headers headers, boolean end) {
     Http2Headers head = new DefaultHttp2Headers(false).status(Integer.toString(status));
     headers.forEach((name, value) -> {
-      if (!HOP_FIELDS.contains(name)) {
+      if (!HOP_BY_HOP_HEADERS.contains(name)) {
         head.add(name, value);
       }
     });
@@ -111,7 +115,7 @@ final class Http2Exchange implements Http2Streams.Stream, HttpWire {
   }
 
   @Override
-  public void data(ByteBuf data, boolean end, Runnable written) {
+  public void writeBody(ByteBuf data, boolean end, Runnable written) {
     connection.queue().add(() -> connection.writeData(stream, data, end, written));
   }
 
@@ -121,7 +125,7 @@ final class Http2Exchange implements Http2Streams.Stream, HttpWire {
   }
 
   @Override
-  public void bodyWanted() {
+  public void requestBodyData() {
     if (exchange.header("expect").filter("100-continue"::equalsIgnoreCase).isPresent()) {
       Http2Headers head = new DefaultHttp2Headers(false).status("100");
       connection.queue().add(() -> connection.writeHeaders(stream, head));
@@ -129,7 +133,7 @@ final class Http2Exchange implements Http2Streams.Stream, HttpWire {
   }
 
   @Override
-  public void bodyTaken(int bytes) {
+  public void consumeBody(int bytes) {
     connection.queue().add(() -> connection.consume(stream, bytes));
   }
 
@@ -139,7 +143,7 @@ final class Http2Exchange implements Http2Streams.Stream, HttpWire {
   }
 
   @Override
-  public void done() {
+  public void handlerFinished() {
     // The stream closes automatically once both sides have ended it.
   }
 }

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.pki.transport.internal.http.PeerClosedException;
+import kontiki.pki.transport.internal.http.RequestTarget;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +26,7 @@ public final class HttpExchange {
   private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
 
   /** Long, because a user may be paging through a command's output on an upgraded connection. */
-  private static final Duration UPGRADED_PATIENCE = Duration.ofHours(4);
+  private static final Duration UPGRADED_WRITE_TIMEOUT = Duration.ofHours(4);
 
   /** The request line and headers. */
   record Request(
@@ -36,30 +38,34 @@ public final class HttpExchange {
 
   private final Request request;
   private final Peer peer;
-  private final HttpWire wire;
+  private final HttpExchangeTransport transport;
   private final RequestBody body;
   private final ByteBufAllocator allocator;
-  private final Duration patience;
+  private final Duration ioTimeout;
   private final long arrivedNanos = System.nanoTime();
   private final List<Runnable> closeActions = new ArrayList<>();
   private @Nullable RequestTarget target;
-  private boolean begun;
+  private boolean responseStarted;
   private boolean closed;
-  private @Nullable RequestBody raw;
+  private @Nullable RequestBody upgradedInput;
   private volatile @Nullable ResponseBody response;
 
   /**
-   * @param patience how long the client may take to read pending response data, or to send a body
+   * @param ioTimeout how long the client may take to read pending response data, or to send a body
    *     that is needed in full
    */
   HttpExchange(
-      Request request, Peer peer, HttpWire wire, ByteBufAllocator allocator, Duration patience) {
+      Request request,
+      Peer peer,
+      HttpExchangeTransport transport,
+      ByteBufAllocator allocator,
+      Duration ioTimeout) {
     this.request = request;
     this.peer = peer;
-    this.wire = wire;
-    this.body = new RequestBody(wire);
+    this.transport = transport;
+    this.body = new RequestBody(transport);
     this.allocator = allocator;
-    this.patience = patience;
+    this.ioTimeout = ioTimeout;
   }
 
   /**
@@ -143,7 +149,7 @@ public final class HttpExchange {
    * SlowSenderException} if the whole body does not arrive within {@link TransportLimits#reading}.
    */
   public InputStream wholeBody() {
-    body.expectWithin(patience);
+    body.setReadDeadline(ioTimeout);
     return body;
   }
 
@@ -155,19 +161,19 @@ public final class HttpExchange {
    */
   public void respond(int status, Headers headers, byte[] content) {
     begin();
-    ResponseBody whole = new ResponseBody(wire, allocator, patience);
-    response = whole;
+    ResponseBody responseBody = new ResponseBody(transport, allocator, ioTimeout);
+    response = responseBody;
     boolean bodiless = status == 204 || status == 304;
     Headers sized =
         bodiless || headers.contains("content-length")
             ? headers
             : headers.with("content-length", Integer.toString(content.length));
     boolean end = content.length == 0 || bodiless || request.method.equals("HEAD");
-    wire.head(status, sized, end);
+    transport.writeResponseHead(status, sized, end);
     if (!end) {
-      wire.data(Unpooled.wrappedBuffer(content), true, () -> {});
+      transport.writeBody(Unpooled.wrappedBuffer(content), true, () -> {});
     }
-    whole.markEnded();
+    responseBody.markEnded();
   }
 
   /** Sends a plain-text response. */
@@ -186,9 +192,9 @@ public final class HttpExchange {
    */
   public ResponseBody stream(int status, Headers headers) {
     begin();
-    ResponseBody stream = new ResponseBody(wire, allocator, patience);
+    ResponseBody stream = new ResponseBody(transport, allocator, ioTimeout);
     response = stream;
-    wire.head(status, headers, false);
+    transport.writeResponseHead(status, headers, false);
     if (isClosed()) {
       stream.fail(new IOException("the peer has closed the connection"));
     }
@@ -206,21 +212,21 @@ public final class HttpExchange {
    * @throws IllegalStateException if a response was already started
    */
   public Duplex upgrade(Headers headers) throws IOException {
-    RequestBody inbound = new RequestBody(wire);
-    if (begun) {
+    RequestBody inbound = new RequestBody(transport);
+    if (responseStarted) {
       throw new IllegalStateException("the response has already started");
     }
-    if (!wire.upgrade(headers, inbound)) {
+    if (!transport.upgrade(headers, inbound)) {
       throw new IOException("HTTP/2 does not support upgrades: the client must use HTTP/1.1");
     }
-    begun = true;
-    ResponseBody outbound = new ResponseBody(wire, allocator, UPGRADED_PATIENCE);
+    responseStarted = true;
+    ResponseBody outbound = new ResponseBody(transport, allocator, UPGRADED_WRITE_TIMEOUT);
     response = outbound;
     if (isClosed()) {
       outbound.fail(new IOException("the peer has closed the connection"));
       inbound.end();
     }
-    raw = inbound;
+    upgradedInput = inbound;
     return new Duplex(inbound, outbound);
   }
 
@@ -228,11 +234,11 @@ public final class HttpExchange {
    * Aborts a response that cannot be completed, so that the client does not treat it as complete.
    */
   public void breakOff() {
-    wire.abort();
+    transport.abort();
   }
 
   public boolean responseBegun() {
-    return begun;
+    return responseStarted;
   }
 
   /**
@@ -273,25 +279,25 @@ public final class HttpExchange {
       } else {
         LOG.error("handler failed: method={} path={}", method(), rawPath(), e);
       }
-      if (begun) {
-        wire.abort();
+      if (responseStarted) {
+        transport.abort();
       } else {
         respond(500, "internal error\n");
       }
     } catch (Throwable fault) {
-      wire.abort();
+      transport.abort();
       throw fault;
     } finally {
       body.discard();
-      if (raw != null) {
-        raw.discard();
+      if (upgradedInput != null) {
+        upgradedInput.discard();
       }
-      wire.done();
+      transport.handlerFinished();
     }
   }
 
   /** Called by the protocol, on the event loop, when the exchange is over. */
-  void closed(@Nullable IOException cause) {
+  void onClosed(@Nullable IOException cause) {
     List<Runnable> actions;
     synchronized (closeActions) {
       if (closed) {
@@ -323,10 +329,10 @@ public final class HttpExchange {
   }
 
   private void begin() {
-    if (begun) {
+    if (responseStarted) {
       throw new IllegalStateException("the response has already started");
     }
-    begun = true;
+    responseStarted = true;
   }
 
   private RequestTarget target() {

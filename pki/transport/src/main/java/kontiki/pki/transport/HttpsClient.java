@@ -70,17 +70,17 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
       throws IOException, InterruptedException {
     try {
       return client(request.uri()).send(request, body);
-    } catch (ConnectException | HttpTimeoutException unreached) {
-      throw unreached;
-    } catch (IOException refused) {
+    } catch (ConnectException | HttpTimeoutException unreachable) {
+      throw unreachable;
+    } catch (IOException failure) {
       // The server's alert does not say why it rejected the certificate, and a reset may arrive
       // first.
       Optional<String> expired = identity.expired();
       if (expired.isEmpty()) {
-        throw refused;
+        throw failure;
       }
       SSLException explained = new SSLException(expired.get());
-      explained.initCause(refused);
+      explained.initCause(failure);
       throw explained;
     }
   }
@@ -92,7 +92,7 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
 
   @Override
   public UpgradedConnection upgrade(UpgradedConnection.Request request) throws IOException {
-    SSLContext tls = server == null ? identity.sslContext() : identity.contextTowards(server);
+    SSLContext tls = server == null ? identity.sslContext() : identity.sslContextFor(server);
     SSLParameters parameters = parameters(tls);
     parameters.setApplicationProtocols(new String[] {"http/1.1"});
     if (server == null || server.name() == null) {
@@ -107,22 +107,22 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     if (!"https".equals(uri.getScheme())) {
       throw new IllegalArgumentException("'" + uri + "' is not an https address");
     }
-    SSLContext wanted = identity.sslContext();
+    SSLContext latest = identity.sslContext();
     HttpClient client = current;
-    if (client == null || wanted != context) {
+    if (client == null || latest != context) {
       // Do not shut down the previous client: another thread may be about to send with it. It stops
       // once it is unreferenced and its requests have completed.
       client =
           HttpClient.newBuilder()
-              .sslContext(server == null ? wanted : identity.contextTowards(server))
-              .sslParameters(parameters(wanted))
+              .sslContext(server == null ? latest : identity.sslContextFor(server))
+              .sslParameters(parameters(latest))
               .version(http2 ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1)
               .connectTimeout(CONNECT_TIMEOUT)
               .followRedirects(HttpClient.Redirect.NEVER)
               .proxy(HttpClient.Builder.NO_PROXY)
               .build();
       current = client;
-      context = wanted;
+      context = latest;
     }
     return client;
   }

@@ -18,48 +18,48 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>This handler therefore only shuts down output, and discards input until the client closes or
  * {@link #LINGER_MILLIS} have passed. While epoll reports unacknowledged data, it waits up to
- * {@link #MOST_ROUNDS} times as long. One instance per connection, confined to its event loop.
+ * {@link #MAX_ROUNDS} times as long. One instance per connection, confined to its event loop.
  */
 public final class LingeringClose extends ChannelDuplexHandler {
   static final long LINGER_MILLIS = 500;
-  private static final int MOST_ROUNDS = 60;
+  private static final int MAX_ROUNDS = 60;
 
   /** The Linux TCP state in which the peer has not yet acknowledged the FIN. */
   private static final int FIN_WAIT1 = 4;
 
-  private boolean lingers;
-  private boolean over;
+  private boolean lingering;
+  private boolean lingerExpired;
 
   @Override
   public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
-    if (over || !(ctx.channel() instanceof DuplexChannel channel) || !channel.isActive()) {
+    if (lingerExpired || !(ctx.channel() instanceof DuplexChannel channel) || !channel.isActive()) {
       var _ = ctx.close(promise);
       return;
     }
     promise.trySuccess();
-    if (lingers) {
+    if (lingering) {
       return;
     }
-    lingers = true;
+    lingering = true;
     var _ = channel.shutdownOutput();
     channel.config().setAutoRead(true);
-    endLater(ctx, MOST_ROUNDS);
+    scheduleClose(ctx, MAX_ROUNDS);
   }
 
-  private void endLater(ChannelHandlerContext ctx, int rounds) {
-    Runnable end =
+  private void scheduleClose(ChannelHandlerContext ctx, int rounds) {
+    Runnable closeTask =
         () -> {
-          if (rounds > 1 && hasNotTakenAll(ctx.channel())) {
-            endLater(ctx, rounds - 1);
+          if (rounds > 1 && hasUnacknowledgedData(ctx.channel())) {
+            scheduleClose(ctx, rounds - 1);
           } else {
-            over = true;
+            lingerExpired = true;
             var _ = ctx.close();
           }
         };
-    var _ = ctx.executor().schedule(end, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = ctx.executor().schedule(closeTask, LINGER_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private static boolean hasNotTakenAll(Channel channel) {
+  private static boolean hasUnacknowledgedData(Channel channel) {
     return channel.isOpen()
         && channel instanceof EpollSocketChannel socket
         && socket.tcpInfo().state() == FIN_WAIT1;
@@ -67,7 +67,7 @@ public final class LingeringClose extends ChannelDuplexHandler {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    if (lingers) {
+    if (lingering) {
       ReferenceCountUtil.release(message);
     } else {
       ctx.fireChannelRead(message);

@@ -23,12 +23,12 @@ public final class PlainProtocol extends ByteToMessageDecoder {
   }
 
   private final Install install;
-  private final Duration patience;
+  private final Duration timeout;
   private boolean decided;
 
-  public PlainProtocol(Install install, Duration patience) {
+  public PlainProtocol(Install install, Duration timeout) {
     this.install = install;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   @Override
@@ -41,7 +41,7 @@ public final class PlainProtocol extends ByteToMessageDecoder {
                     var _ = ctx.close();
                   }
                 },
-                patience.toMillis(),
+                timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
     super.channelActive(ctx);
   }

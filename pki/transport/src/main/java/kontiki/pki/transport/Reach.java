@@ -62,34 +62,34 @@ public final class Reach {
   /**
    * Sends a GET request over mutual TLS.
    *
-   * @param patience the timeout for connecting, and again for each read of the response
+   * @param timeout the timeout for connecting, and again for each read of the response
    * @throws UnreachedException if there is no response
    */
   public static Answer ask(
-      TlsIdentity identity, InetSocketAddress server, String path, Duration patience)
+      TlsIdentity identity, InetSocketAddress server, String path, Duration timeout)
       throws UnreachedException {
     try (Socket socket = new Socket()) {
-      long begin = System.nanoTime();
-      connect(socket, server, patience);
-      Duration roundTrip = Duration.ofNanos(System.nanoTime() - begin);
-      return talk(identity, socket, path, patience, roundTrip);
+      long start = System.nanoTime();
+      connect(socket, server, timeout);
+      Duration roundTrip = Duration.ofNanos(System.nanoTime() - start);
+      return sendRequest(identity, socket, path, timeout, roundTrip);
     } catch (UnreachedException known) {
       throw known;
-    } catch (SocketTimeoutException silent) {
-      throw new UnreachedException(Obstacle.SILENT, silent);
+    } catch (SocketTimeoutException timedOut) {
+      throw new UnreachedException(Obstacle.SILENT, timedOut);
     } catch (SSLException refused) {
-      throw new UnreachedException(Obstacle.CERTIFICATE, explained(identity, refused));
+      throw new UnreachedException(Obstacle.CERTIFICATE, withExpiryReason(identity, refused));
     } catch (IOException broken) {
       throw new UnreachedException(Obstacle.BROKEN, broken);
     }
   }
 
-  private static void connect(Socket socket, InetSocketAddress server, Duration patience)
+  private static void connect(Socket socket, InetSocketAddress server, Duration timeout)
       throws IOException {
     try {
-      socket.connect(server, (int) patience.toMillis());
-    } catch (SocketTimeoutException silent) {
-      throw silent;
+      socket.connect(server, (int) timeout.toMillis());
+    } catch (SocketTimeoutException timedOut) {
+      throw timedOut;
     } catch (ConnectException refused) {
       throw new UnreachedException(Obstacle.REFUSED, refused);
     } catch (IOException unknown) {
@@ -97,38 +97,38 @@ public final class Reach {
     }
   }
 
-  private static Answer talk(
-      TlsIdentity identity, Socket socket, String path, Duration patience, Duration roundTrip)
+  private static Answer sendRequest(
+      TlsIdentity identity, Socket socket, String path, Duration timeout, Duration roundTrip)
       throws IOException {
     InetSocketAddress server = (InetSocketAddress) socket.getRemoteSocketAddress();
     String host = server.getAddress().getHostAddress();
     String authority = (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + server.getPort();
-    socket.setSoTimeout((int) patience.toMillis());
-    SSLSocket secured =
+    socket.setSoTimeout((int) timeout.toMillis());
+    SSLSocket tlsSocket =
         (SSLSocket)
             identity
                 .sslContext()
                 .getSocketFactory()
                 .createSocket(socket, host, server.getPort(), true);
-    SSLParameters parameters = secured.getSSLParameters();
+    SSLParameters parameters = tlsSocket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     parameters.setApplicationProtocols(new String[] {"http/1.1"});
-    secured.setSSLParameters(parameters);
-    try (UpgradedConnection answer =
-        UpgradedConnection.over(
-            secured,
-            patience,
+    tlsSocket.setSSLParameters(parameters);
+    try (UpgradedConnection response =
+        UpgradedConnection.handshake(
+            tlsSocket,
+            timeout,
             new UpgradedConnection.Request(
                 "GET",
                 URI.create("https://" + authority + path),
                 Headers.of("connection", "close")))) {
       return new Answer(
-          answer.status(), new String(answer.refusal(), StandardCharsets.UTF_8), roundTrip);
+          response.status(), new String(response.refusal(), StandardCharsets.UTF_8), roundTrip);
     }
   }
 
   /** Reports an expired local certificate, which the server rejects without giving the reason. */
-  private static Exception explained(TlsIdentity identity, SSLException refused) {
+  private static Exception withExpiryReason(TlsIdentity identity, SSLException refused) {
     Optional<String> expired = identity.expired();
     return expired.isEmpty() ? refused : new SSLException(expired.get(), refused);
   }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import kontiki.pki.transport.internal.http.SpdyPingResponder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Relay {
   /** How long the server may take to read the remaining data of a disconnected client. */
-  private static final Duration LAST_WORDS = Duration.ofSeconds(5);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
   private static final int BUFFER_BYTES = 32 * 1024;
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
@@ -35,44 +36,44 @@ public final class Relay {
     InputStream fromClient = client.in();
     OutputStream toClient = client.out();
     if (server.headers().first("upgrade").filter("SPDY/3.1"::equalsIgnoreCase).isPresent()) {
-      SpdyPings pings = new SpdyPings(fromClient, toClient);
+      SpdyPingResponder pings = new SpdyPingResponder(fromClient, toClient);
       fromClient = pings.in();
       toClient = pings.out();
     }
-    join(exchange, fromClient, toClient, server);
+    copyBothWays(exchange, fromClient, toClient, server);
   }
 
-  private static void join(
+  private static void copyBothWays(
       HttpExchange exchange,
       InputStream fromClient,
       OutputStream toClient,
       UpgradedConnection server)
       throws InterruptedException {
-    Thread requests = Thread.startVirtualThread(() -> pass(fromClient, server.out()));
+    Thread clientToServer = Thread.startVirtualThread(() -> copy(fromClient, server.out()));
     exchange.onClose(() -> {
       // Leave the event loop: both steps may block on the server.
-      var unused = Thread.startVirtualThread(() -> endAfter(requests, server));
+      var unused = Thread.startVirtualThread(() -> closeAfterDrain(clientToServer, server));
     });
-    pass(server.in(), toClient);
-    end(server);
-    end(fromClient);
-    requests.join();
+    copy(server.in(), toClient);
+    closeQuietly(server);
+    closeQuietly(fromClient);
+    clientToServer.join();
   }
 
-  private static void endAfter(Thread requests, UpgradedConnection server) {
+  private static void closeAfterDrain(Thread clientToServer, UpgradedConnection server) {
     try {
-      if (!requests.join(LAST_WORDS)) {
+      if (!clientToServer.join(DRAIN_TIMEOUT)) {
         LOG.debug("timed out forwarding the remaining data of a disconnected client");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      end(server);
+      closeQuietly(server);
     }
   }
 
   /** Copies until either stream is closed. */
-  private static void pass(InputStream from, OutputStream to) {
+  private static void copy(InputStream from, OutputStream to) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
       for (int read = from.read(buffer); read >= 0; read = from.read(buffer)) {
@@ -84,7 +85,7 @@ public final class Relay {
     }
   }
 
-  private static void end(Closeable side) {
+  private static void closeQuietly(Closeable side) {
     try {
       side.close();
     } catch (IOException e) {

@@ -17,6 +17,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.internal.tls.TlsAlertTrustManager;
+import kontiki.pki.transport.internal.tls.TlsMaterial;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,20 +31,20 @@ final class ReloadingSslContext extends SslContext {
   private static final String[] GROUPS = {"X25519MLKEM768", "X25519", "P-256"};
 
   /** Creates the context for a generation. */
-  interface Maker {
-    SslContext make(TlsMaterial material) throws SSLException;
+  interface ContextFactory {
+    SslContext create(TlsMaterial material) throws SSLException;
   }
 
   private record Generation(long number, SslContext context) {}
 
   private final TlsIdentity identity;
-  private final Maker maker;
+  private final ContextFactory factory;
   private volatile Generation current;
 
-  private ReloadingSslContext(TlsIdentity identity, Maker maker) {
+  private ReloadingSslContext(TlsIdentity identity, ContextFactory factory) {
     this.identity = identity;
-    this.maker = maker;
-    this.current = make(identity.material());
+    this.factory = factory;
+    this.current = create(identity.material());
   }
 
   static ReloadingSslContext forServer(
@@ -53,7 +55,7 @@ final class ReloadingSslContext extends SslContext {
           if (material.key() == null) {
             throw new PkiException("a server needs a certificate and a key");
           }
-          return common(
+          return configure(
                   SslContextBuilder.forServer(material.key(), material.chain()),
                   material,
                   protocols)
@@ -70,19 +72,19 @@ final class ReloadingSslContext extends SslContext {
           if (material.key() != null) {
             builder.keyManager(material.key(), material.chain());
           }
-          return common(builder, material, protocols).build();
+          return configure(builder, material, protocols).build();
         });
   }
 
-  private static SslContextBuilder common(
+  private static SslContextBuilder configure(
       SslContextBuilder builder, TlsMaterial material, List<String> protocols) {
-    boolean boring = OpenSsl.isAvailable();
-    if (boring) {
+    boolean useBoringSsl = OpenSsl.isAvailable();
+    if (useBoringSsl) {
       builder.option(OpenSslContextOption.GROUPS, GROUPS);
     }
     return builder
-        .sslProvider(boring ? SslProvider.OPENSSL : SslProvider.JDK)
-        .trustManager(boring ? new AlertingTrust(material.trust()) : material.trust())
+        .sslProvider(useBoringSsl ? SslProvider.OPENSSL : SslProvider.JDK)
+        .trustManager(useBoringSsl ? new TlsAlertTrustManager(material.trust()) : material.trust())
         // The key store stays in memory; PKCS #12 would hash its empty password 10,000 times.
         .keyStoreType("JKS")
         .protocols("TLSv1.3", "TLSv1.2")
@@ -96,14 +98,14 @@ final class ReloadingSslContext extends SslContext {
   }
 
   /** Returns the context for a new connection. */
-  SslContext present() {
+  SslContext currentContext() {
     TlsMaterial material = identity.material();
     Generation generation = current;
     if (generation.number != material.generation()) {
       synchronized (this) {
         generation = current;
         if (generation.number < material.generation()) {
-          generation = make(material);
+          generation = create(material);
           current = generation;
         }
       }
@@ -111,9 +113,9 @@ final class ReloadingSslContext extends SslContext {
     return generation.context;
   }
 
-  private Generation make(TlsMaterial material) {
+  private Generation create(TlsMaterial material) {
     try {
-      return new Generation(material.generation(), maker.make(material));
+      return new Generation(material.generation(), factory.create(material));
     } catch (SSLException e) {
       throw new PkiException("cannot create a TLS context: " + e.getMessage(), e);
     }
@@ -138,12 +140,12 @@ final class ReloadingSslContext extends SslContext {
 
   @Override
   public SSLEngine newEngine(ByteBufAllocator allocator) {
-    return present().newEngine(allocator);
+    return currentContext().newEngine(allocator);
   }
 
   @Override
   public SSLEngine newEngine(ByteBufAllocator allocator, @Nullable String host, int port) {
-    return present().newEngine(allocator, host, port);
+    return currentContext().newEngine(allocator, host, port);
   }
 
   @Override

@@ -18,44 +18,44 @@ import org.jspecify.annotations.Nullable;
  * <p>The event loop adds data; one other thread reads it.
  */
 final class RequestBody extends InputStream {
-  private final HttpWire wire;
+  private final HttpExchangeTransport transport;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition arrived = lock.newCondition();
-  private final Deque<ByteBuf> pieces = new ArrayDeque<>();
+  private final Deque<ByteBuf> chunks = new ArrayDeque<>();
   private boolean ended;
-  private boolean wanted;
+  private boolean readStarted;
   private boolean discarding;
-  private @Nullable Duration patience;
+  private @Nullable Duration readTimeout;
   private long deadline;
   private @Nullable IOException failure;
 
-  RequestBody(HttpWire wire) {
-    this.wire = wire;
+  RequestBody(HttpExchangeTransport transport) {
+    this.transport = transport;
   }
 
   /** Takes ownership of the buffer. */
-  void offer(ByteBuf piece) {
-    int size = piece.readableBytes();
+  void offer(ByteBuf chunk) {
+    int size = chunk.readableBytes();
     lock.lock();
     try {
       if (!discarding && failure == null && size > 0) {
-        pieces.add(piece);
+        chunks.add(chunk);
         arrived.signalAll();
         return;
       }
     } finally {
       lock.unlock();
     }
-    piece.release();
-    wire.bodyTaken(size);
+    chunk.release();
+    transport.consumeBody(size);
   }
 
   /** Sets one deadline for all further reads. */
-  void expectWithin(Duration most) {
+  void setReadDeadline(Duration timeout) {
     lock.lock();
     try {
-      patience = most;
-      deadline = System.nanoTime() + most.toNanos();
+      readTimeout = timeout;
+      deadline = System.nanoTime() + timeout.toNanos();
     } finally {
       lock.unlock();
     }
@@ -90,17 +90,17 @@ final class RequestBody extends InputStream {
     lock.lock();
     try {
       discarding = true;
-      for (ByteBuf piece : pieces) {
-        dropped += piece.readableBytes();
-        piece.release();
+      for (ByteBuf chunk : chunks) {
+        dropped += chunk.readableBytes();
+        chunk.release();
       }
-      pieces.clear();
+      chunks.clear();
       arrived.signalAll();
     } finally {
       lock.unlock();
     }
     if (dropped > 0) {
-      wire.bodyTaken(dropped);
+      transport.consumeBody(dropped);
     }
   }
 
@@ -123,19 +123,19 @@ final class RequestBody extends InputStream {
       if (failure != null) {
         throw new IOException(failure.getMessage(), failure);
       }
-      ByteBuf piece = pieces.peek();
-      if (piece == null) {
+      ByteBuf chunk = chunks.peek();
+      if (chunk == null) {
         return -1;
       }
-      count = Math.min(length, piece.readableBytes());
-      piece.readBytes(target, offset, count);
-      if (!piece.isReadable()) {
-        pieces.remove().release();
+      count = Math.min(length, chunk.readableBytes());
+      chunk.readBytes(target, offset, count);
+      if (!chunk.isReadable()) {
+        chunks.remove().release();
       }
     } finally {
       lock.unlock();
     }
-    wire.bodyTaken(count);
+    transport.consumeBody(count);
     return count;
   }
 
@@ -143,8 +143,8 @@ final class RequestBody extends InputStream {
   public int available() {
     lock.lock();
     try {
-      ByteBuf piece = pieces.peek();
-      return piece == null ? 0 : piece.readableBytes();
+      ByteBuf chunk = chunks.peek();
+      return chunk == null ? 0 : chunk.readableBytes();
     } finally {
       lock.unlock();
     }
@@ -155,28 +155,29 @@ final class RequestBody extends InputStream {
     discard();
   }
 
-  private void arriveWithin(Duration most, long left) throws IOException, InterruptedException {
-    if (left <= 0) {
+  private void awaitWithDeadline(Duration timeout, long remainingNanos)
+      throws IOException, InterruptedException {
+    if (remainingNanos <= 0) {
       throw new SlowSenderException(
-          "the client did not send the request body within %d s".formatted(most.toSeconds()));
+          "the client did not send the request body within %d s".formatted(timeout.toSeconds()));
     }
-    var unused = arrived.awaitNanos(left);
+    var unused = arrived.awaitNanos(remainingNanos);
   }
 
   private void await() throws IOException {
-    while (pieces.isEmpty() && !ended && failure == null) {
+    while (chunks.isEmpty() && !ended && failure == null) {
       if (discarding) {
         throw new IOException("the request body is closed");
       }
-      if (!wanted) {
-        wanted = true;
-        wire.bodyWanted();
+      if (!readStarted) {
+        readStarted = true;
+        transport.requestBodyData();
       }
       try {
-        if (patience == null) {
+        if (readTimeout == null) {
           arrived.await();
         } else {
-          arriveWithin(patience, deadline - System.nanoTime());
+          awaitWithDeadline(readTimeout, deadline - System.nanoTime());
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -30,27 +30,27 @@ public final class ResponseBody extends OutputStream {
   public static final int LEAST_READ = MAX_UNSENT / 2;
 
   /** The initial capacity of a chunk when no more data is known to follow. */
-  private static final int LEAST_CAPACITY = 256;
+  private static final int MIN_CAPACITY = 256;
 
-  private final HttpWire wire;
+  private final HttpExchangeTransport transport;
   private final ByteBufAllocator allocator;
-  private final Duration patience;
+  private final Duration writeTimeout;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition room = lock.newCondition();
-  private @Nullable ByteBuf gathered;
-  private int firstCapacity = LEAST_CAPACITY;
+  private final Condition writable = lock.newCondition();
+  private @Nullable ByteBuf buffered;
+  private int firstCapacity = MIN_CAPACITY;
   private long unsent;
   private boolean full;
   private boolean ended;
   private @Nullable IOException failure;
 
   /**
-   * @param patience how long the client may take to read {@link #LEAST_READ} bytes
+   * @param writeTimeout how long the client may take to read {@link #LEAST_READ} bytes
    */
-  ResponseBody(HttpWire wire, ByteBufAllocator allocator, Duration patience) {
-    this.wire = wire;
+  ResponseBody(HttpExchangeTransport transport, ByteBufAllocator allocator, Duration writeTimeout) {
+    this.transport = transport;
     this.allocator = allocator;
-    this.patience = patience;
+    this.writeTimeout = writeTimeout;
   }
 
   @Override
@@ -71,15 +71,15 @@ public final class ResponseBody extends OutputStream {
 
   /** Writes the pieces together, without interleaving another thread's writes. */
   public void writeAll(byte[]... pieces) throws IOException {
-    long left = 0;
+    long remaining = 0;
     for (byte[] piece : pieces) {
-      left += piece.length;
+      remaining += piece.length;
     }
     lock.lock();
     try {
       for (byte[] piece : pieces) {
-        append(piece, 0, piece.length, left);
-        left -= piece.length;
+        append(piece, 0, piece.length, remaining);
+        remaining -= piece.length;
       }
     } finally {
       lock.unlock();
@@ -96,11 +96,11 @@ public final class ResponseBody extends OutputStream {
     int end = offset + length;
     while (at < end) {
       checkOpen();
-      ByteBuf chunk = gathered;
+      ByteBuf chunk = buffered;
       if (chunk == null) {
-        awaitRoom();
+        awaitWritable();
         chunk = allocator.directBuffer(Math.clamp(expected, firstCapacity, CHUNK), CHUNK);
-        gathered = chunk;
+        buffered = chunk;
       }
       int count = Math.min(end - at, chunk.maxWritableBytes());
       chunk.writeBytes(source, at, count);
@@ -108,7 +108,7 @@ public final class ResponseBody extends OutputStream {
       if (chunk.maxWritableBytes() == 0) {
         // The body is long: allocate the next chunk at full size to avoid repeated copying.
         firstCapacity = CHUNK;
-        sendGathered(false);
+        sendBuffered(false);
       }
     }
   }
@@ -121,9 +121,9 @@ public final class ResponseBody extends OutputStream {
     lock.lock();
     try {
       checkOpen();
-      sendGathered(false);
+      sendBuffered(false);
       if (immutable.length > 0) {
-        awaitRoom();
+        awaitWritable();
         send(Unpooled.wrappedBuffer(immutable), false);
       }
     } finally {
@@ -136,8 +136,8 @@ public final class ResponseBody extends OutputStream {
     lock.lock();
     try {
       checkOpen();
-      firstCapacity = LEAST_CAPACITY;
-      sendGathered(false);
+      firstCapacity = MIN_CAPACITY;
+      sendBuffered(false);
     } finally {
       lock.unlock();
     }
@@ -152,10 +152,10 @@ public final class ResponseBody extends OutputStream {
         return;
       }
       if (failure != null) {
-        drop();
+        releaseBuffer();
         return;
       }
-      sendGathered(true);
+      sendBuffered(true);
     } finally {
       lock.unlock();
     }
@@ -178,17 +178,17 @@ public final class ResponseBody extends OutputStream {
       if (failure == null) {
         failure = cause;
       }
-      drop();
-      room.signalAll();
+      releaseBuffer();
+      writable.signalAll();
     } finally {
       lock.unlock();
     }
   }
 
-  private void drop() {
-    if (gathered != null) {
-      gathered.release();
-      gathered = null;
+  private void releaseBuffer() {
+    if (buffered != null) {
+      buffered.release();
+      buffered = null;
     }
   }
 
@@ -201,21 +201,21 @@ public final class ResponseBody extends OutputStream {
     }
   }
 
-  private void awaitRoom() throws IOException {
+  private void awaitWritable() throws IOException {
     full |= unsent >= MAX_UNSENT;
-    long left = patience.toNanos();
+    long remaining = writeTimeout.toNanos();
     while (full && failure == null) {
-      if (left <= 0) {
+      if (remaining <= 0) {
         SlowReaderException tooSlow =
             new SlowReaderException(
                 "the client read fewer than %d bytes in %d s"
-                    .formatted(LEAST_READ, patience.toSeconds()));
+                    .formatted(LEAST_READ, writeTimeout.toSeconds()));
         fail(tooSlow);
-        wire.abort();
+        transport.abort();
         throw tooSlow;
       }
       try {
-        left = room.awaitNanos(left);
+        remaining = writable.awaitNanos(remaining);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IOException("interrupted while waiting for a slow client", e);
@@ -224,9 +224,9 @@ public final class ResponseBody extends OutputStream {
     checkOpen();
   }
 
-  private void sendGathered(boolean end) {
-    ByteBuf chunk = gathered;
-    gathered = null;
+  private void sendBuffered(boolean end) {
+    ByteBuf chunk = buffered;
+    buffered = null;
     if (chunk != null) {
       send(chunk, end);
     } else if (end) {
@@ -238,16 +238,16 @@ public final class ResponseBody extends OutputStream {
     int size = data.readableBytes();
     unsent += size;
     ended |= end;
-    wire.data(data, end, () -> sent(size));
+    transport.writeBody(data, end, () -> onSent(size));
   }
 
-  private void sent(int size) {
+  private void onSent(int size) {
     lock.lock();
     try {
       unsent -= size;
       if (full && unsent <= MAX_UNSENT - LEAST_READ) {
         full = false;
-        room.signalAll();
+        writable.signalAll();
       }
     } finally {
       lock.unlock();

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param waived whether to skip verification and trust any server
  */
 public record ServerProof(@Nullable String name, @Nullable String authorities, boolean waived) {
-  public ServerProof(@Nullable String name, @Nullable String authorities) {
-    this(name, authorities, false);
+  public ServerProof(@Nullable String name, @Nullable String cas) {
+    this(name, cas, false);
   }
 
   /**

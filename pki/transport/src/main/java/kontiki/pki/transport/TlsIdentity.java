@@ -27,6 +27,12 @@ import kontiki.pki.ca.Holding;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
+import kontiki.pki.transport.internal.tls.IdentityKeyManager;
+import kontiki.pki.transport.internal.tls.IdentityTrustManager;
+import kontiki.pki.transport.internal.tls.ServerNameTrustManager;
+import kontiki.pki.transport.internal.tls.TlsMaterial;
+import kontiki.pki.transport.internal.tls.TrustAllManager;
+import kontiki.pki.transport.internal.tls.TrustBundles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,14 +56,14 @@ public final class TlsIdentity {
   private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
 
   private final Source source;
-  private final ReentrantLock reloading = new ReentrantLock();
+  private final ReentrantLock reloadLock = new ReentrantLock();
   private final X509ExtendedKeyManager keyManager = new IdentityKeyManager(this::material);
   private final X509ExtendedTrustManager trustManager = new IdentityTrustManager(this::material);
 
   private volatile TlsMaterial current;
   private TrustBundles trusted = TrustBundles.NONE;
-  private volatile long lookAgainNanos;
-  private List<Stamp> stamps;
+  private volatile long nextCheckNanos;
+  private List<FileStamp> stamps;
   private @Nullable SSLContext context;
   private long contextGeneration;
   private volatile long warnedGeneration;
@@ -80,10 +86,10 @@ public final class TlsIdentity {
   }
 
   /** The file attributes that change when a file is replaced or rewritten. */
-  private record Stamp(Path file, long modified, long size, @Nullable Object inode) {
-    static Stamp of(Path file) throws IOException {
+  private record FileStamp(Path file, long modified, long size, @Nullable Object inode) {
+    static FileStamp of(Path file) throws IOException {
       BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-      return new Stamp(
+      return new FileStamp(
           file,
           attributes.lastModifiedTime().to(TimeUnit.NANOSECONDS),
           attributes.size(),
@@ -97,9 +103,9 @@ public final class TlsIdentity {
       this.stamps = stamps();
       this.current = read(1);
     } catch (IOException e) {
-      throw new PkiException(explain(e), e);
+      throw new PkiException(errorMessage(e), e);
     }
-    this.lookAgainNanos = System.nanoTime() + RECHECK.toNanos();
+    this.nextCheckNanos = System.nanoTime() + RECHECK.toNanos();
   }
 
   /**
@@ -179,23 +185,23 @@ public final class TlsIdentity {
    */
   public SSLContext sslContext() {
     TlsMaterial material = material();
-    reloading.lock();
+    reloadLock.lock();
     try {
-      SSLContext made = context;
-      if (made == null || contextGeneration != material.generation()) {
-        made = SSLContext.getInstance("TLS");
-        made.init(
+      SSLContext created = context;
+      if (created == null || contextGeneration != material.generation()) {
+        created = SSLContext.getInstance("TLS");
+        created.init(
             new KeyManager[] {new IdentityKeyManager(() -> material)},
             new TrustManager[] {material.trust()},
             null);
-        context = made;
+        context = created;
         contextGeneration = material.generation();
       }
-      return made;
+      return created;
     } catch (GeneralSecurityException e) {
       throw new PkiException("cannot create a TLS context", e);
     } finally {
-      reloading.unlock();
+      reloadLock.unlock();
     }
   }
 
@@ -203,22 +209,25 @@ public final class TlsIdentity {
    * Creates a context that presents this identity, but verifies the server by {@code server}
    * instead of the identity's CAs.
    */
-  SSLContext contextTowards(ServerProof server) {
+  SSLContext sslContextFor(ServerProof server) {
     TlsMaterial material = material();
     String name = server.name();
-    String authorities = server.authorities();
+    String caPem = server.authorities();
     List<X509Certificate> anchors =
-        authorities == null ? List.of() : Pem.certificates(authorities, "the server's CA bundle");
-    X509ExtendedTrustManager trust = TlsMaterial.trustManager(anchors, AdmissionCheck.EVERYBODY);
+        caPem == null ? List.of() : Pem.certificates(caPem, "the server's CA bundle");
+    X509ExtendedTrustManager trust =
+        TlsMaterial.trustManager(anchors, PeerCertificateCheck.ALLOW_ALL);
     try {
-      SSLContext made = SSLContext.getInstance("TLS");
-      made.init(
+      SSLContext created = SSLContext.getInstance("TLS");
+      created.init(
           new KeyManager[] {new IdentityKeyManager(() -> material)},
           new TrustManager[] {
-            server.waived() ? new AnyTrust() : name == null ? trust : new NamedTrust(trust, name)
+            server.waived()
+                ? new TrustAllManager()
+                : name == null ? trust : new ServerNameTrustManager(trust, name)
           },
           null);
-      return made;
+      return created;
     } catch (GeneralSecurityException e) {
       throw new PkiException("cannot create a TLS context", e);
     }
@@ -226,22 +235,22 @@ public final class TlsIdentity {
 
   /** Checks the files now, regardless of the last check, and returns whether they were reloaded. */
   public boolean reload() {
-    reloading.lock();
+    reloadLock.lock();
     try {
       return reloadIfChanged();
     } finally {
-      reloading.unlock();
+      reloadLock.unlock();
     }
   }
 
   /** Returns the current generation, first checking the files if a check is due. */
   TlsMaterial material() {
     long now = System.nanoTime();
-    if (now - lookAgainNanos >= 0 && reloading.tryLock()) {
+    if (now - nextCheckNanos >= 0 && reloadLock.tryLock()) {
       try {
         reloadIfChanged();
       } finally {
-        reloading.unlock();
+        reloadLock.unlock();
       }
     }
     TlsMaterial material = current;
@@ -264,21 +273,21 @@ public final class TlsIdentity {
     if (material.chain().isEmpty()) {
       return Optional.empty();
     }
-    Instant until = material.chain().getFirst().getNotAfter().toInstant();
+    Instant notAfter = material.chain().getFirst().getNotAfter().toInstant();
     String file =
         switch (source) {
           case Source.FromFiles files -> Objects.toString(files.chain);
           case Source.FromText text -> "client certificate " + subject(material);
         };
-    return until.isBefore(InstantSource.system().instant())
-        ? Optional.of(file + ": expired on " + until)
+    return notAfter.isBefore(InstantSource.system().instant())
+        ? Optional.of(file + ": expired on " + notAfter)
         : Optional.empty();
   }
 
   private boolean reloadIfChanged() {
-    lookAgainNanos = System.nanoTime() + RECHECK.toNanos();
+    nextCheckNanos = System.nanoTime() + RECHECK.toNanos();
     try {
-      List<Stamp> seen = stamps();
+      List<FileStamp> seen = stamps();
       if (seen.equals(stamps)) {
         return false;
       }
@@ -288,30 +297,30 @@ public final class TlsIdentity {
       LOG.info("reloaded identity subject={} files={}", subject(current), seen.size());
       return true;
     } catch (IOException | PkiException e) {
-      String reason = e instanceof IOException io ? explain(io) : e.getMessage();
+      String reason = e instanceof IOException io ? errorMessage(io) : e.getMessage();
       LOG.warn("cannot reload the TLS identity, keeping the current one: reason=\"{}\"", reason);
       return false;
     }
   }
 
-  private List<Stamp> stamps() throws IOException {
+  private List<FileStamp> stamps() throws IOException {
     return switch (source) {
       case Source.FromText text -> List.of();
       case Source.FromFiles files -> {
-        List<Stamp> seen = new ArrayList<>();
+        List<FileStamp> seen = new ArrayList<>();
         if (files.chain != null && files.key != null) {
-          seen.add(Stamp.of(files.chain));
-          seen.add(Stamp.of(files.key));
+          seen.add(FileStamp.of(files.chain));
+          seen.add(FileStamp.of(files.key));
         }
         for (Path bundle : files.bundles()) {
-          seen.add(Stamp.of(bundle));
+          seen.add(FileStamp.of(bundle));
           Path revocations = Revocations.beside(bundle);
           if (Files.exists(revocations)) {
-            seen.add(Stamp.of(revocations));
+            seen.add(FileStamp.of(revocations));
           }
         }
         if (files.admission.revocations().isPresent()) {
-          seen.add(Stamp.of(files.admission.revocations().get()));
+          seen.add(FileStamp.of(files.admission.revocations().get()));
         }
         yield List.copyOf(seen);
       }
@@ -322,21 +331,21 @@ public final class TlsIdentity {
     List<X509Certificate> chain = List.of();
     List<X509Certificate> anchors = new ArrayList<>();
     PrivateKey key = null;
-    AdmissionCheck admission = AdmissionCheck.EVERYBODY;
+    PeerCertificateCheck admission = PeerCertificateCheck.ALLOW_ALL;
     TrustBundles bundles = TrustBundles.NONE;
     switch (source) {
       case Source.FromFiles files -> {
         if (files.chain != null && files.key != null) {
-          Holding own =
+          Holding certAndKey =
               generation == 1
                   ? Holding.settled(files.chain, files.key)
                   : Holding.present(files.chain, files.key);
-          chain = own.chain();
-          key = own.key();
+          chain = certAndKey.chain();
+          key = certAndKey.key();
         }
         bundles = TrustBundles.read(files.bundles(), trusted);
         anchors.addAll(bundles.anchors());
-        admission = check(files.admission, bundles.revocations());
+        admission = loadAdmissionCheck(files.admission, bundles.crls());
       }
       case Source.FromText text -> {
         if (text.chain != null && text.key != null) {
@@ -353,18 +362,18 @@ public final class TlsIdentity {
     }
     trusted = bundles;
     return source instanceof Source.FromFiles files && files.trust == null
-        ? new TlsMaterial(generation, chain, key, List.of(), new AnyTrust())
+        ? new TlsMaterial(generation, chain, key, List.of(), new TrustAllManager())
         : TlsMaterial.of(generation, chain, key, List.copyOf(anchors), admission);
   }
 
-  private static AdmissionCheck check(Admission admission, List<X509CRL> besides)
-      throws IOException {
-    List<X509CRL> revocations = new ArrayList<>(besides);
+  private static PeerCertificateCheck loadAdmissionCheck(
+      Admission admission, List<X509CRL> bundleCrls) throws IOException {
+    List<X509CRL> revocations = new ArrayList<>(bundleCrls);
     if (admission.revocations().isPresent()) {
-      Path lists = admission.revocations().get();
-      revocations.addAll(Revocations.parse(Files.readAllBytes(lists), lists.toString()));
+      Path crlFile = admission.revocations().get();
+      revocations.addAll(Revocations.parse(Files.readAllBytes(crlFile), crlFile.toString()));
     }
-    return new AdmissionCheck(revocations, admission.commonNames(), admission.hostnames());
+    return new PeerCertificateCheck(revocations, admission.commonNames(), admission.hostnames());
   }
 
   private String describe() {
@@ -374,7 +383,7 @@ public final class TlsIdentity {
     };
   }
 
-  private static String explain(IOException e) {
+  private static String errorMessage(IOException e) {
     return e instanceof NoSuchFileException missing
         ? missing.getFile() + ": no such file"
         : e.getMessage() + " (" + e.getClass().getSimpleName() + ")";

@@ -22,6 +22,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import kontiki.pki.transport.internal.grpc.GrpcCallExecutor;
+import kontiki.pki.transport.internal.grpc.GrpcServerAdapter;
+import kontiki.pki.transport.internal.http.Http2ServerConnection;
+import kontiki.pki.transport.internal.netty.SocketAddresses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +44,7 @@ public final class TlsServer implements AutoCloseable {
   private static final int BACKLOG = 1024;
 
   /** How long TLS tries to send close_notify to a peer that is not reading. */
-  private static final long LAST_BYTES_MILLIS = 5_000;
+  private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
   /** The client certificate policy. */
   public enum ClientAuth {
@@ -53,17 +57,17 @@ public final class TlsServer implements AutoCloseable {
   }
 
   private final List<Channel> listeners;
-  private final ServerPipeline pipeline;
-  private final @Nullable GrpcService grpc;
+  private final ServerChannelInitializer initializer;
+  private final @Nullable GrpcServerAdapter grpc;
   private final TransportLimits limits;
 
   private TlsServer(
       List<Channel> listeners,
-      ServerPipeline pipeline,
-      @Nullable GrpcService grpc,
+      ServerChannelInitializer initializer,
+      @Nullable GrpcServerAdapter grpc,
       TransportLimits limits) {
     this.listeners = listeners;
-    this.pipeline = pipeline;
+    this.initializer = initializer;
     this.grpc = grpc;
     this.limits = limits;
   }
@@ -86,7 +90,7 @@ public final class TlsServer implements AutoCloseable {
 
   /** Returns the number of open connections. */
   public int connections() {
-    return pipeline.channels().size();
+    return initializer.channels().size();
   }
 
   /**
@@ -99,9 +103,9 @@ public final class TlsServer implements AutoCloseable {
     if (grpc != null) {
       grpc.stop();
     }
-    List<Channel> open = List.copyOf(pipeline.channels());
+    List<Channel> open = List.copyOf(initializer.channels());
     for (Channel channel : open) {
-      channel.eventLoop().execute(() -> leave(channel));
+      channel.eventLoop().execute(() -> closeGracefully(channel));
     }
     long deadline = System.nanoTime() + limits.drain().toNanos();
     for (Channel channel : open) {
@@ -110,19 +114,19 @@ public final class TlsServer implements AutoCloseable {
               .closeFuture()
               .awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (!closed) {
-        channel.eventLoop().execute(() -> end(channel));
+        channel.eventLoop().execute(() -> forceClose(channel));
       }
     }
     for (Channel channel : open) {
-      if (!channel.closeFuture().awaitUninterruptibly(LAST_BYTES_MILLIS)) {
+      if (!channel.closeFuture().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS)) {
         LOG.warn("timed out closing a connection: remote={}", channel.remoteAddress());
       }
     }
   }
 
   /** Closes the connection after the drain timeout. Called on the event loop. */
-  private static void end(Channel channel) {
-    Http2Connection http2 = channel.pipeline().get(Http2Connection.class);
+  private static void forceClose(Channel channel) {
+    Http2ServerConnection http2 = channel.pipeline().get(Http2ServerConnection.class);
     if (http2 == null) {
       var unused = channel.close();
     } else {
@@ -131,7 +135,7 @@ public final class TlsServer implements AutoCloseable {
   }
 
   /** Stops accepting requests, and closes after those in progress. Called on the event loop. */
-  private static void leave(Channel channel) {
+  private static void closeGracefully(Channel channel) {
     Http1Connection http1 = channel.pipeline().get(Http1Connection.class);
     if (http1 == null) {
       // The HTTP/2 handler sends GOAWAY and waits for its streams.
@@ -174,14 +178,14 @@ public final class TlsServer implements AutoCloseable {
       return this;
     }
 
-    public Builder identity(TlsIdentity own) {
-      identity = own;
+    public Builder identity(TlsIdentity tlsIdentity) {
+      identity = tlsIdentity;
       return this;
     }
 
     /** The default is {@link ClientAuth#REQUIRED}. */
-    public Builder clientAuth(ClientAuth wanted) {
-      clientAuth = wanted;
+    public Builder clientAuth(ClientAuth mode) {
+      clientAuth = mode;
       return this;
     }
 
@@ -237,13 +241,13 @@ public final class TlsServer implements AutoCloseable {
         throw new IllegalStateException(
             "a server needs an address, and an HTTP handler or a gRPC service");
       }
-      ReloadingSslContext tls = addresses.isEmpty() ? null : encryption();
-      GrpcService grpc = services.isEmpty() ? null : grpcService();
-      ServerPipeline pipeline = new ServerPipeline(tls, limits, http, grpc);
-      return new TlsServer(bind(pipeline), pipeline, grpc, limits);
+      ReloadingSslContext tls = addresses.isEmpty() ? null : sslContext();
+      GrpcServerAdapter grpc = services.isEmpty() ? null : grpcService();
+      ServerChannelInitializer initializer = new ServerChannelInitializer(tls, limits, http, grpc);
+      return new TlsServer(bind(initializer), initializer, grpc, limits);
     }
 
-    private ReloadingSslContext encryption() {
+    private ReloadingSslContext sslContext() {
       List<String> protocols =
           http == null
               ? List.of(ApplicationProtocolNames.HTTP_2)
@@ -258,39 +262,39 @@ public final class TlsServer implements AutoCloseable {
           protocols);
     }
 
-    private GrpcService grpcService() throws IOException {
+    private GrpcServerAdapter grpcService() throws IOException {
       Executor executor = grpcExecutor;
-      GrpcService service =
-          new GrpcService(
+      GrpcServerAdapter service =
+          new GrpcServerAdapter(
               services,
               interceptors,
-              new CallExecutor(
+              new GrpcCallExecutor(
                   executor == null ? Executors.newVirtualThreadPerTaskExecutor() : executor,
                   neverBlocks));
       service.start();
       return service;
     }
 
-    private List<Channel> bind(ServerPipeline pipeline) throws IOException {
+    private List<Channel> bind(ServerChannelInitializer initializer) throws IOException {
       List<Channel> listeners = new ArrayList<>();
       try {
         for (SocketAddress address : addresses) {
-          listeners.add(bind(address, bootstrap(address).childHandler(pipeline)));
+          listeners.add(bind(address, bootstrap(address).childHandler(initializer)));
         }
         for (SocketAddress address : plain) {
-          ServerBootstrap bootstrap = bootstrap(address).childHandler(pipeline);
-          listeners.add(bind(address, bootstrap.childAttr(ServerPipeline.PLAIN, true)));
+          ServerBootstrap bootstrap = bootstrap(address).childHandler(initializer);
+          listeners.add(bind(address, bootstrap.childAttr(ServerChannelInitializer.PLAIN, true)));
         }
-      } catch (IOException refused) {
+      } catch (IOException bindFailure) {
         listeners.forEach(listener -> listener.close().syncUninterruptibly());
-        throw refused;
+        throw bindFailure;
       }
       return List.copyOf(listeners);
     }
 
     private static Channel bind(SocketAddress address, ServerBootstrap bootstrap)
         throws IOException {
-      Path socket = address instanceof UnixDomainSocketAddress local ? local.getPath() : null;
+      Path socket = address instanceof UnixDomainSocketAddress unix ? unix.getPath() : null;
       if (socket != null && Files.exists(socket)) {
         if (!Files.readAttributes(socket, BasicFileAttributes.class).isOther()) {
           throw new IOException(
@@ -298,9 +302,9 @@ public final class TlsServer implements AutoCloseable {
         }
         Files.delete(socket); // stale socket
       }
-      ChannelFuture bound = bootstrap.bind(Addresses.forNetty(address)).awaitUninterruptibly();
+      ChannelFuture bound = bootstrap.bind(SocketAddresses.toNetty(address)).awaitUninterruptibly();
       if (!bound.isSuccess()) {
-        throw refusal(address, Objects.requireNonNull(bound.cause()));
+        throw bindError(address, Objects.requireNonNull(bound.cause()));
       }
       LOG.info("listening address={}", bound.channel().localAddress());
       return bound.channel();
@@ -309,24 +313,24 @@ public final class TlsServer implements AutoCloseable {
     private static ServerBootstrap bootstrap(SocketAddress address) {
       ServerBootstrap bootstrap =
           new ServerBootstrap().group(EventLoops.group()).option(ChannelOption.SO_BACKLOG, BACKLOG);
-      return Addresses.isLocal(address)
-          ? bootstrap.channel(EventLoops.localServerChannel())
+      return SocketAddresses.isUnixSocket(address)
+          ? bootstrap.channel(EventLoops.unixServerChannel())
           : bootstrap
               .channel(EventLoops.serverChannel())
               .option(ChannelOption.SO_REUSEADDR, true)
               .childOption(ChannelOption.TCP_NODELAY, true);
     }
 
-    private static IOException refusal(SocketAddress address, Throwable cause) {
-      String where =
-          address instanceof InetSocketAddress internet
-              ? internet.getHostString() + ":" + internet.getPort()
+    private static IOException bindError(SocketAddress address, Throwable cause) {
+      String target =
+          address instanceof InetSocketAddress inet
+              ? inet.getHostString() + ":" + inet.getPort()
               : address.toString();
-      String why =
+      String reason =
           cause instanceof BindException || cause instanceof IOException
               ? String.valueOf(cause.getMessage())
               : cause.toString();
-      return new IOException("cannot listen on " + where + ": " + why, cause);
+      return new IOException("cannot listen on " + target + ": " + reason, cause);
     }
   }
 }

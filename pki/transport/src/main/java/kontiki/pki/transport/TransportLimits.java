@@ -62,21 +62,21 @@ public record TransportLimits(
           Duration.ofSeconds(60));
 
   public TransportLimits {
-    positive("connections", connections);
-    positive("streamsPerConnection", streamsPerConnection);
-    positive("headerBytes", headerBytes);
-    positive("streamWindow", streamWindow);
-    positive("connectionWindow", connectionWindow);
-    positive("grpcMessageBytes", grpcMessageBytes);
-    positive("resetsPerHalfMinute", resetsPerHalfMinute);
+    requirePositive("connections", connections);
+    requirePositive("streamsPerConnection", streamsPerConnection);
+    requirePositive("headerBytes", headerBytes);
+    requirePositive("streamWindow", streamWindow);
+    requirePositive("connectionWindow", connectionWindow);
+    requirePositive("grpcMessageBytes", grpcMessageBytes);
+    requirePositive("resetsPerHalfMinute", resetsPerHalfMinute);
     if (connectionWindow < streamWindow) {
       throw new IllegalArgumentException("connectionWindow is smaller than streamWindow");
     }
   }
 
-  public TransportLimits withConnections(int most) {
+  public TransportLimits withConnections(int limit) {
     return new TransportLimits(
-        most,
+        limit,
         streamsPerConnection,
         headerBytes,
         streamWindow,
@@ -92,10 +92,10 @@ public record TransportLimits(
         reading);
   }
 
-  public TransportLimits withStreamsPerConnection(int most) {
+  public TransportLimits withStreamsPerConnection(int limit) {
     return new TransportLimits(
         connections,
-        most,
+        limit,
         headerBytes,
         streamWindow,
         connectionWindow,
@@ -110,14 +110,14 @@ public record TransportLimits(
         reading);
   }
 
-  public TransportLimits withGrpcMessageBytes(int most) {
+  public TransportLimits withGrpcMessageBytes(int limit) {
     return new TransportLimits(
         connections,
         streamsPerConnection,
         headerBytes,
         streamWindow,
         connectionWindow,
-        most,
+        limit,
         resetsPerHalfMinute,
         handshake,
         requestHeader,
@@ -128,7 +128,7 @@ public record TransportLimits(
         reading);
   }
 
-  public TransportLimits withHandshake(Duration most) {
+  public TransportLimits withHandshake(Duration limit) {
     return new TransportLimits(
         connections,
         streamsPerConnection,
@@ -137,7 +137,7 @@ public record TransportLimits(
         connectionWindow,
         grpcMessageBytes,
         resetsPerHalfMinute,
-        most,
+        limit,
         requestHeader,
         idle,
         pingInterval,
@@ -146,7 +146,7 @@ public record TransportLimits(
         reading);
   }
 
-  public TransportLimits withIdle(Duration most) {
+  public TransportLimits withIdle(Duration limit) {
     return new TransportLimits(
         connections,
         streamsPerConnection,
@@ -157,7 +157,7 @@ public record TransportLimits(
         resetsPerHalfMinute,
         handshake,
         requestHeader,
-        most,
+        limit,
         pingInterval,
         pingTimeout,
         drain,
@@ -182,17 +182,17 @@ public record TransportLimits(
         reading);
   }
 
-  public TransportLimits withHeader(int mostBytes, Duration mostTime) {
+  public TransportLimits withHeader(int maxBytes, Duration timeout) {
     return new TransportLimits(
         connections,
         streamsPerConnection,
-        mostBytes,
+        maxBytes,
         streamWindow,
         connectionWindow,
         grpcMessageBytes,
         resetsPerHalfMinute,
         handshake,
-        mostTime,
+        timeout,
         idle,
         pingInterval,
         pingTimeout,
@@ -200,7 +200,7 @@ public record TransportLimits(
         reading);
   }
 
-  public TransportLimits withDrain(Duration most) {
+  public TransportLimits withDrain(Duration limit) {
     return new TransportLimits(
         connections,
         streamsPerConnection,
@@ -214,11 +214,11 @@ public record TransportLimits(
         idle,
         pingInterval,
         pingTimeout,
-        most,
+        limit,
         reading);
   }
 
-  public TransportLimits withReading(Duration most) {
+  public TransportLimits withReading(Duration limit) {
     return new TransportLimits(
         connections,
         streamsPerConnection,
@@ -233,12 +233,12 @@ public record TransportLimits(
         pingInterval,
         pingTimeout,
         drain,
-        most);
+        limit);
   }
 
-  private static void positive(String what, int value) {
+  private static void requirePositive(String name, int value) {
     if (value <= 0) {
-      throw new IllegalArgumentException(what + " must be above 0, not " + value);
+      throw new IllegalArgumentException(name + " must be above 0, not " + value);
     }
   }
 }

@@ -23,7 +23,7 @@ import kontiki.pki.ca.PkiException;
 public final class UnprovenClient implements HttpRequester, AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  private final SSLContext tls = anyServer();
+  private final SSLContext tls = insecureContext();
   private final HttpClient client =
       HttpClient.newBuilder()
           .sslContext(tls)
@@ -33,11 +33,11 @@ public final class UnprovenClient implements HttpRequester, AutoCloseable {
           .proxy(HttpClient.Builder.NO_PROXY)
           .build();
 
-  private static SSLContext anyServer() {
+  private static SSLContext insecureContext() {
     try {
-      SSLContext made = SSLContext.getInstance("TLS");
-      made.init(null, new TrustManager[] {new AnyCertificate()}, null);
-      return made;
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, new TrustManager[] {new TrustAllServers()}, null);
+      return context;
     } catch (GeneralSecurityException e) {
       throw new PkiException("cannot create a TLS context", e);
     }
@@ -51,8 +51,8 @@ public final class UnprovenClient implements HttpRequester, AutoCloseable {
 
   @Override
   public UpgradedConnection upgrade(UpgradedConnection.Request request) throws IOException {
-    boolean secured = "https".equals(request.uri().getScheme());
-    Socket socket = secured ? tls.getSocketFactory().createSocket() : new Socket();
+    boolean useTls = "https".equals(request.uri().getScheme());
+    Socket socket = useTls ? tls.getSocketFactory().createSocket() : new Socket();
     return UpgradedConnection.open(socket, CONNECT_TIMEOUT, request);
   }
 
@@ -62,7 +62,7 @@ public final class UnprovenClient implements HttpRequester, AutoCloseable {
     client.shutdownNow();
   }
 
-  private static final class AnyCertificate extends X509ExtendedTrustManager {
+  private static final class TrustAllServers extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) {}
 

@@ -28,8 +28,8 @@ import java.util.Locale;
  */
 public final class UpgradedConnection implements Closeable {
   private static final int HEAD_MAX_BYTES = 64 * 1024;
-  private static final int REFUSAL_MAX_BYTES = 1024 * 1024;
-  private static final int SWITCHING = 101;
+  private static final int BODY_MAX_BYTES = 1024 * 1024;
+  private static final int SWITCHING_PROTOCOLS = 101;
 
   /** How long closing waits for a write that is blocked on the server. */
   private static final int LINGER_SECONDS = 1;
@@ -49,11 +49,13 @@ public final class UpgradedConnection implements Closeable {
     out.flush();
     this.head = readHead();
     String[] lines = head.split("\r\n");
-    String[] first = lines[0].split(" ", 3);
-    if (first.length < 2 || !first[0].startsWith("HTTP/1.") || !first[1].matches("[1-5]\\d\\d")) {
+    String[] statusLine = lines[0].split(" ", 3);
+    if (statusLine.length < 2
+        || !statusLine[0].startsWith("HTTP/1.")
+        || !statusLine[1].matches("[1-5]\\d\\d")) {
       throw new IOException("the server's response is not HTTP/1.1");
     }
-    this.status = Integer.parseInt(first[1]);
+    this.status = Integer.parseInt(statusLine[1]);
     Headers.Builder fields = Headers.builder();
     for (int i = 1; i < lines.length; i++) {
       int colon = lines[i].indexOf(':');
@@ -70,16 +72,16 @@ public final class UpgradedConnection implements Closeable {
    * Connects and sends the request.
    *
    * @param socket an unconnected socket; a TLS socket verifies the server
-   * @param patience the timeout for connecting and for the response
+   * @param timeout the timeout for connecting and for the response
    */
-  static UpgradedConnection open(Socket socket, Duration patience, Request request)
+  static UpgradedConnection open(Socket socket, Duration timeout, Request request)
       throws IOException {
     URI uri = request.uri();
     try {
-      int standard = "https".equals(uri.getScheme()) ? 443 : 80;
-      int port = uri.getPort() < 0 ? standard : uri.getPort();
-      socket.connect(new InetSocketAddress(uri.getHost(), port), (int) patience.toMillis());
-      return over(socket, patience, request);
+      int defaultPort = "https".equals(uri.getScheme()) ? 443 : 80;
+      int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
+      socket.connect(new InetSocketAddress(uri.getHost(), port), (int) timeout.toMillis());
+      return handshake(socket, timeout, request);
     } catch (IOException | RuntimeException e) {
       socket.close();
       throw e;
@@ -89,14 +91,14 @@ public final class UpgradedConnection implements Closeable {
   /**
    * Sends the request on a connected socket, which the caller must close on failure.
    *
-   * @param patience the timeout for the response
+   * @param timeout the timeout for the response
    */
-  static UpgradedConnection over(Socket socket, Duration patience, Request request)
+  static UpgradedConnection handshake(Socket socket, Duration timeout, Request request)
       throws IOException {
-    socket.setSoTimeout((int) patience.toMillis());
+    socket.setSoTimeout((int) timeout.toMillis());
     socket.setSoLinger(true, LINGER_SECONDS);
     UpgradedConnection connection = new UpgradedConnection(socket, request);
-    if (connection.status == SWITCHING) {
+    if (connection.status == SWITCHING_PROTOCOLS) {
       socket.setSoTimeout(0);
     }
     return connection;
@@ -140,7 +142,7 @@ public final class UpgradedConnection implements Closeable {
   }
 
   public boolean isAgreed() {
-    return status == SWITCHING;
+    return status == SWITCHING_PROTOCOLS;
   }
 
   public Headers headers() {
@@ -160,18 +162,18 @@ public final class UpgradedConnection implements Closeable {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     EmbeddedChannel decoder = new EmbeddedChannel(new HttpResponseDecoder());
     try {
-      byte[] piece = head.getBytes(StandardCharsets.ISO_8859_1);
-      int length = piece.length;
+      byte[] chunk = head.getBytes(StandardCharsets.ISO_8859_1);
+      int length = chunk.length;
       while (length >= 0) {
-        decoder.writeInbound(Unpooled.copiedBuffer(piece, 0, length));
-        if (takeBody(decoder, body)) {
+        decoder.writeInbound(Unpooled.copiedBuffer(chunk, 0, length));
+        if (drainDecoder(decoder, body)) {
           return body.toByteArray();
         }
-        piece = new byte[8 * 1024];
-        length = in.read(piece);
+        chunk = new byte[8 * 1024];
+        length = in.read(chunk);
       }
       decoder.finish();
-      if (!takeBody(decoder, body)) {
+      if (!drainDecoder(decoder, body)) {
         throw new EOFException("the server closed the connection in the middle of its response");
       }
       return body.toByteArray();
@@ -181,13 +183,13 @@ public final class UpgradedConnection implements Closeable {
   }
 
   /** Appends the decoded content to the body, and returns whether the body is complete. */
-  private static boolean takeBody(EmbeddedChannel decoder, ByteArrayOutputStream body)
+  private static boolean drainDecoder(EmbeddedChannel decoder, ByteArrayOutputStream body)
       throws IOException {
     for (Object part = decoder.readInbound(); part != null; part = decoder.readInbound()) {
       try {
         if (part instanceof HttpContent content) {
-          if (body.size() + content.content().readableBytes() > REFUSAL_MAX_BYTES) {
-            throw new IOException("the size of the response body exceeds " + REFUSAL_MAX_BYTES);
+          if (body.size() + content.content().readableBytes() > BODY_MAX_BYTES) {
+            throw new IOException("the size of the response body exceeds " + BODY_MAX_BYTES);
           }
           content.content().readBytes(body, content.content().readableBytes());
         }

@@ -28,18 +28,18 @@ import org.junit.jupiter.api.io.TempDir;
 class AdmissionTest {
   private static final CertificateSet SET = CertificateSet.API_SERVER;
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
   private TestPki pki;
 
   @BeforeEach
-  void makeCertificates() {
-    pki = TestPki.create(folder.resolve("pki"));
+  void createCertificates() {
+    pki = TestPki.create(tempDir.resolve("pki"));
   }
 
   @Test
-  void aRevokedClientIsRefusedFromTheNextListOn() throws IOException, InterruptedException {
-    Path lists = folder.resolve("crl.pem");
-    RevocationLists authority = new RevocationLists(folder, pki.directory(), SET);
+  void rejectsRevokedClientAfterCrlReload() throws IOException, InterruptedException {
+    Path lists = tempDir.resolve("crl.pem");
+    OpensslCrlGenerator authority = new OpensslCrlGenerator(tempDir, pki.directory(), SET);
     authority.write(lists);
     TlsIdentity identity = identity(new Admission(Optional.of(lists), List.of(), List.of()));
     try (TlsServer server = server(identity)) {
@@ -62,7 +62,7 @@ class AdmissionTest {
   }
 
   @Test
-  void onlyCertainNamesAreAdmitted() throws IOException {
+  void admitsOnlyAllowedNames() throws IOException {
     Admission named = new Admission(Optional.empty(), List.of("x", "kubernetes-admin"), List.of());
     try (TlsServer server = server(identity(named))) {
       assertThat(call(server, pki.admin())).isEqualTo("hello");
@@ -77,13 +77,14 @@ class AdmissionTest {
   }
 
   @Test
-  void aCertificateIsGoodForTheHostsThatItNames() throws Exception {
+  void certificateIsValidForItsSans() throws Exception {
     var own = new X509Certificate[] {pki.server().certificateChain().getFirst()};
     for (String good : List.of("localhost", "LocalHost", "127.0.0.1")) {
-      new AdmissionCheck(List.of(), List.of(), List.of("other.example", good)).check(own);
+      new PeerCertificateCheck(List.of(), List.of(), List.of("other.example", good)).check(own);
     }
     for (String bad : List.of("host", "a.localhost", "127.0.0.2")) {
-      assertThatThrownBy(() -> new AdmissionCheck(List.of(), List.of(), List.of(bad)).check(own))
+      assertThatThrownBy(
+              () -> new PeerCertificateCheck(List.of(), List.of(), List.of(bad)).check(own))
           .hasMessageContaining("it is not valid for any of [" + bad + "]");
     }
   }
@@ -109,10 +110,10 @@ class AdmissionTest {
     URI uri = URI.create("https://localhost:" + server.addresses().getFirst().getPort());
     ManagedChannel channel = GrpcChannels.open(List.of(uri), client);
     try {
-      byte[] answer =
+      byte[] response =
           ClientCalls.blockingUnaryCall(
               channel, EchoService.UNARY, CallOptions.DEFAULT, "hello".getBytes(UTF_8));
-      return new String(answer, UTF_8);
+      return new String(response, UTF_8);
     } finally {
       channel.shutdownNow();
     }

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 @Timeout(60)
 class BrokenConnectionTest {
   private static final Logger ROOT = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-  private static final Logger OURS = (Logger) LoggerFactory.getLogger("kontiki.pki.transport");
+  private static final Logger TRANSPORT_LOGGER =
+      (Logger) LoggerFactory.getLogger("kontiki.pki.transport");
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
   private static final byte[] SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
 
@@ -42,17 +43,17 @@ class BrokenConnectionTest {
     0, 0, 6, 1, 5, 0, 0, 0, 1, (byte) 0x82, (byte) 0x84, (byte) 0x87, 0x41, 1, 'x'
   };
 
-  @TempDir static Path folder;
+  @TempDir static Path tempDir;
   private static TestPki pki;
 
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final CountDownLatch handling = new CountDownLatch(1);
-  private final CountDownLatch answering = new CountDownLatch(1);
+  private final CountDownLatch responding = new CountDownLatch(1);
   private final CountDownLatch handled = new CountDownLatch(1);
   private TlsServer server;
 
   /** How far the client gets before it breaks the connection. */
-  enum After {
+  enum Stage {
     CONNECTING,
     HALF_A_HANDSHAKE,
     HTTP1_HANDSHAKE,
@@ -63,15 +64,15 @@ class BrokenConnectionTest {
   }
 
   /** How the client breaks the connection. */
-  enum By {
+  enum BreakMode {
     RESET,
     /** Bytes that are not a TLS record. */
     GARBAGE
   }
 
   @BeforeAll
-  static void makePki() {
-    pki = TestPki.create(folder.resolve("pki"));
+  static void createPki() {
+    pki = TestPki.create(tempDir.resolve("pki"));
   }
 
   @BeforeEach
@@ -83,7 +84,7 @@ class BrokenConnectionTest {
             .clientAuth(TlsServer.ClientAuth.OPTIONAL)
             .http(exchange -> {
               handling.countDown();
-              answering.await();
+              responding.await();
               try {
                 exchange.respond(200, Headers.empty(), new byte[1 << 20]);
               } finally {
@@ -91,41 +92,41 @@ class BrokenConnectionTest {
               }
             })
             .start();
-    OURS.setLevel(Level.DEBUG);
+    TRANSPORT_LOGGER.setLevel(Level.DEBUG);
     log.start();
     ROOT.addAppender(log);
   }
 
   @AfterEach
   void stop() {
-    answering.countDown();
+    responding.countDown();
     server.close();
     ROOT.detachAppender(log);
-    OURS.setLevel(null);
+    TRANSPORT_LOGGER.setLevel(null);
   }
 
   @ParameterizedTest
-  @EnumSource(After.class)
-  void aResetIsNoNews(After when) throws Exception {
-    breaks(when, By.RESET);
+  @EnumSource(Stage.class)
+  void resetLogsNoWarning(Stage when) throws Exception {
+    breakConnection(when, BreakMode.RESET);
   }
 
   @ParameterizedTest
   @EnumSource(
-      value = After.class,
+      value = Stage.class,
       mode = EnumSource.Mode.EXCLUDE,
       names = {"CONNECTING", "HALF_A_HANDSHAKE"})
-  void garbageIsNoNews(After when) throws Exception {
-    breaks(when, By.GARBAGE);
+  void garbageLogsNoWarning(Stage when) throws Exception {
+    breakConnection(when, BreakMode.GARBAGE);
   }
 
   @Test
-  void aResetWhileTheServerWritesIsNoNews() throws Exception {
+  void resetDuringResponseLogsNoWarning() throws Exception {
     try (Socket socket = connect()) {
       SSLSocket tls = handshake(socket, "http/1.1");
       send(tls, "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
       handling.await();
-      answering.countDown();
+      responding.countDown();
       assertThat(tls.getInputStream().read()).isEqualTo('H');
       reset(socket);
     }
@@ -133,7 +134,7 @@ class BrokenConnectionTest {
     assertQuiet();
   }
 
-  private void breaks(After when, By how) throws Exception {
+  private void breakConnection(Stage when, BreakMode how) throws Exception {
     try (Socket socket = connect()) {
       switch (when) {
         case CONNECTING -> {}
@@ -166,7 +167,7 @@ class BrokenConnectionTest {
     }
     await(0);
     // A handler that is still running responds on the closed connection.
-    answering.countDown();
+    responding.countDown();
     if (handling.getCount() == 0) {
       handled.await();
     }

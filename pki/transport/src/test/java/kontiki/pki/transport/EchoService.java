@@ -51,7 +51,7 @@ final class EchoService {
   final BlockingQueue<String> events = new LinkedBlockingQueue<>();
   volatile ServerCallStreamObserver<byte[]> slow;
 
-  private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+  private static final class BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] value) {
       return new ByteArrayInputStream(value);
@@ -69,7 +69,7 @@ final class EchoService {
 
   private static MethodDescriptor<byte[], byte[]> method(
       String name, MethodDescriptor.MethodType type) {
-    return MethodDescriptor.newBuilder(new Bytes(), new Bytes())
+    return MethodDescriptor.newBuilder(new BytesMarshaller(), new BytesMarshaller())
         .setFullMethodName("test.Echo/" + name)
         .setType(type)
         .build();
@@ -111,7 +111,7 @@ final class EchoService {
 
   private StreamObserver<byte[]> bidi(StreamObserver<byte[]> out) {
     ((ServerCallStreamObserver<byte[]>) out).setOnCancelHandler(() -> events.add("cancelled"));
-    return new Collector(out) {
+    return new SizeSummingObserver(out) {
       @Override
       public void onNext(byte[] message) {
         out.onNext(message);
@@ -125,14 +125,14 @@ final class EchoService {
   }
 
   private static StreamObserver<byte[]> sum(StreamObserver<byte[]> out) {
-    return new Collector(out);
+    return new SizeSummingObserver(out);
   }
 
   private StreamObserver<byte[]> slowSum(StreamObserver<byte[]> out) {
     slow = (ServerCallStreamObserver<byte[]>) out;
     slow.disableAutoRequest();
     events.add("started");
-    return new Collector(out);
+    return new SizeSummingObserver(out);
   }
 
   private void never(byte[] request, StreamObserver<byte[]> out) {
@@ -150,11 +150,11 @@ final class EchoService {
   }
 
   /** Adds up the message sizes. */
-  private static class Collector implements StreamObserver<byte[]> {
+  private static class SizeSummingObserver implements StreamObserver<byte[]> {
     private final StreamObserver<byte[]> out;
     private long size;
 
-    Collector(StreamObserver<byte[]> out) {
+    SizeSummingObserver(StreamObserver<byte[]> out) {
       this.out = out;
     }
 

@@ -23,19 +23,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FrameConnectionTest {
   private static final int MAX_FRAME = 1 << 20;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final byte[] BYE = "bye".getBytes(UTF_8);
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
   private TestPki pki;
 
   @BeforeEach
-  void makeCertificates() {
-    pki = TestPki.create(folder);
+  void createCertificates() {
+    pki = TestPki.create(tempDir);
   }
 
   /** Echoes each frame, and closes on BYE. */
-  private static final class Echo implements FrameHandler {
+  private static final class EchoHandler implements FrameHandler {
     final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     @Override
@@ -54,7 +54,7 @@ class FrameConnectionTest {
     }
   }
 
-  private static final class Inbox implements FrameHandler {
+  private static final class RecordingHandler implements FrameHandler {
     private static final byte[] CLOSED = "closed".getBytes(UTF_8);
     private final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
 
@@ -69,7 +69,7 @@ class FrameConnectionTest {
     }
 
     byte @Nullable [] next() throws InterruptedException {
-      return frames.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return frames.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
   }
 
@@ -83,7 +83,7 @@ class FrameConnectionTest {
   }
 
   private static FrameClient client(TlsIdentity identity) {
-    return new FrameClient("test-out", identity, MAX_FRAME, PATIENCE, PATIENCE);
+    return new FrameClient("test-out", identity, MAX_FRAME, TIMEOUT, TIMEOUT);
   }
 
   @Test
@@ -95,8 +95,8 @@ class FrameConnectionTest {
       random.nextBytes(frame);
       sent.add(frame);
     }
-    Inbox inbox = new Inbox();
-    try (FrameServer server = serve(new Echo());
+    RecordingHandler inbox = new RecordingHandler();
+    try (FrameServer server = serve(new EchoHandler());
         FrameClient client = client(pki.admin())) {
       FrameConnection connection =
           client.connect("localhost", server.address().getPort(), inbox).get();
@@ -112,31 +112,31 @@ class FrameConnectionTest {
         assertThat(inbox.next()).isEqualTo(frame);
       }
       connection.send(BYE);
-      assertThat(inbox.next()).isEqualTo(Inbox.CLOSED);
+      assertThat(inbox.next()).isEqualTo(RecordingHandler.CLOSED);
     }
   }
 
   @Test
-  void whoSendsTooMuchIsCutOff() throws Exception {
-    Echo echo = new Echo();
-    Inbox inbox = new Inbox();
+  void disconnectsPeerThatSendsOversizedFrame() throws Exception {
+    EchoHandler echo = new EchoHandler();
+    RecordingHandler inbox = new RecordingHandler();
     try (FrameServer server = serve(echo);
         FrameClient client = client(pki.admin())) {
       client
           .connect("localhost", server.address().getPort(), inbox)
           .get()
           .send(new byte[MAX_FRAME + 1]);
-      assertThat(inbox.next()).isEqualTo(Inbox.CLOSED);
+      assertThat(inbox.next()).isEqualTo(RecordingHandler.CLOSED);
       assertThat(echo.events.take()).isEqualTo("closed");
     }
   }
 
   @Test
-  void strangersAreNotHeard() throws Exception {
-    Echo echo = new Echo();
+  void rejectsUntrustedPeers() throws Exception {
+    EchoHandler echo = new EchoHandler();
     try (FrameServer server = serve(echo)) {
-      for (TlsIdentity identity : List.of(pki.stranger(), pki.anonymous())) {
-        Inbox inbox = new Inbox();
+      for (TlsIdentity identity : List.of(pki.untrusted(), pki.anonymous())) {
+        RecordingHandler inbox = new RecordingHandler();
         try (FrameClient client = client(identity)) {
           // In TLS 1.3, a client learns that it was rejected only after it has started sending.
           client
@@ -145,14 +145,14 @@ class FrameConnectionTest {
               .exceptionally(_ -> null)
               .get();
           try (FrameClient known = client(pki.admin())) {
-            Inbox answers = new Inbox();
+            RecordingHandler responses = new RecordingHandler();
             known
-                .connect("localhost", server.address().getPort(), answers)
+                .connect("localhost", server.address().getPort(), responses)
                 .get()
                 .send(new byte[10]);
-            assertThat(answers.next()).hasSize(10);
+            assertThat(responses.next()).hasSize(10);
           }
-          assertThat(inbox.frames).allMatch(frame -> frame == Inbox.CLOSED);
+          assertThat(inbox.frames).allMatch(frame -> frame == RecordingHandler.CLOSED);
         }
       }
       assertThat(echo.events.stream().filter("frame"::equals)).hasSize(2);
@@ -160,13 +160,13 @@ class FrameConnectionTest {
   }
 
   @Test
-  void saysWhereNobodyListens() throws Exception {
+  void failsWhenConnectionIsRefused() throws Exception {
     int port;
-    try (FrameServer server = serve(new Echo())) {
+    try (FrameServer server = serve(new EchoHandler())) {
       port = server.address().getPort();
     }
     try (FrameClient client = client(pki.admin())) {
-      assertThatThrownBy(() -> client.connect("localhost", port, new Inbox()).get())
+      assertThatThrownBy(() -> client.connect("localhost", port, new RecordingHandler()).get())
           .isInstanceOf(ExecutionException.class)
           .hasCauseInstanceOf(ConnectException.class);
     }

@@ -21,9 +21,8 @@ class LingeringCloseTest {
 
   @Test
   @Timeout(60)
-  void aClientThatGoesOnTalkingGetsTheWholeAnswerHoweverLateItReads(@TempDir Path folder)
-      throws Exception {
-    TestPki pki = TestPki.create(folder);
+  void slowClientThatKeepsSendingGetsWholeResponse(@TempDir Path directory) throws Exception {
+    TestPki pki = TestPki.create(directory);
     try (TlsServer server =
             TlsServer.builder()
                 .listen(new InetSocketAddress("127.0.0.1", 0))

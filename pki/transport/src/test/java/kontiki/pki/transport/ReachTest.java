@@ -19,9 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Probes loopback servers that respond, and servers that do not. */
 @Timeout(60)
 class ReachTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   private static void assertObstacle(
       TlsIdentity identity, InetSocketAddress server, Duration patience, Obstacle expected) {
@@ -32,38 +32,38 @@ class ReachTest {
   }
 
   @Test
-  void whoIsReachedAnswersWithTheTimeOfTheWay() throws IOException {
-    TestPki pki = TestPki.create(folder);
+  void returnsResponseAndRoundTripTime() throws IOException {
+    TestPki pki = TestPki.create(tempDir);
     try (TlsServer server = server(pki)) {
-      Reach.Answer answer =
-          Reach.ask(pki.admin(), server.addresses().getFirst(), "/a/path", PATIENCE);
-      assertThat(answer.status()).isEqualTo(200);
-      assertThat(answer.body()).isEqualTo("you asked for /a/path");
-      assertThat(answer.roundTrip()).isPositive().isLessThan(PATIENCE);
+      Reach.Answer response =
+          Reach.ask(pki.admin(), server.addresses().getFirst(), "/a/path", TIMEOUT);
+      assertThat(response.status()).isEqualTo(200);
+      assertThat(response.body()).isEqualTo("you asked for /a/path");
+      assertThat(response.roundTrip()).isPositive().isLessThan(TIMEOUT);
     }
   }
 
   @Test
-  void aCertificateOfAnotherSetIsNotAccepted() throws IOException {
-    TestPki pki = TestPki.create(folder);
+  void rejectsCertificateOfAnotherSet() throws IOException {
+    TestPki pki = TestPki.create(tempDir);
     try (TlsServer server = server(pki)) {
-      assertObstacle(pki.stranger(), server.addresses().getFirst(), PATIENCE, Obstacle.CERTIFICATE);
+      assertObstacle(pki.untrusted(), server.addresses().getFirst(), TIMEOUT, Obstacle.CERTIFICATE);
     }
   }
 
   @Test
-  void aPortWhereNobodyListensRefuses() throws IOException {
-    TestPki pki = TestPki.create(folder);
+  void reportsRefusedConnection() throws IOException {
+    TestPki pki = TestPki.create(tempDir);
     InetSocketAddress left;
     try (TlsServer server = server(pki)) {
       left = server.addresses().getFirst();
     }
-    assertObstacle(pki.admin(), left, PATIENCE, Obstacle.REFUSED);
+    assertObstacle(pki.admin(), left, TIMEOUT, Obstacle.REFUSED);
   }
 
   @Test
-  void whoTakesTheConnectionAndSaysNothingIsSilent() throws IOException {
-    TestPki pki = TestPki.create(folder);
+  void reportsTimeoutForUnresponsiveServer() throws IOException {
+    TestPki pki = TestPki.create(tempDir);
     try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       InetSocketAddress address = (InetSocketAddress) mute.getLocalSocketAddress();
       assertObstacle(pki.admin(), address, Duration.ofMillis(200), Obstacle.SILENT);

@@ -19,15 +19,16 @@ class ReconnectionTest {
   /** With exponential backoff, the tenth attempt would come after two and a half minutes. */
   private static final int ATTEMPTS = 10;
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   /** The test waits for the attempts, so it fails by timing out. */
   @Test
   @Timeout(60)
-  void aServerThatIsAwayForLongIsLookedForAsOftenAsBefore() throws IOException {
+  void reconnectIntervalDoesNotGrow() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
       URI endpoint = URI.create("https://localhost:" + server.getLocalPort());
-      ManagedChannel channel = GrpcChannels.open(List.of(endpoint), TestPki.create(folder).admin());
+      ManagedChannel channel =
+          GrpcChannels.open(List.of(endpoint), TestPki.create(tempDir).admin());
       try {
         assertThat(channel.getState(true)).isNotEqualTo(ConnectivityState.READY);
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

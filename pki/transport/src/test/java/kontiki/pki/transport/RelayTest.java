@@ -24,28 +24,29 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class RelayTest {
   private static final int DEADLINE_SECONDS = 20;
-  private static final Headers ASKED = Headers.of("connection", "Upgrade", "upgrade", "bytes");
+  private static final Headers UPGRADE_HEADERS =
+      Headers.of("connection", "Upgrade", "upgrade", "bytes");
 
   /** More than all buffers on the path can hold. */
-  private static final int MUCH = 16 << 20;
+  private static final int LARGE_SIZE = 16 << 20;
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
   private final CompletableFuture<Boolean> relayEnded = new CompletableFuture<>();
-  private Speech speech = pipe -> {};
+  private UpgradeHandler upgradeHandler = pipe -> {};
   private HttpsClient https;
   private TlsServer server;
   private TlsServer relay;
 
   /** The server's behavior on an upgraded connection. */
-  private interface Speech {
-    void hold(Duplex pipe) throws IOException, InterruptedException;
+  private interface UpgradeHandler {
+    void handle(Duplex pipe) throws IOException, InterruptedException;
   }
 
   @BeforeEach
   void start() throws IOException {
-    TestPki pki = TestPki.create(folder.resolve("pki"));
+    TestPki pki = TestPki.create(tempDir.resolve("pki"));
     https = HttpsClient.create(pki.admin());
-    server = listen(pki, exchange -> speech.hold(exchange.upgrade(ASKED)));
+    server = listen(pki, exchange -> upgradeHandler.handle(exchange.upgrade(UPGRADE_HEADERS)));
     relay =
         listen(
             pki,
@@ -68,7 +69,7 @@ class RelayTest {
   private static UpgradedConnection.Request request(TlsServer to) {
     int port = to.addresses().getFirst().getPort();
     return new UpgradedConnection.Request(
-        "GET", URI.create("https://localhost:" + port + "/"), ASKED);
+        "GET", URI.create("https://localhost:" + port + "/"), UPGRADE_HEADERS);
   }
 
   @AfterEach
@@ -79,10 +80,10 @@ class RelayTest {
   }
 
   @Test
-  void allThatWasSentArrivesWhenTheServerEnds() throws Exception {
-    byte[] much = new byte[MUCH];
+  void deliversAllDataWhenServerCloses() throws Exception {
+    byte[] much = new byte[LARGE_SIZE];
     new Random(1).nextBytes(much);
-    speech =
+    upgradeHandler =
         pipe -> {
           assertThat(pipe.in().readNBytes(5)).asString().isEqualTo("begin");
           pipe.out().write(much);
@@ -96,25 +97,26 @@ class RelayTest {
   }
 
   @Test
-  void allThatWasSentArrivesWhenTheClientLeaves() throws Exception {
-    CompletableFuture<Long> heard = new CompletableFuture<>();
-    speech = pipe -> heard.complete(pipe.in().transferTo(OutputStream.nullOutputStream()));
+  void deliversAllDataWhenClientDisconnects() throws Exception {
+    CompletableFuture<Long> received = new CompletableFuture<>();
+    upgradeHandler =
+        pipe -> received.complete(pipe.in().transferTo(OutputStream.nullOutputStream()));
     try (UpgradedConnection client = https.upgrade(request(relay))) {
-      client.out().write(new byte[MUCH]);
+      client.out().write(new byte[LARGE_SIZE]);
       client.out().flush();
     }
-    assertThat(heard.get(DEADLINE_SECONDS, TimeUnit.SECONDS)).isEqualTo(MUCH);
+    assertThat(received.get(DEADLINE_SECONDS, TimeUnit.SECONDS)).isEqualTo(LARGE_SIZE);
     assertThat(relayEnded.get(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
-  void aServerThatReadsNothingCanEnd() throws Exception {
+  void serverCanCloseWithoutReading() throws Exception {
     CountDownLatch enough = new CountDownLatch(1);
-    speech = pipe -> assertThat(enough.await(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+    upgradeHandler = pipe -> assertThat(enough.await(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
     try (UpgradedConnection client = https.upgrade(request(relay))) {
       AtomicLong written = new AtomicLong();
       Thread writing = Thread.startVirtualThread(() -> writeUntilBroken(client, written));
-      awaitStandstill(written);
+      awaitStall(written);
       enough.countDown();
       assertThat(relayEnded.get(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
       assertThat(writing.join(Duration.ofSeconds(DEADLINE_SECONDS))).isTrue();
@@ -134,7 +136,7 @@ class RelayTest {
   }
 
   /** Waits until all buffers on the path are full. */
-  private static void awaitStandstill(AtomicLong written) throws InterruptedException {
+  private static void awaitStall(AtomicLong written) throws InterruptedException {
     CountDownLatch never = new CountDownLatch(1);
     long before;
     do {

@@ -29,20 +29,20 @@ import picocli.CommandLine;
 class RevokedClientsTest {
   private static final CertificateSet SET = CertificateSet.API_SERVER;
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
   private TestPki pki;
-  private Path list;
+  private Path crlFile;
   private TlsIdentity eve;
   private TlsServer server;
 
   @BeforeEach
   void start() throws IOException {
-    pki = TestPki.create(folder.resolve("pki"));
-    list = Revocations.beside(pki.directory().authority(SET));
-    run("issue", "apiserver", "eve", "--out", folder.toString());
+    pki = TestPki.create(tempDir.resolve("pki"));
+    crlFile = Revocations.beside(pki.directory().authority(SET));
+    run("issue", "apiserver", "eve", "--out", tempDir.toString());
     eve =
         TlsIdentity.load(
-            folder.resolve("eve.crt"), folder.resolve("eve.key"), pki.directory().authority(SET));
+            tempDir.resolve("eve.crt"), tempDir.resolve("eve.key"), pki.directory().authority(SET));
     server =
         TlsServer.builder()
             .listen(new InetSocketAddress("127.0.0.1", 0))
@@ -64,7 +64,7 @@ class RevokedClientsTest {
     assertThat(new CommandLine(new PkiCommand()).execute(all)).isZero();
   }
 
-  private boolean reaches(TlsIdentity client) throws InterruptedException {
+  private boolean canConnect(TlsIdentity client) throws InterruptedException {
     URI uri = URI.create("https://localhost:" + server.addresses().getFirst().getPort());
     try (HttpsClient https = HttpsClient.create(client);
         InputStream body = https.send(HttpRequest.newBuilder(uri).build()).body()) {
@@ -74,27 +74,27 @@ class RevokedClientsTest {
     }
   }
 
-  private void untilRefused(TlsIdentity client) throws InterruptedException {
+  private void awaitRejected(TlsIdentity client) throws InterruptedException {
     long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-    while (reaches(client)) {
+    while (canConnect(client)) {
       assertThat(System.nanoTime()).as("still let in").isLessThan(deadline);
     }
   }
 
   @Test
-  void aRunningServerHonoursTheListByItself() throws Exception {
-    assertThat(reaches(eve)).isTrue();
+  void runningServerReloadsCrl() throws Exception {
+    assertThat(canConnect(eve)).isTrue();
     run("revoke", "apiserver/eve");
-    untilRefused(eve);
-    assertThat(reaches(pki.admin())).isTrue();
+    awaitRejected(eve);
+    assertThat(canConnect(pki.admin())).isTrue();
   }
 
   @Test
-  void nothingThatHappensToTheListOpensTheDoor() throws Exception {
+  void damagedOrDeletedCrlDoesNotReadmitClients() throws Exception {
     run("revoke", "apiserver/eve");
-    untilRefused(eve);
-    String good = Files.readString(list);
-    TestPki stranger = TestPki.create(folder.resolve("stranger"));
+    awaitRejected(eve);
+    String good = Files.readString(crlFile);
+    TestPki untrusted = TestPki.create(tempDir.resolve("stranger"));
     assertThat(
             new CommandLine(new PkiCommand())
                 .execute(
@@ -103,27 +103,27 @@ class RevokedClientsTest {
                     "--serial",
                     "1",
                     "--dir",
-                    stranger.directory().root().toString()))
+                    untrusted.directory().root().toString()))
         .isZero();
-    String foreign = Files.readString(Revocations.beside(stranger.directory().authority(SET)));
+    String foreign = Files.readString(Revocations.beside(untrusted.directory().authority(SET)));
     TlsIdentity own = pki.server();
     for (String bad : new String[] {"", "nonsense", foreign}) {
-      Files.writeString(list, bad);
+      Files.writeString(crlFile, bad);
       assertThat(own.reload()).isFalse();
       assertThatThrownBy(() -> own.trustManager().checkClientTrusted(chain(), "EC"))
           .hasMessageContaining("the certificate of CN=eve was revoked on ");
       // A server that starts now cannot know which certificates are revoked, so it fails to start.
       assertThatThrownBy(pki::server)
           .isInstanceOf(PkiException.class)
-          .hasMessageContaining(list.toString());
+          .hasMessageContaining(crlFile.toString());
     }
-    Files.delete(list);
+    Files.delete(crlFile);
     assertThat(own.reload()).isFalse();
     assertThatThrownBy(() -> own.trustManager().checkClientTrusted(chain(), "EC"))
         .hasMessageContaining("was revoked on ");
-    Files.writeString(list, good);
+    Files.writeString(crlFile, good);
     assertThat(own.reload()).isTrue();
-    assertThat(reaches(eve)).isFalse();
+    assertThat(canConnect(eve)).isFalse();
   }
 
   private X509Certificate[] chain() {
@@ -132,11 +132,11 @@ class RevokedClientsTest {
 
   /** A CRL belongs to its CA. Once the CA is replaced, the CRL is no longer required. */
   @Test
-  void theListGoesWithItsAuthority() throws Exception {
+  void crlCanBeRemovedWithItsCa() throws Exception {
     run("revoke", "apiserver/eve");
     TlsIdentity own = pki.server();
-    TestPki young = TestPki.create(folder.resolve("young"));
-    Files.delete(list);
+    TestPki young = TestPki.create(tempDir.resolve("young"));
+    Files.delete(crlFile);
     for (Path each :
         new Path[] {
           Path.of("apiserver/apiserver.key"),

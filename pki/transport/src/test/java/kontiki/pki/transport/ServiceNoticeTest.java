@@ -21,9 +21,9 @@ class ServiceNoticeTest {
   @TempDir Path directory;
 
   @Test
-  void saysReadyAtTheSocketOfTheServiceManager() throws InterruptedException {
+  void sendsReadyToNotifySocket() throws InterruptedException {
     Path socket = directory.resolve("notify");
-    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    BlockingQueue<String> received = new LinkedBlockingQueue<>();
     Channel manager =
         new Bootstrap()
             .group(EventLoops.group())
@@ -32,8 +32,8 @@ class ServiceNoticeTest {
                 new SimpleChannelInboundHandler<DomainDatagramPacket>() {
                   @Override
                   protected void channelRead0(
-                      ChannelHandlerContext ctx, DomainDatagramPacket said) {
-                    heard.add(said.content().toString(StandardCharsets.US_ASCII));
+                      ChannelHandlerContext ctx, DomainDatagramPacket output) {
+                    received.add(output.content().toString(StandardCharsets.US_ASCII));
                   }
                 })
             .bind(new DomainSocketAddress(socket.toFile()))
@@ -41,7 +41,7 @@ class ServiceNoticeTest {
             .channel();
     try {
       ServiceNotice.ready(socket);
-      assertThat(heard.poll(10, TimeUnit.SECONDS)).isEqualTo("READY=1");
+      assertThat(received.poll(10, TimeUnit.SECONDS)).isEqualTo("READY=1");
     } finally {
       manager.close().sync();
     }

@@ -37,7 +37,7 @@ record TestPki(PkiDirectory directory) {
   }
 
   /** Trusts the server, but has a client certificate from another CA. */
-  TlsIdentity stranger() {
+  TlsIdentity untrusted() {
     return TlsIdentity.load(
         directory.certificate(CertificateSet.STORE_CLIENT, "kv"),
         directory.key(CertificateSet.STORE_CLIENT, "kv"),

@@ -51,7 +51,7 @@ class TlsServerGrpcTest {
   private static final int DEADLINE_SECONDS = 20;
   private static final int MESSAGE_LIMIT = 4 << 20;
 
-  @TempDir static Path folder;
+  @TempDir static Path tempDir;
   private static TestPki pki;
   private TlsServer server;
   private ManagedChannel channel;
@@ -60,7 +60,7 @@ class TlsServerGrpcTest {
   private final AtomicReference<Metadata> headers = new AtomicReference<>();
 
   /** Records the call's peer and headers, and adds a response header. */
-  private final ServerInterceptor noting =
+  private final ServerInterceptor recordingInterceptor =
       new ServerInterceptor() {
         @Override
         public <A, B> ServerCall.Listener<A> interceptCall(
@@ -75,8 +75,8 @@ class TlsServerGrpcTest {
       };
 
   @BeforeAll
-  static void makePki() {
-    pki = TestPki.create(folder.resolve("pki"));
+  static void createPki() {
+    pki = TestPki.create(tempDir.resolve("pki"));
   }
 
   @BeforeEach
@@ -87,7 +87,7 @@ class TlsServerGrpcTest {
             .identity(pki.server())
             .http(exchange -> exchange.respond(200, "http"))
             .grpc(List.of(service.definition()))
-            .intercept(noting)
+            .intercept(recordingInterceptor)
             .start();
     channel = GrpcChannels.open(List.of(endpoint()), pki.admin());
   }
@@ -107,7 +107,7 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void answersUnaryCallsOfManySizes() {
+  void servesUnaryCallsOfManySizes() {
     for (int size : new int[] {0, 1, 1000, 70_000, MESSAGE_LIMIT}) {
       byte[] message = new byte[size];
       Arrays.fill(message, (byte) 7);
@@ -118,7 +118,7 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void refusesAMessageBeyondTheLimit() {
+  void rejectsOversizedMessage() {
     assertThatThrownBy(() -> unary(channel, new byte[MESSAGE_LIMIT + 1], CallOptions.DEFAULT))
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,
@@ -128,23 +128,23 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void understandsGzipBothWays() {
+  void supportsGzipInBothDirections() {
     byte[] message = new byte[100_000];
     assertThat(unary(channel, message, CallOptions.DEFAULT.withCompression("gzip")))
         .isEqualTo(message);
     Metadata.Key<String> encoding =
         Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
-    AtomicReference<Metadata> answered = new AtomicReference<>();
+    AtomicReference<Metadata> responded = new AtomicReference<>();
     Channel capturing =
         ClientInterceptors.intercept(
             channel,
-            MetadataUtils.newCaptureMetadataInterceptor(answered, new AtomicReference<>()));
+            MetadataUtils.newCaptureMetadataInterceptor(responded, new AtomicReference<>()));
     unary(capturing, message, CallOptions.DEFAULT);
-    assertThat(answered.get().get(encoding)).isEqualTo("gzip");
+    assertThat(responded.get().get(encoding)).isEqualTo("gzip");
   }
 
   @Test
-  void carriesMetadataOfTextAndBytes() {
+  void carriesTextAndBinaryMetadata() {
     Metadata sent = new Metadata();
     Metadata.Key<String> text = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     byte[] bytes = {0, -1, 44, 10, 127};
@@ -159,7 +159,7 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void carriesTheStatusWithItsTextAndTrailers() {
+  void carriesStatusDescriptionAndTrailers() {
     byte[] detail = {1, 2, -3};
     StatusRuntimeException refused =
         catchThrowableOfType(
@@ -173,7 +173,7 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void saysUnimplementedOfAnUnknownMethod() {
+  void returnsUnimplementedForUnknownMethod() {
     MethodDescriptor<byte[], byte[]> unknown =
         EchoService.UNARY.toBuilder().setFullMethodName("test.Echo/Unknown").build();
     assertThatThrownBy(() ->
@@ -184,7 +184,7 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void endsACallAtItsDeadlineOnBothSides() throws InterruptedException {
+  void enforcesDeadlineOnBothSides() throws InterruptedException {
     assertThatThrownBy(() ->
             ClientCalls.blockingUnaryCall(
                 channel,
@@ -199,18 +199,20 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void tellsTheServiceOfCancellation() throws InterruptedException {
+  void notifiesServiceOfCancellation() throws InterruptedException {
     ClientCall<byte[], byte[]> call = channel.newCall(EchoService.NEVER, CallOptions.DEFAULT);
-    ClientCalls.asyncUnaryCall(call, new byte[0], new Answers());
+    ClientCalls.asyncUnaryCall(call, new byte[0], new ResponseCollector());
     assertThat(event()).isEqualTo("started");
     call.cancel("planned by the test", null);
     assertThat(event()).isEqualTo("cancelled");
   }
 
   @Test
-  void tellsTheServiceThatTheConnectionIsGone() throws InterruptedException {
+  void notifiesServiceOfDisconnect() throws InterruptedException {
     ClientCalls.asyncUnaryCall(
-        channel.newCall(EchoService.NEVER, CallOptions.DEFAULT), new byte[0], new Answers());
+        channel.newCall(EchoService.NEVER, CallOptions.DEFAULT),
+        new byte[0],
+        new ResponseCollector());
     assertThat(event()).isEqualTo("started");
     channel.shutdownNow();
     assertThat(event()).isEqualTo("cancelled");
@@ -221,60 +223,60 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void echoesAConversation() throws InterruptedException {
-    Answers answers = new Answers();
-    StreamObserver<byte[]> questions =
+  void echoesBidirectionalStream() throws InterruptedException {
+    ResponseCollector responses = new ResponseCollector();
+    StreamObserver<byte[]> requests =
         ClientCalls.asyncBidiStreamingCall(
-            channel.newCall(EchoService.BIDI, CallOptions.DEFAULT), answers);
+            channel.newCall(EchoService.BIDI, CallOptions.DEFAULT), responses);
     for (int i = 0; i < 500; i++) {
-      String question = "question " + i;
-      questions.onNext(question.getBytes(UTF_8));
-      assertThat(answers.next()).isEqualTo(question);
+      String request = "question " + i;
+      requests.onNext(request.getBytes(UTF_8));
+      assertThat(responses.next()).isEqualTo(request);
     }
-    questions.onCompleted();
-    assertThat(answers.next()).isEqualTo("completed");
+    requests.onCompleted();
+    assertThat(responses.next()).isEqualTo("completed");
   }
 
   @Test
-  void keepsTheOrderOfMessagesThatComeAtOnce() throws InterruptedException {
-    Answers answers = new Answers();
-    StreamObserver<byte[]> questions =
+  void preservesOrderOfMessageBurst() throws InterruptedException {
+    ResponseCollector responses = new ResponseCollector();
+    StreamObserver<byte[]> requests =
         ClientCalls.asyncBidiStreamingCall(
-            channel.newCall(EchoService.BIDI, CallOptions.DEFAULT), answers);
+            channel.newCall(EchoService.BIDI, CallOptions.DEFAULT), responses);
     int count = 20_000;
     for (int i = 0; i < count; i++) {
-      questions.onNext(Integer.toString(i).getBytes(UTF_8));
+      requests.onNext(Integer.toString(i).getBytes(UTF_8));
     }
-    questions.onCompleted();
+    requests.onCompleted();
     for (int i = 0; i < count; i++) {
-      assertThat(answers.next()).isEqualTo(Integer.toString(i));
+      assertThat(responses.next()).isEqualTo(Integer.toString(i));
     }
-    assertThat(answers.next()).isEqualTo("completed");
+    assertThat(responses.next()).isEqualTo("completed");
   }
 
   /** Streams 100 MB; a reader that pauses applies backpressure to the sender. */
   @Test
   void streamsAHundredMegabytesUnderFlowControl() {
     int kilobytes = 100 * 1024;
-    Iterator<byte[]> answers =
+    Iterator<byte[]> responses =
         ClientCalls.blockingServerStreamingCall(
             channel,
             EchoService.COUNT,
             CallOptions.DEFAULT,
             Integer.toString(kilobytes).getBytes(UTF_8));
-    answers.next();
+    responses.next();
     awaitSteady(service.sent);
     assertThat(service.sent.get()).isLessThan(16 * 1024);
     int count = 1;
-    while (answers.hasNext()) {
-      assertThat(answers.next()).hasSize(1024);
+    while (responses.hasNext()) {
+      assertThat(responses.next()).hasSize(1024);
       count++;
     }
     assertThat(count).isEqualTo(kilobytes);
   }
 
   @Test
-  void holdsBackASenderWhoseMessagesAreNotTaken() throws Exception {
+  void appliesBackpressureWhenMessagesAreNotRead() throws Exception {
     AtomicInteger offered = new AtomicInteger();
     int most = 64 * 1024;
     CompletableFuture<byte[]> sum = new CompletableFuture<>();
@@ -315,8 +317,8 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void refusesClientsOfOtherAuthorities() {
-    for (TlsIdentity identity : List.of(pki.anonymous(), pki.stranger())) {
+  void rejectsClientsOfOtherCas() {
+    for (TlsIdentity identity : List.of(pki.anonymous(), pki.untrusted())) {
       ManagedChannel outside = GrpcChannels.open(List.of(endpoint()), identity);
       try {
         assertThatThrownBy(() -> unary(outside, new byte[1], CallOptions.DEFAULT))
@@ -330,7 +332,7 @@ class TlsServerGrpcTest {
   }
 
   @Test
-  void servesManyCallsOfManyThreads() throws Exception {
+  void servesConcurrentCalls() throws Exception {
     int threads = 16;
     List<CompletableFuture<Void>> all = new ArrayList<>();
     for (int t = 0; t < threads; t++) {
@@ -363,7 +365,7 @@ class TlsServerGrpcTest {
   }
 
   /** Collects the responses as text. */
-  private static final class Answers implements StreamObserver<byte[]> {
+  private static final class ResponseCollector implements StreamObserver<byte[]> {
     private final BlockingQueue<String> queue = new LinkedBlockingQueue<>();
 
     String next() throws InterruptedException {

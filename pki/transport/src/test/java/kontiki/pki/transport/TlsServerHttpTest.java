@@ -31,14 +31,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TlsServerHttpTest {
   private static final int DEADLINE_SECONDS = 20;
 
-  @TempDir static Path folder;
+  @TempDir static Path tempDir;
   private static TestPki pki;
   private HttpHandler handler;
   private TlsServer server;
 
   @BeforeAll
-  static void makePki() {
-    pki = TestPki.create(folder.resolve("pki"));
+  static void createPki() {
+    pki = TestPki.create(tempDir.resolve("pki"));
   }
 
   @BeforeEach
@@ -74,12 +74,12 @@ class TlsServerHttpTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void answersWithWhatTheRequestSaid(boolean http2) throws Exception {
+  void passesRequestFieldsToHandler(boolean http2) throws Exception {
     handler =
         x -> {
           String body = new String(x.body().readAllBytes(), UTF_8);
           String peer = x.peerCertificates().getFirst().getSubjectX500Principal().getName();
-          String said =
+          String output =
               String.join(
                   "|",
                   x.method(),
@@ -88,7 +88,7 @@ class TlsServerHttpTest {
                   x.header("X-Test").get(),
                   body,
                   peer);
-          x.respond(201, Headers.of("Content-Type", "text/test"), said.getBytes(UTF_8));
+          x.respond(201, Headers.of("Content-Type", "text/test"), output.getBytes(UTF_8));
         };
     try (HttpsClient client = client(http2)) {
       for (int round = 0; round < 3; round++) {
@@ -114,7 +114,7 @@ class TlsServerHttpTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void streamsMuchBothWays(boolean http2) throws Exception {
+  void streamsLargeBodiesInBothDirections(boolean http2) throws Exception {
     byte[] much = new byte[12 << 20];
     for (int i = 0; i < much.length; i++) {
       much[i] = (byte) (i * 31 >> 8);
@@ -141,7 +141,7 @@ class TlsServerHttpTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void sendsEachFlushAtOnce(boolean http2) throws Exception {
+  void sendsEachFlushImmediately(boolean http2) throws Exception {
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
     handler =
         x -> {
@@ -213,7 +213,7 @@ class TlsServerHttpTest {
 
   /** Upgrades as kubectl exec does for SPDY, and echoes more bytes than any buffer holds. */
   @Test
-  void becomesAPipeWhenUpgraded() throws Exception {
+  void passesRawBytesAfterUpgrade() throws Exception {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     handler =
         x -> {
@@ -232,12 +232,12 @@ class TlsServerHttpTest {
       String request =
           "POST /exec HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n"
               + "Content-Length: 0\r\n\r\n";
-      String answer =
+      String response =
           "HTTP/1.1 101 Switching Protocols\r\nconnection: Upgrade\r\nupgrade: SPDY/3.1\r\n\r\n";
       socket.setSoTimeout(DEADLINE_SECONDS * 1000);
       socket.getOutputStream().write(request.getBytes(UTF_8));
-      assertThat(new String(socket.getInputStream().readNBytes(answer.length()), UTF_8))
-          .isEqualTo(answer);
+      assertThat(new String(socket.getInputStream().readNBytes(response.length()), UTF_8))
+          .isEqualTo(response);
       byte[] much = new byte[4 << 20];
       new Random(1).nextBytes(much);
       Thread writing =
@@ -255,12 +255,13 @@ class TlsServerHttpTest {
   }
 
   @Test
-  void letsTheAnonymousInWhereThatIsAllowedAndStrangersNever() throws Exception {
+  void optionalClientAuthAllowsAnonymousButRejectsUntrusted() throws Exception {
     handler = x -> x.respond(200, "" + x.peerCertificates().size());
     try (HttpsClient nobody = HttpsClient.create(pki.anonymous());
-        HttpsClient stranger = HttpsClient.create(pki.stranger())) {
+        HttpsClient untrusted = HttpsClient.create(pki.untrusted())) {
       assertThat(text(nobody.send(request("/").build()))).isEqualTo("0");
-      assertThatThrownBy(() -> stranger.send(request("/").build())).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> untrusted.send(request("/").build()))
+          .isInstanceOf(IOException.class);
     }
   }
 }

@@ -29,13 +29,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the server with curl, openssl and raw sockets. */
 @Timeout(60)
 class TlsServerToolsTest {
-  @TempDir static Path folder;
+  @TempDir static Path tempDir;
   private static TestPki pki;
   private TlsServer server;
 
   @BeforeAll
-  static void makePki() {
-    pki = TestPki.create(folder.resolve("pki"));
+  static void createPki() {
+    pki = TestPki.create(tempDir.resolve("pki"));
   }
 
   @BeforeEach
@@ -45,7 +45,7 @@ class TlsServerToolsTest {
             .listen(new InetSocketAddress("127.0.0.1", 0))
             .identity(pki.server())
             .clientAuth(TlsServer.ClientAuth.OPTIONAL)
-            .http(TlsServerToolsTest::answer)
+            .http(TlsServerToolsTest::respond)
             .start();
   }
 
@@ -54,7 +54,7 @@ class TlsServerToolsTest {
     server.close();
   }
 
-  private static void answer(HttpExchange x) throws IOException {
+  private static void respond(HttpExchange x) throws IOException {
     switch (x.path()) {
       case "/early" -> x.respond(403, "no\n");
       case "/size" -> x.respond(200, x.body().readAllBytes().length + " " + x.protocol() + "\n");
@@ -74,7 +74,7 @@ class TlsServerToolsTest {
     return server.addresses().getFirst().getPort();
   }
 
-  private Tool curl(String... arguments) throws Exception {
+  private ExternalCommand curl(String... arguments) throws Exception {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -89,7 +89,7 @@ class TlsServerToolsTest {
                 "--key",
                 pki.directory().key(CertificateSet.API_SERVER, "admin").toString()));
     command.addAll(Arrays.asList(arguments));
-    return Tool.run("", command.toArray(String[]::new));
+    return ExternalCommand.run("", command.toArray(String[]::new));
   }
 
   private String url(String path) {
@@ -99,7 +99,7 @@ class TlsServerToolsTest {
   @ParameterizedTest
   @CsvSource({"--http1.1,HTTP/1.1", "--http2,HTTP/2.0", "--http1.0,HTTP/1.0"})
   void servesCurl(String option, String protocol) throws Exception {
-    Tool twice = curl(option, url("/"), url("/"));
+    ExternalCommand twice = curl(option, url("/"), url("/"));
     assertThat(twice.output()).isEqualTo("GET " + protocol + "\n" + "GET " + protocol + "\n");
     assertThat(curl(option, url("/stream")).output()).isEqualTo("line\nline\nline\n");
     assertThat(curl(option, "-I", url("/")).output()).contains("200").doesNotContain("HEAD");
@@ -107,9 +107,9 @@ class TlsServerToolsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"--http1.1", "--http2"})
-  void takesABodyThatWaitsForContinue(String option) throws Exception {
-    Path body = Files.write(folder.resolve("body"), new byte[3 << 20]);
-    Tool sent =
+  void supportsExpectContinue(String option) throws Exception {
+    Path body = Files.write(tempDir.resolve("body"), new byte[3 << 20]);
+    ExternalCommand sent =
         curl(
             option,
             "-H",
@@ -127,18 +127,19 @@ class TlsServerToolsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"--http1.1", "--http2"})
-  void answersBeforeTheBodyHasCome(String option) throws Exception {
-    Path body = Files.write(folder.resolve("body"), new byte[30 << 20]);
-    Tool sent = curl(option, "--data-binary", "@" + body, url("/early"), "-w", "%{http_code}");
+  void respondsBeforeBodyArrives(String option) throws Exception {
+    Path body = Files.write(tempDir.resolve("body"), new byte[30 << 20]);
+    ExternalCommand sent =
+        curl(option, "--data-binary", "@" + body, url("/early"), "-w", "%{http_code}");
     assertThat(sent.output()).contains("no\n403");
   }
 
   /** Common clients recognize a wrong CA by this alert; {@code internal_error} gives no hint. */
   @Test
-  void aClientOfAnotherAuthorityHearsThatItIsUnknown() throws Exception {
+  void sendsUnknownCaAlertToUntrustedClient() throws Exception {
     int port = server.addresses().getFirst().getPort();
-    Tool refused =
-        Tool.run(
+    ExternalCommand refused =
+        ExternalCommand.run(
             "",
             "curl",
             "-sS",
@@ -154,13 +155,14 @@ class TlsServerToolsTest {
   }
 
   @Test
-  void tellsAPlainHttpClient() throws Exception {
-    Tool plain = Tool.run("", "curl", "-sS", "--http0.9", "http://127.0.0.1:" + port() + "/");
+  void sendsErrorToPlainHttpClient() throws Exception {
+    ExternalCommand plain =
+        ExternalCommand.run("", "curl", "-sS", "--http0.9", "http://127.0.0.1:" + port() + "/");
     assertThat(plain.output()).isEqualTo("Client sent an HTTP request to an HTTPS server.\n");
   }
 
   @Test
-  void speaksTlsWithTheHybridGroupOrElliptically() throws Exception {
+  void negotiatesHybridOrEllipticCurveGroup() throws Exception {
     String[] client = {
       "openssl",
       "s_client",
@@ -174,24 +176,26 @@ class TlsServerToolsTest {
       "-alpn",
       "h2"
     };
-    Tool modern = Tool.run("Q\n", client);
+    ExternalCommand modern = ExternalCommand.run("Q\n", client);
     assertThat(modern.output()).contains("TLSv1.3", "Verify return code: 0 (ok)", "protocol: h2");
     List<String> older = new ArrayList<>(List.of(client));
     older.add("-tls1_2");
-    assertThat(Tool.run("Q\n", older.toArray(String[]::new)).output()).contains("TLSv1.2, Cipher");
+    assertThat(ExternalCommand.run("Q\n", older.toArray(String[]::new)).output())
+        .contains("TLSv1.2, Cipher");
     older.set(older.size() - 1, "-tls1_1");
-    assertThat(Tool.run("Q\n", older.toArray(String[]::new)).output()).contains("no peer cert");
+    assertThat(ExternalCommand.run("Q\n", older.toArray(String[]::new)).output())
+        .contains("no peer cert");
   }
 
   @Test
-  void aRefusedClientHearsWhyEvenIfItWentOnSending() throws Exception {
-    TlsIdentity stranger =
+  void rejectedClientGetsAlertEvenIfItKeepsSending() throws Exception {
+    TlsIdentity untrusted =
         TlsIdentity.load(
             pki.directory().certificate(CertificateSet.STORE_CLIENT, "kv"),
             pki.directory().key(CertificateSet.STORE_CLIENT, "kv"),
             pki.directory().authority(CertificateSet.API_SERVER));
     try (Socket socket =
-        stranger.sslContext().getSocketFactory().createSocket("127.0.0.1", port())) {
+        untrusted.sslContext().getSocketFactory().createSocket("127.0.0.1", port())) {
       socket.setSoTimeout(20_000);
       // Enough data to arrive after the rejection, when unread input would cause a reset.
       for (int i = 0; i < 200; i++) {
@@ -204,13 +208,13 @@ class TlsServerToolsTest {
   }
 
   @Test
-  void closesAConnectionThatDoesNotBeginItsHandshake() throws Exception {
+  void closesConnectionOnHandshakeTimeout() throws Exception {
     try (TlsServer impatient =
             TlsServer.builder()
                 .listen(new InetSocketAddress("127.0.0.1", 0))
                 .identity(pki.server())
                 .limits(TransportLimits.DEFAULT.withHandshake(Duration.ofMillis(300)))
-                .http(TlsServerToolsTest::answer)
+                .http(TlsServerToolsTest::respond)
                 .start();
         Socket silent = new Socket("127.0.0.1", impatient.addresses().getFirst().getPort())) {
       silent.setSoTimeout(20_000);
@@ -219,7 +223,7 @@ class TlsServerToolsTest {
   }
 
   @Test
-  void closesGarbage() throws Exception {
+  void closesConnectionOnGarbage() throws Exception {
     try (Socket odd = new Socket("127.0.0.1", port())) {
       odd.setSoTimeout(20_000);
       odd.getOutputStream().write("SSH-2.0-nobody\r\n".getBytes(UTF_8));
@@ -230,12 +234,12 @@ class TlsServerToolsTest {
   }
 
   @Test
-  void saysWhichPortIsTaken() {
+  void reportsPortInUse() {
     assertThatThrownBy(() ->
             TlsServer.builder()
                 .listen(server.addresses().getFirst())
                 .identity(pki.server())
-                .http(TlsServerToolsTest::answer)
+                .http(TlsServerToolsTest::respond)
                 .start())
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cannot listen on 127.0.0.1:" + port())

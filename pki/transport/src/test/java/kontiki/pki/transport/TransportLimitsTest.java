@@ -32,12 +32,12 @@ class TransportLimitsTest {
   private static final Duration SHORT = Duration.ofMillis(300);
   private static final int DEADLINE_MILLIS = 20_000;
 
-  @TempDir static Path folder;
+  @TempDir static Path tempDir;
   private static TestPki pki;
 
   @BeforeAll
-  static void makePki() {
-    pki = TestPki.create(folder);
+  static void createPki() {
+    pki = TestPki.create(tempDir);
   }
 
   private static TlsServer server(TransportLimits limits, HttpHandler handler) throws IOException {
@@ -102,7 +102,7 @@ class TransportLimitsTest {
   }
 
   @Test
-  void refusesOneConnectionTooMany() throws Exception {
+  void refusesConnectionOverLimit() throws Exception {
     try (TlsServer server =
             server(TransportLimits.DEFAULT.withConnections(1), x -> x.respond(200, "ok"));
         HttpsClient first = HttpsClient.create(pki.admin());
@@ -131,7 +131,7 @@ class TransportLimitsTest {
 
   /** The peer never responds to pings, as if its host had lost power. */
   @Test
-  void closesASilentHttp2Connection() throws Exception {
+  void closesHttp2ConnectionOnPingTimeout() throws Exception {
     TransportLimits limits = TransportLimits.DEFAULT.withPing(SHORT, SHORT);
     try (TlsServer server = server(limits, x -> x.respond(200, "ok"));
         SSLSocket silent = connect(server, "h2")) {
@@ -143,7 +143,7 @@ class TransportLimitsTest {
   }
 
   @Test
-  void closesAClientThatDribblesItsHeader() throws Exception {
+  void closesConnectionOnHeaderTimeout() throws Exception {
     TransportLimits limits = TransportLimits.DEFAULT.withHeader(1 << 20, SHORT);
     try (TlsServer server = server(limits, x -> x.respond(200, "ok"));
         HttpsClient client = HttpsClient.createHttp1(pki.admin())) {
@@ -158,7 +158,7 @@ class TransportLimitsTest {
   /** Applies whether or not the handler reads the request body. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void closesAClientThatDoesNotEndItsRequest(boolean needed) throws Exception {
+  void closesConnectionOnIncompleteRequest(boolean needed) throws Exception {
     HttpHandler handler =
         x -> {
           if (needed) {
@@ -174,7 +174,7 @@ class TransportLimitsTest {
   }
 
   @Test
-  void refusesWhatItCannotUnderstand() throws Exception {
+  void rejectsMalformedRequests() throws Exception {
     TransportLimits limits = TransportLimits.DEFAULT.withHeader(4096, Duration.ofSeconds(20));
     try (TlsServer server = server(limits, x -> x.respond(200, "ok"))) {
       String many = "X-Many: " + "y".repeat(5000);
@@ -187,21 +187,21 @@ class TransportLimitsTest {
   }
 
   @Test
-  void answersPipelinedRequestsInTheirOrder() throws Exception {
+  void servesPipelinedRequestsInOrder() throws Exception {
     try (TlsServer server = server(TransportLimits.DEFAULT, x -> x.respond(200, x.path()))) {
       StringBuilder requests = new StringBuilder();
       for (int i = 0; i < 100; i++) {
         requests.append("GET /").append(i).append(" HTTP/1.1\r\nHost: a\r\n\r\n");
       }
       requests.append("GET /last HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-      String answers = exchange(server, requests.toString());
-      assertThat(answers).startsWith("HTTP/1.1 200");
+      String responses = exchange(server, requests.toString());
+      assertThat(responses).startsWith("HTTP/1.1 200");
       int at = 0;
       for (int i = 0; i < 100; i++) {
-        at = answers.indexOf("\r\n\r\n/" + i, at);
-        assertThat(at).as("answer " + i + " in " + answers).isPositive();
+        at = responses.indexOf("\r\n\r\n/" + i, at);
+        assertThat(at).as("answer " + i + " in " + responses).isPositive();
       }
-      assertThat(answers).endsWith("/last");
+      assertThat(responses).endsWith("/last");
     }
   }
 
@@ -222,13 +222,13 @@ class TransportLimitsTest {
     try (HttpsClient client =
         http2 ? HttpsClient.create(pki.admin()) : HttpsClient.createHttp1(pki.admin())) {
       URI uri = URI.create("https://localhost:" + server.addresses().getFirst().getPort() + "/");
-      var answer =
+      var response =
           client.sendAsync(
               HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
       assertThat(begun.await(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
       Thread closing = Thread.startVirtualThread(server::close);
       go.countDown();
-      assertThat(answer.get(DEADLINE_MILLIS, TimeUnit.MILLISECONDS).body()).isEqualTo("done");
+      assertThat(response.get(DEADLINE_MILLIS, TimeUnit.MILLISECONDS).body()).isEqualTo("done");
       assertThat(closing.join(Duration.ofSeconds(15))).isTrue();
       long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DEADLINE_MILLIS);
       while (server.connections() > 0) {
@@ -238,7 +238,7 @@ class TransportLimitsTest {
   }
 
   @Test
-  void closesAfterTheDrainWhatDoesNotEnd() throws Exception {
+  void closesRemainingConnectionsAfterDrainTimeout() throws Exception {
     CountDownLatch ended = new CountDownLatch(1);
     TlsServer server =
         server(
@@ -261,7 +261,7 @@ class TransportLimitsTest {
   /** Other streams on the connection are unaffected, both during the wait and afterwards. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void breaksOffAnAnswerThatIsNotRead(boolean http2) throws Exception {
+  void abortsResponseThatIsNotRead(boolean http2) throws Exception {
     CompletableFuture<IOException> broken = new CompletableFuture<>();
     AtomicLong written = new AtomicLong();
     HttpHandler handler =

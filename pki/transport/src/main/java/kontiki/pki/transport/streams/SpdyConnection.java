@@ -28,13 +28,13 @@ public final class SpdyConnection implements Closeable {
   private static final byte NORMAL_PRIORITY = 0;
 
   private final UpgradedConnection connection;
-  private final FrameStream frames;
+  private final BlockingFrameCodec frames;
   private int lastStream = -1;
 
   public SpdyConnection(UpgradedConnection connection) {
     this.connection = connection;
     this.frames =
-        new FrameStream(
+        new BlockingFrameCodec(
             connection.in(),
             connection.out(),
             new SpdyFrameCodec(SpdyVersion.SPDY_3_1),
@@ -59,10 +59,10 @@ public final class SpdyConnection implements Closeable {
   /** Opens a stream with several headers, whose names must be in lower case. */
   public int open(Map<String, String> headers) throws IOException {
     lastStream += 2;
-    DefaultSpdySynStreamFrame opening =
+    DefaultSpdySynStreamFrame synStream =
         new DefaultSpdySynStreamFrame(lastStream, 0, NORMAL_PRIORITY);
-    headers.forEach(opening.headers()::set);
-    frames.write(opening);
+    headers.forEach(synStream.headers()::set);
+    frames.write(synStream);
     for (Object frame = frames.read(); frame != null; frame = frames.read()) {
       try {
         if (frame instanceof SpdySynReplyFrame reply && reply.streamId() == lastStream) {
@@ -71,7 +71,7 @@ public final class SpdyConnection implements Closeable {
         if (frame instanceof SpdyRstStreamFrame || frame instanceof SpdyDataFrame) {
           throw new IOException("the server rejected the stream " + headers);
         }
-        answer(frame);
+        replyToPing(frame);
       } finally {
         ReferenceCountUtil.release(frame);
       }
@@ -89,7 +89,7 @@ public final class SpdyConnection implements Closeable {
         if (frame instanceof SpdyRstStreamFrame reset) {
           return new Data(reset.streamId(), new byte[0], true);
         }
-        answer(frame);
+        replyToPing(frame);
       } finally {
         ReferenceCountUtil.release(frame);
       }
@@ -97,7 +97,7 @@ public final class SpdyConnection implements Closeable {
     return null;
   }
 
-  private void answer(Object frame) throws IOException {
+  private void replyToPing(Object frame) throws IOException {
     if (frame instanceof SpdyPingFrame ping) {
       frames.write(new DefaultSpdyPingFrame(ping.id()));
     }

@@ -42,7 +42,7 @@ public final class WebSocketConnection implements Closeable {
 
   private static final Logger LOG = LoggerFactory.getLogger(WebSocketConnection.class);
 
-  private final FrameStream frames;
+  private final BlockingFrameCodec frames;
 
   public WebSocketConnection(Duplex client) {
     WebSocketDecoderConfig config =
@@ -51,7 +51,7 @@ public final class WebSocketConnection implements Closeable {
             .maxFramePayloadLength(FRAME_MAX_BYTES)
             .build();
     this.frames =
-        new FrameStream(
+        new BlockingFrameCodec(
             client.in(),
             client.out(),
             new WebSocket13FrameDecoder(config),
@@ -81,7 +81,7 @@ public final class WebSocketConnection implements Closeable {
   public static Headers accept(Headers request, String protocol) {
     String key = request.first("sec-websocket-key").orElse("") + ACCEPT_SUFFIX;
     try {
-      byte[] proof =
+      byte[] digest =
           MessageDigest.getInstance("SHA-1").digest(key.getBytes(StandardCharsets.ISO_8859_1));
       Headers headers =
           Headers.of(
@@ -90,7 +90,7 @@ public final class WebSocketConnection implements Closeable {
               "upgrade",
               "websocket",
               "sec-websocket-accept",
-              Base64.getEncoder().encodeToString(proof));
+              Base64.getEncoder().encodeToString(digest));
       return protocol.isEmpty() ? headers : headers.with("sec-websocket-protocol", protocol);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("SHA-1 is not available in this JDK", e);

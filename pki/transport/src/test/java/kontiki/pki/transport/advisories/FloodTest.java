@@ -109,7 +109,7 @@ class FloodTest {
 
   /** CVE-2019-9514: the server has to reset each stream beyond its limit. */
   @Test
-  void aFloodOfResetsEndsTheConnection() throws IOException {
+  void resetFloodClosesConnection() throws IOException {
     ByteArrayOutputStream requests = new ByteArrayOutputStream();
     for (int i = 0; i <= 2 * STREAMS + TransportLimits.DEFAULT.resetsPerHalfMinute(); i++) {
       requests.write(frame(HEADERS, END_STREAM_AND_HEADERS, 2 * i + 1, GET));
@@ -120,7 +120,7 @@ class FloodTest {
 
   /** CVE-2019-9512: the client sends more pings than the sockets can buffer responses for. */
   @Test
-  void unreadPingResponsesEndTheConnection() {
+  void unreadPingResponsesCloseConnection() {
     ByteBuffer pings = ByteBuffer.allocate(17 * 500_000);
     while (pings.hasRemaining()) {
       pings.put(frame(PING, 0, 0, new byte[8]));
@@ -137,7 +137,7 @@ class FloodTest {
 
   /** CVE-2023-45288. */
   @Test
-  void headersThatNeverEndEndTheConnection() throws IOException {
+  void endlessHeadersCloseConnection() throws IOException {
     send(frame(HEADERS, 0, 1, GET));
     byte[] more = frame(CONTINUATION, 0, 1, new byte[16_000]);
     // A quarter more than the limit is read, so that a small excess costs only the request.

@@ -1,0 +1,130 @@
+package kontiki.pki.transport.internal.tls;
+
+import java.net.Socket;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.pki.transport.PeerCertificateCheck;
+
+/**
+ * Wraps a trust manager so that its errors name the certificate and say what is wrong with it. A
+ * chain that the delegate trusts must also pass the admission check. Immutable and thread-safe.
+ */
+public final class DiagnosticTrustManager extends X509ExtendedTrustManager {
+  private final X509ExtendedTrustManager delegate;
+  private final PeerCertificateCheck admission;
+  private final InstantSource clock = InstantSource.system();
+
+  DiagnosticTrustManager(X509ExtendedTrustManager delegate, PeerCertificateCheck admission) {
+    this.delegate = delegate;
+    this.admission = admission;
+  }
+
+  /**
+   * Thrown for a certificate that no trusted CA has signed, such as one from another set or
+   * cluster.
+   */
+  static final class UnknownAuthorityException extends CertificateException {
+    private static final long serialVersionUID = 1L;
+
+    UnknownAuthorityException(String message) {
+      super(message);
+    }
+  }
+
+  private CertificateException withReason(X509Certificate[] chain, CertificateException rejection) {
+    Instant now = clock.instant();
+    for (X509Certificate certificate : chain) {
+      Instant notAfter = certificate.getNotAfter().toInstant();
+      Instant notBefore = certificate.getNotBefore().toInstant();
+      if (notAfter.isBefore(now)) {
+        return new CertificateExpiredException(describe(certificate) + " expired on " + notAfter);
+      }
+      if (notBefore.isAfter(now)) {
+        return new CertificateNotYetValidException(
+            describe(certificate)
+                + " is not valid before "
+                + notBefore
+                + ": check this host's clock");
+      }
+    }
+    Throwable root = rejection;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    if (root instanceof CertPathBuilderException) {
+      return new UnknownAuthorityException(
+          describe(chain[0])
+              + " is signed by "
+              + chain[chain.length - 1].getIssuerX500Principal().getName()
+              + ", which is not trusted here");
+    }
+    CertificateException wrapped =
+        new CertificateException(describe(chain[0]) + " is rejected: " + root.getMessage());
+    wrapped.addSuppressed(rejection);
+    return wrapped;
+  }
+
+  public static String describe(X509Certificate certificate) {
+    return "the certificate of " + certificate.getSubjectX500Principal().getName();
+  }
+
+  /** A call to the delegate. */
+  private interface Check {
+    void run() throws CertificateException;
+  }
+
+  private void check(X509Certificate[] chain, Check check) throws CertificateException {
+    try {
+      check.run();
+    } catch (CertificateException rejection) {
+      throw chain.length == 0 ? rejection : withReason(chain, rejection);
+    }
+    admission.check(chain);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+      throws CertificateException {
+    check(chain, () -> delegate.checkClientTrusted(chain, type, socket));
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    check(chain, () -> delegate.checkClientTrusted(chain, type, engine));
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    check(chain, () -> delegate.checkClientTrusted(chain, type));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+      throws CertificateException {
+    check(chain, () -> delegate.checkServerTrusted(chain, type, socket));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    check(chain, () -> delegate.checkServerTrusted(chain, type, engine));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    check(chain, () -> delegate.checkServerTrusted(chain, type));
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return delegate.getAcceptedIssuers();
+  }
+}

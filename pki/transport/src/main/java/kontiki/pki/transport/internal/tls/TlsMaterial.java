@@ -1,0 +1,80 @@
+package kontiki.pki.transport.internal.tls;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509CertSelector;
+import java.security.cert.X509Certificate;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javax.net.ssl.CertPathTrustManagerParameters;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.PeerCertificateCheck;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One generation of an identity, which a handshake uses from start to end. Immutable and
+ * thread-safe.
+ *
+ * @param generation increases with each reload; contexts of an older generation are recreated
+ * @param chain the leaf certificate first; empty if the identity has none
+ * @param key null if and only if the chain is empty
+ * @param anchors the CAs that peers must chain to; empty for the JDK's default CAs
+ * @param trust verifies peers against the anchors and the admission check
+ */
+public record TlsMaterial(
+    long generation,
+    List<X509Certificate> chain,
+    @Nullable PrivateKey key,
+    List<X509Certificate> anchors,
+    X509ExtendedTrustManager trust) {
+
+  public static TlsMaterial of(
+      long generation,
+      List<X509Certificate> chain,
+      @Nullable PrivateKey key,
+      List<X509Certificate> anchors,
+      PeerCertificateCheck admission) {
+    return new TlsMaterial(generation, chain, key, anchors, trustManager(anchors, admission));
+  }
+
+  /** Returns a trust manager for the anchors, or for the JDK's default CAs if there are none. */
+  public static X509ExtendedTrustManager trustManager(
+      List<X509Certificate> anchors, PeerCertificateCheck admission) {
+    try {
+      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+      if (anchors.isEmpty()) {
+        factory.init((KeyStore) null);
+      } else {
+        factory.init(parameters(anchors));
+      }
+      for (TrustManager manager : factory.getTrustManagers()) {
+        if (manager instanceof X509ExtendedTrustManager extended) {
+          return new DiagnosticTrustManager(extended, admission);
+        }
+      }
+      throw new IllegalStateException("no PKIX trust manager is available in this JDK");
+    } catch (GeneralSecurityException e) {
+      throw new PkiException("cannot use the trust bundle", e);
+    }
+  }
+
+  /** Avoids a key store, whose initialization would take a client longer than its handshake. */
+  private static CertPathTrustManagerParameters parameters(List<X509Certificate> anchors)
+      throws GeneralSecurityException {
+    Set<TrustAnchor> trusted =
+        anchors.stream()
+            .map(anchor -> new TrustAnchor(anchor, null))
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+    PKIXBuilderParameters parameters = new PKIXBuilderParameters(trusted, new X509CertSelector());
+    parameters.setRevocationEnabled(false);
+    return new CertPathTrustManagerParameters(parameters);
+  }
+}
