@@ -121,7 +121,7 @@ public enum EtcdError {
    * response and not a bug.
    */
   public StatusRuntimeException asException() {
-    return new Answer(status);
+    return new StacklessStatusException(status);
   }
 
   /** Returns whether {@code failure} has the code and message of this error. */
@@ -129,10 +129,10 @@ public enum EtcdError {
     return failure.getCode() == status.getCode() && message().equals(failure.getDescription());
   }
 
-  private static final class Answer extends StatusRuntimeException {
+  private static final class StacklessStatusException extends StatusRuntimeException {
     private static final long serialVersionUID = 1;
 
-    Answer(Status status) {
+    StacklessStatusException(Status status) {
       super(status, new Metadata());
     }
 

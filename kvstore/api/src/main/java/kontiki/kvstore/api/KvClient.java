@@ -167,17 +167,19 @@ public final class KvClient implements AutoCloseable {
       try {
         return call.apply(Duration.ofNanos(Math.max(1, end - System.nanoTime())));
       } catch (StatusRuntimeException e) {
-        boolean again = read ? unavailable(e.getStatus()) : neverSent(e.getStatus());
+        boolean retryable = read ? unavailable(e.getStatus()) : neverSent(e.getStatus());
         Duration delay = retries.delayAfter(attempt);
-        if (!again || attempt >= retries.attempts() || end - System.nanoTime() < delay.toNanos()) {
+        if (!retryable
+            || attempt >= retries.attempts()
+            || end - System.nanoTime() < delay.toNanos()) {
           throw e;
         }
-        pause(delay, e);
+        sleep(delay, e);
       }
     }
   }
 
-  private static void pause(Duration delay, StatusRuntimeException cause) {
+  private static void sleep(Duration delay, StatusRuntimeException cause) {
     try {
       Thread.sleep(delay);
     } catch (InterruptedException interrupted) {

@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Test;
 
 class KeyRangeTest {
   @Test
-  void aPrefixEndsAtTheNextKeyThatDoesNotHaveIt() {
+  void prefixRangeEndsAtFirstKeyWithoutPrefix() {
     assertThat(KeyRange.prefixEnd(ByteString.copyFromUtf8("aa")).toStringUtf8()).isEqualTo("ab");
     assertThat(KeyRange.prefixEnd(bytes('a', 0xff))).isEqualTo(bytes('b'));
     assertThat(KeyRange.prefixEnd(bytes(0xff, 0xff))).isEqualTo(KeyRange.ZERO);
   }
 
   @Test
-  void containsFollowsTheThreeFormsOfEnd() {
+  void containsHandlesAllThreeRangeEndForms() {
     assertThat(KeyRange.single("k").contains(bytes('k'))).isTrue();
     assertThat(KeyRange.single("k").contains(bytes('k', 0))).isFalse();
     assertThat(KeyRange.from(bytes('k')).contains(bytes(0xff, 1))).isTrue();

@@ -59,13 +59,13 @@ class KvClientTest {
   }
 
   @Test
-  void aReadIsRepeatedWhileTheServerIsUnavailable() {
+  void retriesReadWhileServerIsUnavailable() {
     assertThat(client.range(KeyRange.single("k")).getCount()).isEqualTo(7);
     assertThat(calls).hasValue(3);
   }
 
   @Test
-  void aWriteThatMayHaveArrivedIsNotRepeated() {
+  void doesNotRetryWriteThatMayHaveBeenApplied() {
     assertThatThrownBy(() -> client.put(ByteString.copyFromUtf8("k"), ByteString.EMPTY))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("UNAVAILABLE");
@@ -73,7 +73,7 @@ class KvClientTest {
   }
 
   @Test
-  void aWatchResumesAfterTheLastWholeRevisionItDelivered() throws InterruptedException {
+  void watchResumesAfterLastCompleteRevision() throws InterruptedException {
     BlockingQueue<Long> revisions = new LinkedBlockingQueue<>();
     WatchListener listener =
         new WatchListener() {

@@ -47,7 +47,7 @@ public record Backup(Path directory) {
     }
   }
 
-  private List<Chain> some() throws IOException {
+  private List<Chain> requireChains() throws IOException {
     List<Chain> chains = chains();
     if (chains.isEmpty()) {
       throw new BackupException(directory + " contains no backup");
@@ -57,7 +57,7 @@ public record Backup(Path directory) {
 
   /** Returns the most recent restore point. */
   public Point newest() throws IOException {
-    Chain chain = some().getLast();
+    Chain chain = requireChains().getLast();
     return new Point(chain, chain.end().tip().revision());
   }
 
@@ -67,7 +67,7 @@ public record Backup(Path directory) {
    * @throws BackupException if the revision is missing or ambiguous; the message says what to do
    */
   public Point at(long revision) throws IOException {
-    List<Chain> chains = some();
+    List<Chain> chains = requireChains();
     // For each history, use the newest snapshot before the revision: it needs the least replay.
     TreeMap<Integer, Chain> found = new TreeMap<>();
     String damage = "";
@@ -91,7 +91,8 @@ public record Backup(Path directory) {
                   ", ",
                   found.values().stream().map(chain -> chain.directory().toString()).toList()));
     }
-    Chain chain = found.isEmpty() ? withHistory(chains, revision) : found.firstEntry().getValue();
+    Chain chain =
+        found.isEmpty() ? findInSnapshotHistory(chains, revision) : found.firstEntry().getValue();
     if (chain == null) {
       throw new BackupException(
           "revision "
@@ -105,7 +106,8 @@ public record Backup(Path directory) {
   }
 
   /** A snapshot also contains earlier revisions, back to the store's last compaction. */
-  private static @Nullable Chain withHistory(List<Chain> chains, long revision) throws IOException {
+  private static @Nullable Chain findInSnapshotHistory(List<Chain> chains, long revision)
+      throws IOException {
     for (Chain chain : chains) {
       Base base = Base.read(chain.base());
       if (base.compactRevision() <= revision && revision <= base.tip().revision()) {
@@ -122,7 +124,7 @@ public record Backup(Path directory) {
    *     available
    */
   public Point at(Instant time) throws IOException {
-    List<Chain> chains = some();
+    List<Chain> chains = requireChains();
     Chain before = null;
     for (Chain chain : chains) {
       if (chain.first().getTimeMillis() <= time.toEpochMilli()) {
@@ -141,7 +143,7 @@ public record Backup(Path directory) {
 
   private static long revision(Chain chain, long time) throws IOException {
     long[] reached = {chain.first().getRevision()};
-    List<Doubt> doubt = new ArrayList<>();
+    List<RecordingGap> gaps = new ArrayList<>();
     boolean[] past = {false};
     long[] end = {chain.first().getTimeMillis(), reached[0]};
     try {
@@ -155,7 +157,7 @@ public record Backup(Path directory) {
               past[0] = true;
               long since = record.getSinceMillis();
               if (since < time && record.getTimeMillis() - since > PRECISION.toMillis()) {
-                doubt.add(new Doubt(since, record.getTimeMillis(), revision));
+                gaps.add(new RecordingGap(since, record.getTimeMillis(), revision));
               }
             }
           });
@@ -165,13 +167,13 @@ public record Backup(Path directory) {
       }
       // Corruption after the requested time does not matter.
     }
-    if (!doubt.isEmpty()) {
-      Doubt last = doubt.getLast();
+    if (!gaps.isEmpty()) {
+      RecordingGap last = gaps.getLast();
       throw new BackupException(
           ("the backup lost contact with the store between %s and %s, and received revisions %d to"
-               + " %d afterwards: specify one of them, or %d for the state before the gap")
+                  + " %d afterwards: specify one of them, or %d for the state before the gap")
               .formatted(
-                  Instant.ofEpochMilli(doubt.getFirst().since()),
+                  Instant.ofEpochMilli(gaps.getFirst().since()),
                   Instant.ofEpochMilli(last.until()),
                   reached[0] + 1,
                   last.revision(),
@@ -186,5 +188,5 @@ public record Backup(Path directory) {
   }
 
   /** A period without contact to the store, so the exact times of its changes are unknown. */
-  private record Doubt(long since, long until, long revision) {}
+  private record RecordingGap(long since, long until, long revision) {}
 }

@@ -33,19 +33,19 @@ public final class BackupWriter implements AutoCloseable {
   private final Path directory;
   private final FileChannel lock;
   private final long segmentBytes;
-  private @Nullable Writing writing;
+  private @Nullable ActiveChain active;
 
   /** The chain that is currently being written. */
-  private static final class Writing {
+  private static final class ActiveChain {
     private final Chain chain;
     private final BackupHeader first;
     private final Position position;
     private SegmentWriter segment;
     private int segments;
-    private long earlierBytes;
+    private long closedSegmentBytes;
     private long timeMillis;
 
-    Writing(Chain chain, BackupHeader first, Position position, SegmentWriter segment) {
+    ActiveChain(Chain chain, BackupHeader first, Position position, SegmentWriter segment) {
       this.chain = chain;
       this.first = first;
       this.position = position;
@@ -79,7 +79,7 @@ public final class BackupWriter implements AutoCloseable {
       if (held == null) {
         throw new BackupException("another backup is writing to " + directory);
       }
-      writer.clean();
+      writer.deleteLeftovers();
       writer.resume();
       return writer;
     } catch (IOException e) {
@@ -93,7 +93,7 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   /** Deletes files that a crash left partly written or partly deleted. */
-  private void clean() throws IOException {
+  private void deleteLeftovers() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
         if (file.getFileName().toString().startsWith(UNFINISHED)) {
@@ -109,7 +109,7 @@ public final class BackupWriter implements AutoCloseable {
       return;
     }
     Chain newest = chains.getLast();
-    Chain.End end;
+    Chain.AppendPosition end;
     BackupHeader first;
     try {
       first = newest.first();
@@ -118,8 +118,8 @@ public final class BackupWriter implements AutoCloseable {
       // Leave the corrupt chain alone; the caller starts a new one from a snapshot.
       return;
     }
-    Writing resumed =
-        new Writing(
+    ActiveChain resumed =
+        new ActiveChain(
             newest,
             first,
             new Position(end.tip()),
@@ -128,31 +128,31 @@ public final class BackupWriter implements AutoCloseable {
     resumed.segments = segments.size();
     resumed.timeMillis = end.timeMillis();
     for (Path earlier : segments.subList(0, segments.size() - 1)) {
-      resumed.earlierBytes += Files.size(earlier);
+      resumed.closedSegmentBytes += Files.size(earlier);
     }
-    writing = resumed;
+    active = resumed;
   }
 
   /**
    * Returns the revision after which changes must continue, or null if a new snapshot is needed.
    */
   public Position.@Nullable Tip tip() {
-    return writing == null ? null : writing.position.tip();
+    return active == null ? null : active.position.tip();
   }
 
   /** Returns whether the most recently started revision is complete. */
   public boolean isWhole() {
-    return writing().position.isWhole();
+    return requireActive().position.isWhole();
   }
 
   /** Returns the first header of the current chain, which describes its snapshot. */
   public BackupHeader first() {
-    return writing().first;
+    return requireActive().first;
   }
 
   /** Returns the snapshot file of the current chain. */
   public Path base() {
-    return writing().chain.base();
+    return requireActive().chain.base();
   }
 
   /** Returns the path of a temporary file, which is deleted the next time the backup is opened. */
@@ -162,19 +162,19 @@ public final class BackupWriter implements AutoCloseable {
 
   /** Returns the size of all changes recorded since the snapshot. */
   public long bytes() {
-    return writing().earlierBytes + writing().segment.size();
+    return requireActive().closedSegmentBytes + requireActive().segment.size();
   }
 
   /** Returns the time, in Unix milliseconds, up to which the backup is current. */
   public long timeMillis() {
-    return writing().timeMillis;
+    return requireActive().timeMillis;
   }
 
-  private Writing writing() {
-    if (writing == null) {
+  private ActiveChain requireActive() {
+    if (active == null) {
       throw new IllegalStateException("there is no snapshot yet");
     }
-    return writing;
+    return active;
   }
 
   /**
@@ -202,27 +202,29 @@ public final class BackupWriter implements AutoCloseable {
             .setRevision(base.tip().revision())
             .setFingerprint(base.tip().fingerprint())
             .setTimeMillis(timeMillis)
-            .setHistory(histories() + (sameHistory ? 0 : 1))
+            .setHistory(latestHistory() + (sameHistory ? 0 : 1))
             .build();
-    Chain old = writing == null ? null : writing.chain;
-    boolean goesOn =
-        old != null && sameHistory && writing().position.tip().revision() > first.getRevision();
+    Chain old = active == null ? null : active.chain;
+    boolean hasNewerChanges =
+        old != null
+            && sameHistory
+            && requireActive().position.tip().revision() > first.getRevision();
     int number = new Backup(directory).chains().stream().mapToInt(Chain::number).max().orElse(0);
     Chain chain = new Chain(unfinished());
-    Writing begun =
-        new Writing(
+    ActiveChain started =
+        new ActiveChain(
             chain,
             first,
             new Position(new Position.Tip(first.getRevision(), first.getFingerprint())),
             SegmentWriter.create(chain.directory(), 1, first));
-    begun.segments = 1;
-    if (old != null && goesOn) {
+    started.segments = 1;
+    if (old != null && hasNewerChanges) {
       var unused =
           old.read(
               first.getRevision(),
               (record, revision) -> {
                 if (revision >= first.getRevision()) {
-                  takeOver(begun, record, first.getRevision());
+                  carryOver(started, record, first.getRevision());
                 }
               });
     }
@@ -231,14 +233,14 @@ public final class BackupWriter implements AutoCloseable {
     Files.move(unfinished(), named, StandardCopyOption.ATOMIC_MOVE);
     OwnerOnly.sync(directory);
     closeSegment();
-    writing = new Writing(new Chain(named), first, begun.position, begun.segment);
-    writing.segments = begun.segments;
-    writing.earlierBytes = begun.earlierBytes;
-    writing.timeMillis = begun.timeMillis;
+    active = new ActiveChain(new Chain(named), first, started.position, started.segment);
+    active.segments = started.segments;
+    active.closedSegmentBytes = started.closedSegmentBytes;
+    active.timeMillis = started.timeMillis;
   }
 
   /** Returns the number of the newest history, or 1 if there is none. */
-  private int histories() throws IOException {
+  private int latestHistory() throws IOException {
     int newest = 1;
     for (Chain chain : new Backup(directory).chains()) {
       try {
@@ -251,7 +253,7 @@ public final class BackupWriter implements AutoCloseable {
     return newest;
   }
 
-  private void takeOver(Writing to, BackupRecord record, long after) throws IOException {
+  private void carryOver(ActiveChain to, BackupRecord record, long after) throws IOException {
     List<Event> newer =
         record.getEventsList().stream()
             .filter(event -> event.getKv().getModRevision() > after)
@@ -267,10 +269,10 @@ public final class BackupWriter implements AutoCloseable {
    * @throws BackupException if its events do not continue from the last revision
    */
   public void append(BackupRecord record) throws IOException {
-    append(writing(), record);
+    append(requireActive(), record);
   }
 
-  private void append(Writing to, BackupRecord record) throws IOException {
+  private void append(ActiveChain to, BackupRecord record) throws IOException {
     if (to.segment.size() >= segmentBytes && to.position.isWhole()) {
       nextSegment(to, record.getSinceMillis());
     }
@@ -279,7 +281,7 @@ public final class BackupWriter implements AutoCloseable {
     to.timeMillis = Math.max(to.timeMillis, record.getTimeMillis());
   }
 
-  private static void nextSegment(Writing to, long timeMillis) throws IOException {
+  private static void nextSegment(ActiveChain to, long timeMillis) throws IOException {
     Position.Tip tip = to.position.tip();
     BackupHeader header =
         to.first.toBuilder()
@@ -288,7 +290,7 @@ public final class BackupWriter implements AutoCloseable {
             .setTimeMillis(timeMillis)
             .build();
     SegmentWriter segment = SegmentWriter.create(to.chain.directory(), to.segments + 1, header);
-    to.earlierBytes += to.segment.size();
+    to.closedSegmentBytes += to.segment.size();
     to.segment.close();
     to.segment = segment;
     to.segments++;
@@ -299,9 +301,9 @@ public final class BackupWriter implements AutoCloseable {
     List<Chain> chains = new Backup(directory).chains();
     for (Chain chain : chains.subList(0, Math.max(0, chains.size() - count))) {
       // Rename first, so that a partly deleted chain is never mistaken for a valid one.
-      Path doomed = directory.resolve(UNFINISHED + "-" + chain.number());
-      Files.move(chain.directory(), doomed, StandardCopyOption.ATOMIC_MOVE);
-      delete(doomed);
+      Path renamed = directory.resolve(UNFINISHED + "-" + chain.number());
+      Files.move(chain.directory(), renamed, StandardCopyOption.ATOMIC_MOVE);
+      delete(renamed);
     }
   }
 
@@ -317,8 +319,8 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   private void closeSegment() throws IOException {
-    if (writing != null) {
-      writing.segment.close();
+    if (active != null) {
+      active.segment.close();
     }
   }
 

@@ -41,7 +41,8 @@ public record Chain(Path directory) {
       BackupHeader first, long revision, long timeMillis, long bytes, boolean cutOff) {}
 
   /** The position after the last readable record, where writing can resume. */
-  record End(Path segment, long position, int checksum, Position.Tip tip, long timeMillis) {}
+  record AppendPosition(
+      Path segment, long position, int checksum, Position.Tip tip, long timeMillis) {}
 
   public static boolean isChain(Path directory) {
     return Files.isRegularFile(directory.resolve(BASE));
@@ -141,7 +142,7 @@ public record Chain(Path directory) {
    *
    * @throws BackupException if the chain cannot be resumed
    */
-  End end() throws IOException {
+  AppendPosition end() throws IOException {
     List<Path> segments = segments();
     if (segments.isEmpty()) {
       throw new BackupException(directory + " has no changes files");
@@ -150,13 +151,16 @@ public record Chain(Path directory) {
     try (SegmentReader reader = SegmentReader.open(segment)) {
       Position position = new Position(tip(reader.header()));
       long time = reader.header().getTimeMillis();
-      End end = new End(segment, reader.position(), reader.checksum(), position.tip(), time);
+      AppendPosition end =
+          new AppendPosition(segment, reader.position(), reader.checksum(), position.tip(), time);
       try {
         for (BackupRecord next = reader.next(); next != null; next = reader.next()) {
           position.add(next, segment);
           time = Math.max(time, next.getTimeMillis());
           if (position.isWhole()) {
-            end = new End(segment, reader.position(), reader.checksum(), position.tip(), time);
+            end =
+                new AppendPosition(
+                    segment, reader.position(), reader.checksum(), position.tip(), time);
           }
         }
       } catch (BackupException damaged) {

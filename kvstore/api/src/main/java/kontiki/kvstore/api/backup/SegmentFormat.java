@@ -20,14 +20,14 @@ final class SegmentFormat {
   private SegmentFormat() {}
 
   /** Returns the framed record, ready to be written. */
-  static ByteBuffer encode(byte[] content, int before) {
+  static ByteBuffer encode(byte[] content, int previousChecksum) {
     if (content.length > MAX_RECORD_BYTES) {
       throw new IllegalArgumentException("record is too large: " + content.length + " bytes");
     }
     return ByteBuffer.allocate(PREFIX + content.length)
         .putInt(content.length)
         .putInt(lengthChecksum(content.length))
-        .putInt(checksum(before, content))
+        .putInt(checksum(previousChecksum, content))
         .put(content)
         .flip();
   }
@@ -38,9 +38,9 @@ final class SegmentFormat {
     return (int) crc.getValue();
   }
 
-  static int checksum(int before, byte[] content) {
+  static int checksum(int previousChecksum, byte[] content) {
     CRC32C crc = new CRC32C();
-    crc.update(ByteBuffer.allocate(Integer.BYTES).putInt(before).flip());
+    crc.update(ByteBuffer.allocate(Integer.BYTES).putInt(previousChecksum).flip());
     crc.update(content);
     return (int) crc.getValue();
   }

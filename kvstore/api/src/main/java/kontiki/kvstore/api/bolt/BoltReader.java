@@ -41,7 +41,7 @@ public final class BoltReader {
   }
 
   @FunctionalInterface
-  private interface Elements {
+  private interface ElementVisitor {
     void element(int flags, byte[] key, byte[] value) throws IOException;
   }
 
@@ -59,7 +59,7 @@ public final class BoltReader {
         0,
         (flags, name, value) -> {
           if ((flags & BoltFormat.BUCKET) != 0 && value.length >= BoltFormat.BUCKET_BYTES) {
-            buckets.put(new String(name, StandardCharsets.UTF_8), little(value));
+            buckets.put(new String(name, StandardCharsets.UTF_8), littleEndian(value));
           }
         });
   }
@@ -94,10 +94,10 @@ public final class BoltReader {
   private ByteBuffer newestMeta() throws IOException {
     int length = BoltFormat.HEADER + BoltFormat.META_BYTES + Long.BYTES;
     ByteBuffer first = read(0, length);
-    if (isSound(first)) {
+    if (isValid(first)) {
       int pageBytes = first.getInt(PAGE_SIZE_AT);
       ByteBuffer second = read(pageBytes, length);
-      return isSound(second)
+      return isValid(second)
               && Long.compareUnsigned(second.getLong(TRANSACTION_AT), first.getLong(TRANSACTION_AT))
                   > 0
           ? second
@@ -105,14 +105,14 @@ public final class BoltReader {
     }
     for (int at = SMALLEST_PAGE; at <= LARGEST_PAGE && at + length <= file.size(); at *= 2) {
       ByteBuffer second = read(at, length);
-      if (isSound(second) && second.getInt(PAGE_SIZE_AT) == at) {
+      if (isValid(second) && second.getInt(PAGE_SIZE_AT) == at) {
         return second;
       }
     }
     throw new IOException("not an etcd database: neither meta page is valid");
   }
 
-  private static boolean isSound(ByteBuffer meta) {
+  private static boolean isValid(ByteBuffer meta) {
     return meta.getInt(BoltFormat.HEADER) == BoltFormat.MAGIC
         && meta.getInt(BoltFormat.HEADER + 4) == BoltFormat.VERSION
         && meta.getInt(PAGE_SIZE_AT) >= SMALLEST_PAGE
@@ -120,7 +120,7 @@ public final class BoltReader {
             == BoltFormat.checksum(meta, BoltFormat.HEADER, BoltFormat.META_BYTES);
   }
 
-  private void walk(ByteBuffer page, int depth, Elements elements) throws IOException {
+  private void walk(ByteBuffer page, int depth, ElementVisitor visitor) throws IOException {
     int kind = page.getShort(8);
     int count = page.getShort(10) & 0xffff;
     if (depth > MAX_DEPTH || (kind != BoltFormat.LEAF && kind != BoltFormat.BRANCH)) {
@@ -132,13 +132,13 @@ public final class BoltReader {
         throw damaged(page.getLong(0), "its count of " + count + " elements is too large");
       }
       if (kind == BoltFormat.BRANCH) {
-        walk(page(page.getLong(at + 8)), depth + 1, elements);
+        walk(page(page.getLong(at + 8)), depth + 1, visitor);
       } else {
         int keyBytes = page.getInt(at + 8);
         long keyAt = at + Integer.toUnsignedLong(page.getInt(at + 4));
         byte[] key = bytes(page, keyAt, keyBytes);
         byte[] value = bytes(page, keyAt + keyBytes, page.getInt(at + 12));
-        elements.element(page.getInt(at), key, value);
+        visitor.element(page.getInt(at), key, value);
       }
     }
   }
@@ -169,7 +169,7 @@ public final class BoltReader {
   }
 
   private ByteBuffer read(long position, int length) throws IOException {
-    ByteBuffer buffer = little(new byte[length]);
+    ByteBuffer buffer = littleEndian(new byte[length]);
     while (buffer.hasRemaining()) {
       if (file.read(buffer, position + buffer.position()) < 0) {
         throw new IOException(
@@ -179,11 +179,11 @@ public final class BoltReader {
     return buffer;
   }
 
-  private static ByteBuffer little(byte[] bytes) {
+  private static ByteBuffer littleEndian(byte[] bytes) {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  private static IOException damaged(long page, String how) {
-    return new IOException("the database is damaged at page " + page + ": " + how);
+  private static IOException damaged(long page, String reason) {
+    return new IOException("the database is damaged at page " + page + ": " + reason);
   }
 }

@@ -20,8 +20,8 @@ public final class BoltWriter {
   private static final int META_PAGES = 2;
 
   private final FileChannel file;
-  private final Tree buckets = new Tree();
-  private @Nullable Tree keys;
+  private final TreeBuilder buckets = new TreeBuilder();
+  private @Nullable TreeBuilder keys;
   private byte[] bucket = new byte[0];
   private byte @Nullable [] lastKey;
   private long nextPage = FIRST_PAGE;
@@ -43,11 +43,11 @@ public final class BoltWriter {
     requireOrder(bucket, bytes);
     bucket = bytes;
     lastKey = null;
-    keys = new Tree();
+    keys = new TreeBuilder();
   }
 
   public void add(byte[] key, byte[] value) throws IOException {
-    Tree tree = keys;
+    TreeBuilder tree = keys;
     if (tree == null) {
       throw new IllegalStateException("a bucket must be started before keys are added");
     }
@@ -74,9 +74,9 @@ public final class BoltWriter {
   }
 
   private void endBucket() throws IOException {
-    Tree tree = keys;
+    TreeBuilder tree = keys;
     if (tree != null) {
-      ByteBuffer value = little(BoltFormat.BUCKET_BYTES).putLong(tree.finish()).putLong(0);
+      ByteBuffer value = littleEndian(BoltFormat.BUCKET_BYTES).putLong(tree.finish()).putLong(0);
       buckets.add(0, new Element(bucket, value.array(), BoltFormat.BUCKET, 0));
       keys = null;
     }
@@ -102,14 +102,14 @@ public final class BoltWriter {
   }
 
   /** Builds a B+tree from left to right, with one open page per level. Level 0 holds the leaves. */
-  private final class Tree {
-    private final ArrayList<PageInWork> levels = new ArrayList<>();
+  private final class TreeBuilder {
+    private final ArrayList<PageBuilder> levels = new ArrayList<>();
 
     void add(int level, Element element) throws IOException {
       if (level == levels.size()) {
-        levels.add(new PageInWork(level == 0));
+        levels.add(new PageBuilder(level == 0));
       }
-      PageInWork page = levels.get(level);
+      PageBuilder page = levels.get(level);
       if (!page.fits(element)) {
         Element written = page.write();
         page.add(element);
@@ -122,7 +122,7 @@ public final class BoltWriter {
     /** Writes the open pages and returns the root page number. */
     long finish() throws IOException {
       if (levels.isEmpty()) {
-        levels.add(new PageInWork(true));
+        levels.add(new PageBuilder(true));
       }
       int level = 0;
       Element root = levels.get(level).write();
@@ -134,12 +134,12 @@ public final class BoltWriter {
     }
   }
 
-  private final class PageInWork {
+  private final class PageBuilder {
     private final boolean leaf;
     private final ArrayList<Element> elements = new ArrayList<>();
     private int bytes = BoltFormat.HEADER;
 
-    PageInWork(boolean leaf) {
+    PageBuilder(boolean leaf) {
       this.leaf = leaf;
     }
 
@@ -186,14 +186,14 @@ public final class BoltWriter {
 
   /** Returns a buffer that holds a page header and is positioned after it. */
   private static ByteBuffer page(int bytes, long number, int kind, int count) {
-    return little(bytes)
+    return littleEndian(bytes)
         .putLong(number)
         .putShort((short) kind)
         .putShort((short) count)
         .putInt(bytes / BoltFormat.PAGE - 1);
   }
 
-  private static ByteBuffer little(int bytes) {
+  private static ByteBuffer littleEndian(int bytes) {
     return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 

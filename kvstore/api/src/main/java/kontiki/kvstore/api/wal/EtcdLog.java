@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EtcdLog {
   private final List<Path> files;
-  private final EntryPositions entries = new EntryPositions();
+  private final WalEntryIndex entries = new WalEntryIndex();
   private final List<RaftPosition> snapshots = new ArrayList<>();
-  private final RunningChecksum checksum = new RunningChecksum();
-  private @Nullable Numbers metadata;
+  private final RollingCrc checksum = new RollingCrc();
+  private @Nullable VarintFields metadata;
   private long committed;
   private long end;
 
@@ -55,7 +55,7 @@ public final class EtcdLog {
     long at = 0;
     try {
       for (var next = file.read(at); next != null; next = file.read(at)) {
-        take(next.record(), file, number, at);
+        processRecord(next.record(), file, number, at);
         at = next.end();
       }
       if (isLast(number)) {
@@ -76,7 +76,8 @@ public final class EtcdLog {
     return number == files.size() - 1;
   }
 
-  private void take(WalRecord record, WalFile file, int number, long at) throws IOException {
+  private void processRecord(WalRecord record, WalFile file, int number, long at)
+      throws IOException {
     if (at == 0 != (record.type() == WalRecord.CHECKSUM)) {
       throw file.damaged(at, "a CRC record must come first in the file, and only there");
     }
@@ -93,33 +94,33 @@ public final class EtcdLog {
       throw file.damaged(at, "a record does not match its checksum");
     }
     try {
-      take(record.type(), record.data(), file, number, at);
+      processRecord(record.type(), record.data(), file, number, at);
     } catch (InvalidProtocolBufferException e) {
       throw file.damaged(at, "a record of type " + record.type() + " cannot be parsed");
     }
   }
 
-  private void take(long type, ByteString data, WalFile file, int number, long at)
+  private void processRecord(long type, ByteString data, WalFile file, int number, long at)
       throws IOException {
     // The checksum does not cover the record type, so data that does not fit the type is corruption
     // too.
     switch (Math.clamp(type, 0, Integer.MAX_VALUE)) {
       case WalRecord.METADATA -> {
-        Numbers said = Numbers.parse(data);
-        if (metadata != null && !metadata.equals(said)) {
+        VarintFields parsed = VarintFields.parse(data);
+        if (metadata != null && !metadata.equals(parsed)) {
           throw file.damaged(at, "the member or cluster ID differs from that of earlier records");
         }
-        metadata = said;
+        metadata = parsed;
       }
       case WalRecord.STATE -> {
-        Numbers state = Numbers.parse(data);
+        VarintFields state = VarintFields.parse(data);
         if (state.first() == 0) {
           throw file.damaged(at, "the raft hard state has no term");
         }
         committed = state.third();
       }
       case WalRecord.SNAPSHOT -> {
-        Numbers snapshot = Numbers.parse(data);
+        VarintFields snapshot = VarintFields.parse(data);
         snapshots.add(new RaftPosition(snapshot.second(), snapshot.first()));
         if (snapshot.first() > entries.last()) {
           entries.clear();
@@ -149,8 +150,8 @@ public final class EtcdLog {
     return metadata().second();
   }
 
-  private Numbers metadata() {
-    Numbers read = metadata;
+  private VarintFields metadata() {
+    VarintFields read = metadata;
     if (read == null) {
       throw new IllegalStateException("the log has not been read");
     }
@@ -189,7 +190,7 @@ public final class EtcdLog {
       int number = entries.file(index);
       try (WalFile file = new WalFile(files.get(number))) {
         for (; index <= to && entries.file(index) == number; index++) {
-          WalFile.Framed framed = file.read(entries.offset(index));
+          WalFile.FramedRecord framed = file.read(entries.offset(index));
           if (framed == null) {
             throw file.damaged(entries.offset(index), "the file changed while it was being read");
           }

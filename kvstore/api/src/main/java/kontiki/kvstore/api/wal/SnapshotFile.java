@@ -25,20 +25,20 @@ public final class SnapshotFile {
   public static ByteString read(Path file) throws IOException {
     try {
       CodedInputStream fields = CodedInputStream.newInstance(Files.readAllBytes(file));
-      int said = 0;
+      int expectedCrc = 0;
       ByteString snapshot = ByteString.EMPTY;
       for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
         switch (WireFormat.getTagFieldNumber(tag)) {
-          case 1 -> said = fields.readUInt32();
+          case 1 -> expectedCrc = fields.readUInt32();
           case 2 -> snapshot = fields.readBytes();
           default -> {
             var unused = fields.skipField(tag);
           }
         }
       }
-      RunningChecksum checksum = new RunningChecksum();
+      RollingCrc checksum = new RollingCrc();
       checksum.update(snapshot);
-      if (snapshot.isEmpty() || checksum.value() != said) {
+      if (snapshot.isEmpty() || checksum.value() != expectedCrc) {
         throw new DamagedLogException(file + " is damaged: it does not match its checksum");
       }
       return data(snapshot);

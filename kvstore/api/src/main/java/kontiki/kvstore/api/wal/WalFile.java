@@ -38,14 +38,14 @@ final class WalFile implements AutoCloseable {
   }
 
   /** A record and the offset of the next one. */
-  record Framed(WalRecord record, long end) {}
+  record FramedRecord(WalRecord record, long end) {}
 
   /**
    * Returns the record at {@code at}, or null at the end of the records.
    *
    * @throws DamagedLogException if the bytes there are not a record
    */
-  @Nullable Framed read(long at) throws IOException {
+  @Nullable FramedRecord read(long at) throws IOException {
     long frame = size - at < FRAME ? 0 : bytes(at, FRAME).getLong();
     if (frame == 0) {
       return null;
@@ -58,7 +58,7 @@ final class WalFile implements AutoCloseable {
     ByteString bytes = UnsafeByteOperations.unsafeWrap(bytes(at + FRAME, (int) length));
     try {
       long padding = frame < 0 ? frame >>> LENGTH_BITS & MAX_PADDING : 0;
-      return new Framed(WalRecord.parse(bytes), Math.min(size, end + padding));
+      return new FramedRecord(WalRecord.parse(bytes), Math.min(size, end + padding));
     } catch (IOException e) {
       throw damaged(at, "the data is not a valid record");
     }
@@ -74,14 +74,14 @@ final class WalFile implements AutoCloseable {
    */
   boolean isTorn(long at) throws IOException {
     long length = length(bytes(at, FRAME).getLong());
-    long reached = Math.min(size, (written(at) + SECTOR - 1) / SECTOR * SECTOR);
+    long reached = Math.min(size, (endOfData(at) + SECTOR - 1) / SECTOR * SECTOR);
     long present = reached - at - FRAME;
     if (present >= length) {
       return false;
     }
     // If the length field is corrupt, the data after it must not be discarded.
     return present < WalRecord.MAX_HEADER
-        || WalRecord.begins(
+        || WalRecord.isValidPrefix(
             UnsafeByteOperations.unsafeWrap(bytes(at + FRAME, WalRecord.MAX_HEADER)), length);
   }
 
@@ -91,18 +91,18 @@ final class WalFile implements AutoCloseable {
    * @throws DamagedLogException if other data follows
    */
   void requireEnd(long at) throws IOException {
-    if (size - at >= FRAME && written(at) > at) {
+    if (size - at >= FRAME && endOfData(at) > at) {
       throw damaged(at, "unexpected data follows the last record");
     }
   }
 
   /** Returns the offset after the last non-zero byte, or {@code from} if only zeros follow it. */
-  private long written(long from) throws IOException {
+  private long endOfData(long from) throws IOException {
     long last = from;
     for (long at = from; at < size; at += WINDOW) {
-      ByteBuffer piece = bytes(at, (int) Math.min(WINDOW, size - at));
-      for (int i = piece.limit() - 1; i >= 0; i--) {
-        if (piece.get(i) != 0) {
+      ByteBuffer chunk = bytes(at, (int) Math.min(WINDOW, size - at));
+      for (int i = chunk.limit() - 1; i >= 0; i--) {
+        if (chunk.get(i) != 0) {
           last = at + i + 1;
           break;
         }
@@ -139,8 +139,8 @@ final class WalFile implements AutoCloseable {
     }
   }
 
-  DamagedLogException damaged(long at, String how) {
-    return new DamagedLogException(path + " is damaged at byte " + at + ": " + how);
+  DamagedLogException damaged(long at, String reason) {
+    return new DamagedLogException(path + " is damaged at byte " + at + ": " + reason);
   }
 
   @Override

@@ -53,7 +53,7 @@ record WalRecord(long type, int checksum, ByteString data) {
    *
    * @param start the first bytes of the record
    */
-  static boolean begins(ByteString start, long length) {
+  static boolean isValidPrefix(ByteString start, long length) {
     try {
       CodedInputStream fields = start.newCodedInput();
       while (true) {

@@ -73,7 +73,7 @@ class BackupFilesTest {
         .build();
   }
 
-  private BackupWriter begun(long segmentBytes) throws Exception {
+  private BackupWriter startBackup(long segmentBytes) throws Exception {
     BackupWriter writer = BackupWriter.open(directory, segmentBytes);
     writer.begin(snapshot(writer.newBase(), 10), CLUSTER, START + 10_000, true);
     return writer;
@@ -109,10 +109,10 @@ class BackupFilesTest {
   }
 
   @Test
-  void goesOnAfterACutAtEveryByteOfTheLastRecord() throws Exception {
+  void resumesAfterTruncationAtEveryByteOfLastRecord() throws Exception {
     long before;
     byte[] whole;
-    try (BackupWriter writer = begun(1 << 20)) {
+    try (BackupWriter writer = startBackup(1 << 20)) {
       changes(writer, 11, 13);
       before = Files.size(lastSegment());
       changes(writer, 14, 14);
@@ -132,8 +132,8 @@ class BackupFilesTest {
   }
 
   @Test
-  void noFlippedBitPasses() throws Exception {
-    try (BackupWriter writer = begun(1 << 20)) {
+  void detectsEveryFlippedBit() throws Exception {
+    try (BackupWriter writer = startBackup(1 << 20)) {
       changes(writer, 11, 14);
     }
     byte[] whole = Files.readAllBytes(lastSegment());
@@ -158,8 +158,8 @@ class BackupFilesTest {
   }
 
   @Test
-  void aMissingFileIsFound() throws Exception {
-    try (BackupWriter writer = begun(150)) {
+  void detectsMissingFile() throws Exception {
+    try (BackupWriter writer = startBackup(150)) {
       changes(writer, 11, 40);
     }
     Chain chain = new Backup(directory).chains().getLast();
@@ -180,8 +180,8 @@ class BackupFilesTest {
   }
 
   @Test
-  void refusesWhatDoesNotFollow() throws Exception {
-    try (BackupWriter writer = begun(1 << 20)) {
+  void rejectsOutOfSequenceRevision() throws Exception {
+    try (BackupWriter writer = startBackup(1 << 20)) {
       assertThatThrownBy(() -> writer.append(change(12))).hasMessageContaining("12 comes after 10");
       assertThatThrownBy(() -> BackupWriter.open(directory, 1))
           .isInstanceOfAny(BackupException.class, OverlappingFileLockException.class);
@@ -193,8 +193,8 @@ class BackupFilesTest {
   }
 
   @Test
-  void aRevisionThatWasNotFinishedDoesNotCount() throws Exception {
-    try (BackupWriter writer = begun(1)) {
+  void ignoresIncompleteRevision() throws Exception {
+    try (BackupWriter writer = startBackup(1)) {
       changes(writer, 11, 11);
       writer.append(change(12).toBuilder().setUnfinished(true).build());
       assertThat(revision(writer)).isEqualTo(11);
@@ -210,8 +210,8 @@ class BackupFilesTest {
   }
 
   @Test
-  void aNewSnapshotTakesOverWhatFollowsIt() throws Exception {
-    try (BackupWriter writer = begun(150)) {
+  void newSnapshotCarriesOverLaterChanges() throws Exception {
+    try (BackupWriter writer = startBackup(150)) {
       changes(writer, 11, 30);
       writer.begin(snapshot(writer.newBase(), 20), CLUSTER, START + 20_000, true);
       assertThat(revision(writer)).isEqualTo(30);
@@ -231,13 +231,13 @@ class BackupFilesTest {
     }
     try (Stream<Path> files = Files.walk(directory)) {
       assertThat(files.filter(Files::isRegularFile))
-          .allMatch(BackupFilesTest::isForOwner)
+          .allMatch(BackupFilesTest::isOwnerOnly)
           .noneMatch(file -> file.toString().contains("unfinished"));
     }
   }
 
   /** The snapshot file is exempt, because this test wrote it. */
-  private static boolean isForOwner(Path file) {
+  private static boolean isOwnerOnly(Path file) {
     try {
       return file.endsWith("base.db")
           || PosixFilePermissions.toString(Files.getPosixFilePermissions(file)).equals("rw-------");
@@ -247,8 +247,8 @@ class BackupFilesTest {
   }
 
   @Test
-  void aRestoredStoreIsAnotherHistory() throws Exception {
-    try (BackupWriter writer = begun(1 << 20)) {
+  void restoredStoreStartsNewHistory() throws Exception {
+    try (BackupWriter writer = startBackup(1 << 20)) {
       changes(writer, 11, 30);
       writer.begin(snapshot(writer.newBase(), 12), CLUSTER, START + 40_000, false);
       assertThat(revision(writer)).isEqualTo(12);
@@ -263,8 +263,8 @@ class BackupFilesTest {
   }
 
   @Test
-  void timesAreThoseOfTheChanges() throws Exception {
-    try (BackupWriter writer = begun(200)) {
+  void findsRevisionByTime() throws Exception {
+    try (BackupWriter writer = startBackup(200)) {
       changes(writer, 11, 20);
       // The backup lost contact with the store for a minute.
       for (long revision : new long[] {21, 22}) {

@@ -22,7 +22,7 @@ class BoltTest {
   @TempDir Path directory;
 
   @Test
-  void whatIsWrittenIsRead() throws IOException {
+  void readsBackWrittenData() throws IOException {
     for (int keys : new int[] {0, 1, 100, 101, 20_000}) {
       TreeMap<String, String> content = content(keys, 40);
       try (FileChannel file = written(content)) {
@@ -32,7 +32,7 @@ class BoltTest {
   }
 
   @Test
-  void valuesLargerThanAPageGoOnOverSeveral() throws IOException {
+  void largeValuesUseOverflowPages() throws IOException {
     TreeMap<String, String> content = content(50, 30_000);
     try (FileChannel file = written(content)) {
       assertThat(read(file, "key")).isEqualTo(lines(content));
@@ -41,7 +41,7 @@ class BoltTest {
   }
 
   @Test
-  void bucketsAreKeptApart() throws IOException {
+  void keepsBucketsSeparate() throws IOException {
     try (FileChannel file = empty()) {
       BoltWriter writer = new BoltWriter(file);
       writer.bucket("a");
@@ -59,7 +59,7 @@ class BoltTest {
   }
 
   @Test
-  void disorderIsRefused() throws IOException {
+  void rejectsOutOfOrderInput() throws IOException {
     try (FileChannel file = empty()) {
       BoltWriter writer = new BoltWriter(file);
       assertThatThrownBy(() -> writer.add(bytes("k"), bytes("1")))
@@ -73,7 +73,7 @@ class BoltTest {
   }
 
   @Test
-  void aChangedByteOfThePagesIsFoundOrReadAsContent() throws IOException {
+  void corruptByteIsDetectedOrReadAsData() throws IOException {
     TreeMap<String, String> content = content(300, 40);
     Random random = new Random(7);
     int found = 0;
@@ -97,7 +97,7 @@ class BoltTest {
 
   /** etcd alternates between the two meta pages. */
   @Test
-  void theNewerOfTheTwoFirstPagesCounts() throws IOException {
+  void usesNewerMetaPage() throws IOException {
     try (FileChannel file = written(content(10, 40))) {
       ByteBuffer second = ByteBuffer.allocate(BoltFormat.PAGE);
       assertThat(file.read(second, BoltFormat.PAGE)).isEqualTo(BoltFormat.PAGE);
@@ -116,7 +116,7 @@ class BoltTest {
   }
 
   @Test
-  void aFileThatIsCutOffIsRefused() throws IOException {
+  void rejectsTruncatedFile() throws IOException {
     try (FileChannel file = written(content(1000, 40))) {
       file.truncate(file.size() - 1);
       assertThatThrownBy(() -> new BoltReader(file)).hasMessageContaining("truncated");

@@ -25,8 +25,8 @@ class EtcdLogTest {
   @TempDir Path directory;
 
   @Test
-  void whatIsWrittenIsRead() throws IOException {
-    WalBytes log = new WalBytes();
+  void readsBackWrittenEntries() throws IOException {
+    TestWalWriter log = new TestWalWriter();
     log.snapshot(0, 0);
     List<String> entries = new ArrayList<>();
     for (int index = 1; index <= 100; index++) {
@@ -56,8 +56,8 @@ class EtcdLogTest {
   }
 
   @Test
-  void aNewLeaderReplacesEntriesThatWereNotCommitted() throws IOException {
-    WalBytes log = new WalBytes();
+  void newLeaderOverwritesUncommittedEntries() throws IOException {
+    TestWalWriter log = new TestWalWriter();
     for (int index = 1; index <= 9; index++) {
       log.entry(1, index, ByteString.EMPTY);
     }
@@ -69,8 +69,8 @@ class EtcdLogTest {
   }
 
   @Test
-  void aLastRecordThatWasHalfWrittenIsCut() throws IOException {
-    WalBytes log = new WalBytes();
+  void ignoresTornLastRecord() throws IOException {
+    TestWalWriter log = new TestWalWriter();
     log.entry(1, 1, data(1));
     int before = log.size();
     log.entry(1, 2, ByteString.copyFrom(new byte[3 * SECTOR]).concat(data(9)));
@@ -89,8 +89,8 @@ class EtcdLogTest {
   }
 
   @Test
-  void aMissingFileIsNamed() throws IOException {
-    WalBytes log = new WalBytes();
+  void reportsMissingFile() throws IOException {
+    TestWalWriter log = new TestWalWriter();
     for (int file = 0; file < 3; file++) {
       write(file, log.cut());
     }
@@ -102,8 +102,8 @@ class EtcdLogTest {
 
   /** A single flipped bit anywhere must never cause silent data loss. */
   @Test
-  void aChangedBitIsFound() throws IOException {
-    WalBytes log = new WalBytes();
+  void detectsFlippedBit() throws IOException {
+    TestWalWriter log = new TestWalWriter();
     for (int index = 1; index <= 6; index++) {
       log.entry(3, index, data(index));
     }
@@ -127,10 +127,10 @@ class EtcdLogTest {
   }
 
   @Test
-  void whateverIsInTheFilesOnlyDamageIsReported() throws IOException {
+  void arbitraryCorruptionThrowsOnlyDamagedLogException() throws IOException {
     long seed = 20260504;
     Random random = new Random(seed);
-    WalBytes log = new WalBytes();
+    TestWalWriter log = new TestWalWriter();
     for (int index = 1; index <= 40; index++) {
       log.entry(3, index, data(index));
     }
@@ -154,8 +154,8 @@ class EtcdLogTest {
 
   /** CVE-2020-15106: the length of a record decided how much memory was allocated. */
   @Test
-  void aRecordLengthBeyondTheFileAllocatesNothing() throws IOException {
-    WalBytes log = new WalBytes();
+  void oversizedRecordLengthAllocatesNothing() throws IOException {
+    TestWalWriter log = new TestWalWriter();
     log.entry(1, 1, data(1));
     int second = log.size();
     log.entry(1, 2, data(2));
@@ -171,9 +171,9 @@ class EtcdLogTest {
 
   /** CVE-2020-15112: the index of an entry was used as a position in an array. */
   @Test
-  void anEntryIndexBeyondTheLogIsReportedAsDamage() throws IOException {
+  void reportsOutOfRangeEntryIndexAsCorruption() throws IOException {
     for (long index : new long[] {3, 1L << 32 | 2, Long.MAX_VALUE, -1}) {
-      WalBytes log = new WalBytes();
+      TestWalWriter log = new TestWalWriter();
       log.entry(1, 1, data(1));
       log.entry(1, index, data(2));
       write(0, log.cut());

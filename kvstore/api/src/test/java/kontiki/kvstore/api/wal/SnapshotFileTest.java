@@ -19,7 +19,7 @@ class SnapshotFileTest {
   @TempDir Path directory;
 
   @Test
-  void everyChangedBitAndEveryCutIsFound() throws IOException {
+  void detectsEveryFlippedBitAndTruncation() throws IOException {
     ByteString.Output snapshot = ByteString.newOutput();
     CodedOutputStream fields = CodedOutputStream.newInstance(snapshot);
     fields.writeBytes(1, JSON);

@@ -6,10 +6,10 @@ import java.util.Arrays;
  * Maps each raft log index to its WAL file and offset, at 8 bytes per entry, so that entry data
  * need not stay in memory.
  */
-final class EntryPositions {
+final class WalEntryIndex {
   private static final int OFFSET_BITS = 44;
 
-  private long[] places = new long[1024];
+  private long[] positions = new long[1024];
   private long first = 1;
   private int count;
 
@@ -27,10 +27,10 @@ final class EntryPositions {
       count = 0;
     }
     count = (int) (index - first);
-    if (count == places.length) {
-      places = Arrays.copyOf(places, 2 * count);
+    if (count == positions.length) {
+      positions = Arrays.copyOf(positions, 2 * count);
     }
-    places[count++] = (long) file << OFFSET_BITS | offset;
+    positions[count++] = (long) file << OFFSET_BITS | offset;
     return true;
   }
 
@@ -49,17 +49,17 @@ final class EntryPositions {
   }
 
   int file(long index) {
-    return (int) (place(index) >>> OFFSET_BITS);
+    return (int) (position(index) >>> OFFSET_BITS);
   }
 
   long offset(long index) {
-    return place(index) & (1L << OFFSET_BITS) - 1;
+    return position(index) & (1L << OFFSET_BITS) - 1;
   }
 
-  private long place(long index) {
+  private long position(long index) {
     if (index < first || index > last()) {
       throw new IllegalArgumentException("entry " + index + " is not in the log");
     }
-    return places[(int) (index - first)];
+    return positions[(int) (index - first)];
   }
 }

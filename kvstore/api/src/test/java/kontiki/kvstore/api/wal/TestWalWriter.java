@@ -10,11 +10,11 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /** Writes a WAL in etcd's format. It shares no code with the reader under test. */
-final class WalBytes {
+final class TestWalWriter {
   private final CRC32C checksum = new CRC32C();
   private ByteArrayOutputStream file = new ByteArrayOutputStream();
 
-  WalBytes() {
+  TestWalWriter() {
     begin();
   }
 

@@ -6,8 +6,8 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /** The values of the varint fields 1 to 3 of a protobuf message. An absent field is 0. */
-record Numbers(long first, long second, long third) {
-  static Numbers parse(ByteString bytes) throws IOException {
+record VarintFields(long first, long second, long third) {
+  static VarintFields parse(ByteString bytes) throws IOException {
     CodedInputStream fields = bytes.newCodedInput();
     long[] found = new long[3];
     for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
@@ -18,6 +18,6 @@ record Numbers(long first, long second, long third) {
         var unused = fields.skipField(tag);
       }
     }
-    return new Numbers(found[0], found[1], found[2]);
+    return new VarintFields(found[0], found[1], found[2]);
   }
 }

@@ -9,21 +9,21 @@ import java.util.zip.CRC32C;
  * The rolling CRC-32C of all WAL records since the first, which may be in a file that has been
  * purged.
  */
-final class RunningChecksum {
+final class RollingCrc {
   private static final int POLYNOMIAL = 0x82F63B78;
-  private static final int[] STEPS = new int[256];
+  private static final int[] CRC_TABLE = new int[256];
 
   /** Maps the top byte of each CRC table entry, which is unique, to the entry's index. */
-  private static final int[] BYTES = new int[256];
+  private static final int[] REVERSE_TABLE = new int[256];
 
   static {
-    for (int i = 0; i < STEPS.length; i++) {
+    for (int i = 0; i < CRC_TABLE.length; i++) {
       int step = i;
       for (int bit = 0; bit < Byte.SIZE; bit++) {
         step = (step & 1) == 0 ? step >>> 1 : (step >>> 1) ^ POLYNOMIAL;
       }
-      STEPS[i] = step;
-      BYTES[step >>> 24] = i;
+      CRC_TABLE[i] = step;
+      REVERSE_TABLE[step >>> 24] = i;
     }
   }
 
@@ -40,17 +40,17 @@ final class RunningChecksum {
   /** Continues from the checksum {@code value}. The JDK's CRC32C cannot be seeded directly. */
   void restart(int value) {
     checksum.reset();
-    checksum.update(bytesThatGive(value));
+    checksum.update(preimage(value));
   }
 
   /**
    * Returns the four bytes whose checksum is {@code value}, by running four CRC steps backwards.
    */
-  private static ByteBuffer bytesThatGive(int value) {
+  private static ByteBuffer preimage(int value) {
     int register = ~value;
     for (int i = 0; i < Integer.BYTES; i++) {
-      int step = BYTES[register >>> 24];
-      register = ((register ^ STEPS[step]) << Byte.SIZE) | step;
+      int step = REVERSE_TABLE[register >>> 24];
+      register = ((register ^ CRC_TABLE[step]) << Byte.SIZE) | step;
     }
     return ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(0, ~register);
   }
