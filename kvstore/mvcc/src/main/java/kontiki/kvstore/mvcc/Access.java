@@ -15,12 +15,12 @@ import kontiki.kvstore.api.pb.TxnRequest;
 public final class Access {
   private final AuthState auth;
   private final EngineView view;
-  private final Identity who;
+  private final Identity caller;
 
-  Access(AuthState auth, EngineView view, Identity who) {
+  Access(AuthState auth, EngineView view, Identity caller) {
     this.auth = auth;
     this.view = view;
-    this.who = who;
+    this.caller = caller;
   }
 
   public void check(RangeRequest request) {
@@ -32,11 +32,11 @@ public final class Access {
    * kontiki.kvstore.api.KeyRange}.
    */
   public void read(ByteString key, ByteString end) {
-    auth.requireRead(who, key, end);
+    auth.requireRead(caller, key, end);
   }
 
   public void check(PutRequest request) {
-    auth.requireWrite(who, request.getKey(), ByteString.EMPTY);
+    auth.requireWrite(caller, request.getKey(), ByteString.EMPTY);
     // A lease controls the lifetime of all its keys, so using it requires write access to them.
     leaseWrites(request.getLease());
     if (request.getPrevKv()) {
@@ -45,7 +45,7 @@ public final class Access {
   }
 
   public void check(DeleteRangeRequest request) {
-    auth.requireWrite(who, request.getKey(), request.getRangeEnd());
+    auth.requireWrite(caller, request.getKey(), request.getRangeEnd());
     if (request.getPrevKv()) {
       read(request.getKey(), request.getRangeEnd());
     }
@@ -78,16 +78,16 @@ public final class Access {
    * lease).
    */
   public void leaseWrites(long lease) {
-    if (lease != 0 && !auth.isAdmin(who)) {
+    if (lease != 0 && !auth.isAdmin(caller)) {
       for (ByteString key : LeaseTable.keys(view, lease)) {
-        auth.requireWrite(who, key, ByteString.EMPTY);
+        auth.requireWrite(caller, key, ByteString.EMPTY);
       }
     }
   }
 
   /** Requires read permission on every key attached to the lease. */
   public void leaseReads(long lease) {
-    if (!auth.isAdmin(who)) {
+    if (!auth.isAdmin(caller)) {
       for (ByteString key : LeaseTable.keys(view, lease)) {
         read(key, ByteString.EMPTY);
       }
@@ -96,24 +96,24 @@ public final class Access {
 
   /** Requires an authenticated caller, which need not be an existing user. */
   public void somebody() {
-    auth.requireSomebody(who);
+    auth.requireAuthenticated(caller);
   }
 
   /** Requires the root role. */
   public void admin() {
-    auth.requireAdmin(who);
+    auth.requireAdmin(caller);
   }
 
   /** Requires that the caller is the given user or has the root role. */
   public void self(String user) {
-    if (!who.user().equals(user)) {
+    if (!caller.user().equals(user)) {
       admin();
     }
   }
 
   /** Requires that the caller has the given role or the root role. */
   public void hasRole(String role) {
-    var user = auth.user(who.user());
+    var user = auth.user(caller.user());
     if (user == null || !user.getRolesList().contains(role)) {
       admin();
     }

@@ -11,6 +11,7 @@ import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.Permission;
 import kontiki.kvstore.api.pb.Role;
 import kontiki.kvstore.api.pb.User;
+import kontiki.kvstore.mvcc.internal.auth.KeyRangeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ public final class AuthState {
   private final TreeMap<String, Role> roles;
 
   /** A user with the combined permissions of all their roles. */
-  private record Account(User user, boolean root, KeySet reads, KeySet writes) {
+  private record Account(User user, boolean root, KeyRangeSet reads, KeyRangeSet writes) {
     static Account of(User user, TreeMap<String, Role> roles) {
       List<KeyRange> reads = new ArrayList<>();
       List<KeyRange> writes = new ArrayList<>();
@@ -49,7 +50,7 @@ public final class AuthState {
         }
       }
       return new Account(
-          user, user.getRolesList().contains(ROOT), KeySet.of(reads), KeySet.of(writes));
+          user, user.getRolesList().contains(ROOT), KeyRangeSet.of(reads), KeyRangeSet.of(writes));
     }
   }
 
@@ -112,25 +113,25 @@ public final class AuthState {
    * Throws RefusedException unless the caller may read the range. {@code end} is as in {@link
    * KeyRange}.
    */
-  void requireRead(Identity who, ByteString key, ByteString end) {
+  void requireRead(Identity caller, ByteString key, ByteString end) {
     if (enabled) {
-      require(who, new KeyRange(key, end), false);
+      require(caller, new KeyRange(key, end), false);
     }
   }
 
   /** Throws RefusedException unless the caller may write the range. */
-  void requireWrite(Identity who, ByteString key, ByteString end) {
+  void requireWrite(Identity caller, ByteString key, ByteString end) {
     if (enabled) {
-      require(who, new KeyRange(key, end), true);
+      require(caller, new KeyRange(key, end), true);
     }
   }
 
-  private void require(Identity who, KeyRange range, boolean write) {
-    requireSomebody(who);
-    if (who.revision() < revision) {
+  private void require(Identity caller, KeyRange range, boolean write) {
+    requireAuthenticated(caller);
+    if (caller.revision() < revision) {
       throw new RefusedException(EtcdError.AUTH_OLD_REVISION);
     }
-    Account account = users.get(who.user());
+    Account account = users.get(caller.user());
     if (account != null
         && (account.root || (write ? account.writes : account.reads).covers(range))) {
       return;
@@ -138,20 +139,20 @@ public final class AuthState {
     throw new RefusedException(EtcdError.PERMISSION_DENIED);
   }
 
-  void requireSomebody(Identity who) {
-    if (enabled && who.revision() == 0) {
+  void requireAuthenticated(Identity caller) {
+    if (enabled && caller.revision() == 0) {
       throw new RefusedException(EtcdError.USER_EMPTY);
     }
   }
 
-  void requireAdmin(Identity who) {
+  void requireAdmin(Identity caller) {
     if (!enabled) {
       return;
     }
-    if (who.user().isEmpty()) {
+    if (caller.user().isEmpty()) {
       throw new RefusedException(EtcdError.USER_EMPTY);
     }
-    Account account = users.get(who.user());
+    Account account = users.get(caller.user());
     if (account == null) {
       throw new RefusedException(EtcdError.USER_NOT_FOUND);
     }
@@ -160,8 +161,8 @@ public final class AuthState {
     }
   }
 
-  boolean isAdmin(Identity who) {
-    Account account = users.get(who.user());
+  boolean isAdmin(Identity caller) {
+    Account account = users.get(caller.user());
     return !enabled || (account != null && account.root);
   }
 

@@ -16,14 +16,14 @@ import kontiki.kvstore.api.pb.User;
  * byte) and the auth revision (8), {@code 'U' name} to a User, and {@code 'R' name} to a Role.
  */
 final class AuthTable {
-  private static final byte[] SWITCH = {'E'};
+  private static final byte[] STATUS_KEY = {'E'};
   private static final byte USER = 'U';
   private static final byte ROLE = 'R';
 
   private AuthTable() {}
 
   static AuthState read(EngineView view) {
-    byte[] bytes = view.get(Table.META, SWITCH);
+    byte[] bytes = view.get(Table.META, STATUS_KEY);
     if (bytes == null) {
       return AuthState.INITIAL;
     }
@@ -48,7 +48,7 @@ final class AuthTable {
             .put((byte) (after.enabled() ? 1 : 0))
             .putLong(after.revision())
             .array();
-    writes.put(Table.META, SWITCH, bytes);
+    writes.put(Table.META, STATUS_KEY, bytes);
     for (User user : before.users()) {
       if (after.user(user.getName().toStringUtf8()) == null) {
         writes.delete(Table.META, key(USER, user.getName()));

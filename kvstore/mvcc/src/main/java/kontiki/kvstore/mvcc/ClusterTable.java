@@ -20,9 +20,9 @@ public final class ClusterTable {
   private static final byte MEMBER = 'M';
   private static final byte REMOVED = 'D';
   private static final byte ALARM = 'A';
-  private static final byte[] FOUNDED = {'F'};
+  private static final byte[] BOOTSTRAPPED = {'F'};
 
-  private static final byte[] NOTHING = new byte[0];
+  private static final byte[] EMPTY_VALUE = new byte[0];
 
   private ClusterTable() {}
 
@@ -36,16 +36,16 @@ public final class ClusterTable {
     return all(view, ALARM, AlarmMember.parser());
   }
 
-  static boolean isFounded(EngineView view) {
-    return view.get(Table.META, FOUNDED) != null;
+  static boolean isBootstrapped(EngineView view) {
+    return view.get(Table.META, BOOTSTRAPPED) != null;
   }
 
   static boolean isRemoved(EngineView view, long id) {
     return view.get(Table.META, key(REMOVED, id)) != null;
   }
 
-  static void found(WriteSet writes) {
-    writes.put(Table.META, FOUNDED, NOTHING);
+  static void markBootstrapped(WriteSet writes) {
+    writes.put(Table.META, BOOTSTRAPPED, EMPTY_VALUE);
   }
 
   static void put(WriteSet writes, Member member) {
@@ -54,7 +54,7 @@ public final class ClusterTable {
 
   static void remove(WriteSet writes, long id) {
     writes.delete(Table.META, key(MEMBER, id));
-    writes.put(Table.META, key(REMOVED, id), NOTHING);
+    writes.put(Table.META, key(REMOVED, id), EMPTY_VALUE);
   }
 
   private static byte[] key(byte kind, long id) {

@@ -7,7 +7,8 @@ import java.util.Arrays;
  * Removes compacted versions in bounded batches, concurrently with applying commands. Progress is
  * local to each member and is stored in {@link Table#META} under {@code 'C'} (the next revision to
  * examine and the last completed target). Batches are idempotent, so repeating one after a crash is
- * harmless. The first step reads the whole history, for {@link CompactedHash}. Not thread-safe.
+ * harmless. The first step reads the whole history, for {@link CompactionHashStore}. Not
+ * thread-safe.
  */
 public final class Compactor {
   private static final byte[] PROGRESS = {'C'};
@@ -35,9 +36,9 @@ public final class Compactor {
       if (target <= finished) {
         return true;
       }
-      if (!CompactedHash.isKept(view, target)) {
+      if (!CompactionHashStore.isSaved(view, target)) {
         WriteSet hash = new WriteSet();
-        CompactedHash.keep(hash, view, state);
+        CompactionHashStore.save(hash, view, state);
         engine.write(hash);
         return false;
       }

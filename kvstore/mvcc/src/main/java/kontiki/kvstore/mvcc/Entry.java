@@ -15,6 +15,7 @@ import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.mvcc.Command.ChangeMembers;
+import kontiki.kvstore.mvcc.internal.auth.AuthCommandCodec;
 
 /**
  * A raft log entry: an ordered batch of commands from many clients, and the proposer's time. An
@@ -78,7 +79,7 @@ public record Entry(Origin origin, long timeMillis, List<Command> commands) {
           case Command.SetAlarm alarm -> message(alarm.alarm());
           case Command.PublishMember publish -> message(publish.member());
           case Command.ChangeMembers change -> message(members(change));
-          case Command.Auth auth -> AuthCommandBytes.size(auth.command());
+          case Command.Auth auth -> AuthCommandCodec.size(auth.command());
           case Command.As as ->
               CodedOutputStream.computeStringSizeNoTag(as.identity().user())
                   + Long.BYTES
@@ -139,7 +140,7 @@ public record Entry(Origin origin, long timeMillis, List<Command> commands) {
       case Command.ChangeMembers change -> message(out, kind(change.kind()), members(change));
       case Command.Auth auth -> {
         out.write((byte) AUTH);
-        AuthCommandBytes.write(out, auth.command());
+        AuthCommandCodec.write(out, auth.command());
       }
       case Command.As as -> {
         out.write((byte) AS);
@@ -214,7 +215,7 @@ public record Entry(Origin origin, long timeMillis, List<Command> commands) {
       case UPDATE_MEMBER -> members(ChangeMembers.Kind.UPDATE, in);
       case PUBLISH_MEMBER -> new Command.PublishMember(Member.parseFrom(bytes(in)));
       case LEASE_EXPIRE -> new Command.LeaseExpire(in.readFixed64());
-      case AUTH -> new Command.Auth(AuthCommandBytes.read(in));
+      case AUTH -> new Command.Auth(AuthCommandCodec.read(in));
       case AS -> new Command.As(new Identity(in.readString(), in.readFixed64()), read(in));
       default -> throw new IllegalStateException("log entry has a command of unknown kind " + kind);
     };

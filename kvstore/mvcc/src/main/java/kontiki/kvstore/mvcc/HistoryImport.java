@@ -21,7 +21,7 @@ public final class HistoryImport {
   private final Engine engine;
   private WriteSet writes = new WriteSet();
   private EngineView base;
-  private Overlay view;
+  private OverlayView view;
   private int batchBytes;
   private int batchVersions;
   private long keys;
@@ -35,7 +35,7 @@ public final class HistoryImport {
   public HistoryImport(Engine engine) {
     this.engine = engine;
     this.base = engine.view();
-    this.view = new Overlay(base, writes);
+    this.view = new OverlayView(base, writes);
     if (base.get(Table.META, StoreState.KEY) != null) {
       throw new IllegalArgumentException("the storage engine is not empty");
     }
@@ -55,7 +55,7 @@ public final class HistoryImport {
       // etcdutl writes an empty key to mark a bumped revision.
       return;
     }
-    StoredVersion old = VersionScan.latest(view, kv.getKey());
+    StoredVersion old = VersionIterator.latest(view, kv.getKey());
     Revision previous = old == null ? Revision.NONE : old.revision();
     byte[] key = kv.getKey().toByteArray();
     boolean tombstone = record.name().length > NAME_BYTES;
@@ -104,7 +104,7 @@ public final class HistoryImport {
    */
   public void missingLeases(LongUnaryOperator ttlSeconds) {
     flush();
-    for (long id : LeaseTable.attached(view)) {
+    for (long id : LeaseTable.idsWithKeys(view)) {
       if (LeaseTable.find(view, id) == null) {
         lease(new LeaseTable.Lease(id, ttlSeconds.applyAsLong(id)));
       }
@@ -136,7 +136,7 @@ public final class HistoryImport {
     base.close();
     writes = new WriteSet();
     base = engine.view();
-    view = new Overlay(base, writes);
+    view = new OverlayView(base, writes);
     batchBytes = 0;
     batchVersions = 0;
   }

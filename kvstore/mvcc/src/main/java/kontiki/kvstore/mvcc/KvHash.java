@@ -18,7 +18,7 @@ final class KvHash {
   private KvHash() {}
 
   static int of(EngineView view, StoreState state, long revision) {
-    Ranges.checkRevision(state, revision);
+    RangeExecutor.checkRevision(state, revision);
     long last = revision <= 0 ? state.revision() : revision;
     long keptUpTo = hasKeys(view, state, last) ? last : state.compactRevision();
     CRC32C crc = new CRC32C();
@@ -28,7 +28,7 @@ final class KvHash {
       for (; cursor.valid(); cursor.next()) {
         StoredVersion version = StoredVersion.parse(cursor.value());
         if (version.revision().main() > state.compactRevision()
-            || isKept(view, version, keptUpTo)) {
+            || survivesCompaction(view, version, keptUpTo)) {
           HistoryRecord record = HistoryRecord.of(version);
           crc.update(record.name());
           crc.update(record.value());
@@ -41,7 +41,7 @@ final class KvHash {
   /** Returns the hash of the KeyValues that were current at {@code revision}, in key order. */
   static int ofKeys(EngineView view, StoreState state, long revision) {
     CRC32C crc = new CRC32C();
-    try (VersionScan scan = VersionScan.open(view, KeyRange.all(), at(state, revision))) {
+    try (VersionIterator scan = VersionIterator.open(view, KeyRange.all(), at(state, revision))) {
       while (scan.next()) {
         crc.update(scan.version().encodedKeyValue(false).asReadOnlyByteBuffer());
       }
@@ -50,7 +50,7 @@ final class KvHash {
   }
 
   private static long at(StoreState state, long revision) {
-    return revision >= state.revision() ? VersionScan.HEAD : revision;
+    return revision >= state.revision() ? VersionIterator.HEAD : revision;
   }
 
   /**
@@ -58,12 +58,12 @@ final class KvHash {
    * removed.
    */
   private static boolean hasKeys(EngineView view, StoreState state, long revision) {
-    try (VersionScan scan = VersionScan.open(view, KeyRange.all(), at(state, revision))) {
+    try (VersionIterator scan = VersionIterator.open(view, KeyRange.all(), at(state, revision))) {
       return scan.next();
     }
   }
 
-  private static boolean isKept(EngineView view, StoredVersion version, long upTo) {
+  private static boolean survivesCompaction(EngineView view, StoredVersion version, long upTo) {
     if (version.isTombstone()) {
       return false;
     }

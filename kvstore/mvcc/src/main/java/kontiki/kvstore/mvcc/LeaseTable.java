@@ -58,7 +58,7 @@ public final class LeaseTable {
   }
 
   /** Returns the distinct IDs of the leases that have keys attached. */
-  static List<Long> attached(EngineView view) {
+  static List<Long> idsWithKeys(EngineView view) {
     List<Long> ids = new ArrayList<>();
     try (Cursor cursor = view.cursor(Table.META, new byte[] {KEY}, new byte[] {KEY + 1})) {
       for (; cursor.valid(); cursor.next()) {

@@ -23,7 +23,7 @@ public final class MvccStore implements AutoCloseable {
     this.current =
         new StoreView(
             view,
-            StoreState.read(view).counted(view),
+            StoreState.read(view).withKeyCount(view),
             AuthTable.read(view),
             ClusterTable.alarms(view),
             ids);
@@ -36,14 +36,14 @@ public final class MvccStore implements AutoCloseable {
    * has no outcomes.
    *
    * @param index must be greater than that of every entry applied before
-   * @param answer whether the outcomes must include responses; does not affect the state
+   * @param buildResponses whether the outcomes must include responses; does not affect the state
    */
-  public Applied apply(long index, long term, Entry entry, boolean answer) {
+  public Applied apply(long index, long term, Entry entry, boolean buildResponses) {
     if (entry.origin().term() != term) {
       return skip(index, term);
     }
-    try (StoreView before = next(index)) {
-      EntryApplication application = new EntryApplication(before, ids, index, term, answer);
+    try (StoreView before = viewBefore(index)) {
+      EntryApplier application = new EntryApplier(before, ids, index, term, buildResponses);
       Applied applied = application.run(entry);
       write(application.writes(), applied.state(), application.auth(), application.alarms());
       return applied;
@@ -52,7 +52,7 @@ public final class MvccStore implements AutoCloseable {
 
   /** Advances the applied index past a log entry that has nothing for the state machine. */
   public Applied skip(long index, long term) {
-    try (StoreView before = next(index)) {
+    try (StoreView before = viewBefore(index)) {
       StoreState state = before.state().applied(index, term, 0);
       WriteSet writes = new WriteSet();
       writes.put(Table.META, StoreState.KEY, state.encode());
@@ -64,7 +64,7 @@ public final class MvccStore implements AutoCloseable {
   /** Returns a view of the latest state. The caller must close it. */
   public StoreView view() {
     while (true) {
-      StoreView view = open();
+      StoreView view = currentView();
       if (view.retain()) {
         return view;
       }
@@ -72,12 +72,12 @@ public final class MvccStore implements AutoCloseable {
   }
 
   public StoreState state() {
-    return open().state();
+    return currentView().state();
   }
 
   /** Returns the current users and roles. */
   public AuthState auth() {
-    return open().auth();
+    return currentView().auth();
   }
 
   public Engine engine() {
@@ -100,7 +100,7 @@ public final class MvccStore implements AutoCloseable {
   public void reclaim() {
     synchronized (this) {
       // Replace the current view: it dates from the last entry and pins data removed since then.
-      StoreView before = open();
+      StoreView before = currentView();
       publish(before.state(), before.auth(), before.alarms());
     }
     engine.reclaim();
@@ -123,7 +123,7 @@ public final class MvccStore implements AutoCloseable {
    * Returns the view that the entry applies to. The caller must close it. {@link #reclaim} may
    * meanwhile publish another view of the same state.
    */
-  private StoreView next(long index) {
+  private StoreView viewBefore(long index) {
     StoreView before = view();
     long applied = before.state().appliedIndex();
     if (index <= applied) {
@@ -142,12 +142,12 @@ public final class MvccStore implements AutoCloseable {
 
   /** Must be called under the same lock as the engine write. */
   private void publish(StoreState state, AuthState auth, List<AlarmMember> alarms) {
-    StoreView before = open();
+    StoreView before = currentView();
     current = new StoreView(engine.view(), state, auth, alarms, ids);
     before.close();
   }
 
-  private StoreView open() {
+  private StoreView currentView() {
     StoreView view = current;
     if (view == null) {
       throw new StoreClosedException();

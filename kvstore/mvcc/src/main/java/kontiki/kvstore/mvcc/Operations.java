@@ -11,14 +11,14 @@ public record Operations(long puts, long deletes, long ranges, long txns, long p
   public static final Operations NONE = new Operations(0, 0, 0, 0, 0);
 
   /** Accumulates the counts while an entry is applied. Not thread-safe. */
-  static final class Tally {
+  static final class Counter {
     private long puts;
     private long deletes;
     private long ranges;
     private long txns;
     private long putBytes;
 
-    void add(Transaction transaction) {
+    void add(WriteTxn transaction) {
       puts += transaction.puts();
       deletes += transaction.deletes();
       ranges += transaction.ranges() + transaction.comparisons();

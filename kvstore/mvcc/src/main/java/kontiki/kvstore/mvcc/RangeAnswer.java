@@ -34,7 +34,7 @@ public final class RangeAnswer implements AutoCloseable {
     KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
     this.view = view;
     this.from = range.key().toByteArray();
-    this.cursor = view.engine().cursor(Table.LATEST, from, VersionScan.upperBound(range, from));
+    this.cursor = view.engine().cursor(Table.LATEST, from, VersionIterator.upperBound(range, from));
     try {
       measure(request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit(), maxBytes);
     } catch (RuntimeException e) {
@@ -57,7 +57,7 @@ public final class RangeAnswer implements AutoCloseable {
         && (request.getSortOrder() == SortOrder.NONE || request.getSortOrder() == SortOrder.ASCEND)
         && !request.getKeysOnly()
         && !request.getCountOnly()
-        && !Ranges.filters(request);
+        && !RangeExecutor.hasFilters(request);
   }
 
   /**
@@ -75,10 +75,10 @@ public final class RangeAnswer implements AutoCloseable {
   }
 
   private void measure(long limit, long maxBytes) {
-    byte[] nothing = new byte[0];
+    byte[] emptyBuffer = new byte[0];
     for (; cursor.valid(); cursor.next()) {
       if (count < limit) {
-        int bytes = StoredVersion.keyValueBytes(cursor.value(nothing));
+        int bytes = StoredVersion.keyValueBytes(cursor.value(emptyBuffer));
         size += CodedOutputStream.computeTagSize(RangeResponse.KVS_FIELD_NUMBER);
         size += CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
         if (size > maxBytes) {

@@ -15,10 +15,10 @@ public final class RangeChunks implements AutoCloseable {
   private final StoreView view;
   private final RangeRequest request;
   private final int chunkBytes;
-  private final VersionScan scan;
+  private final VersionIterator scan;
   private final long limit;
   private long read;
-  private boolean ended;
+  private boolean finished;
 
   /**
    * Starts reading a range.
@@ -36,14 +36,14 @@ public final class RangeChunks implements AutoCloseable {
         request.getCountOnly() ? 0 : request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
     try {
       StoreState state = view.state();
-      Ranges.checkRevision(state, request.getRevision());
+      RangeExecutor.checkRevision(state, request.getRevision());
       long at = request.getRevision();
       KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
       this.scan =
-          VersionScan.open(
+          VersionIterator.open(
               view.engine(),
               range.isEmpty() ? KeyRange.single(ByteString.EMPTY) : range,
-              at <= 0 || at == state.revision() ? VersionScan.HEAD : at);
+              at <= 0 || at == state.revision() ? VersionIterator.HEAD : at);
     } catch (RuntimeException e) {
       view.close();
       throw e;
@@ -51,35 +51,35 @@ public final class RangeChunks implements AutoCloseable {
   }
 
   public boolean hasNext() {
-    return !ended;
+    return !finished;
   }
 
   /** Returns the next chunk. Call only while {@link #hasNext} returns true. */
   public EncodedRangeResponse next() {
-    EncodedRangeResponse.Builder piece = EncodedRangeResponse.newBuilder();
+    EncodedRangeResponse.Builder chunk = EncodedRangeResponse.newBuilder();
     long bytes = 0;
     while (read < limit && bytes < chunkBytes) {
       if (!scan.next()) {
-        return last(piece, read);
+        return lastChunk(chunk, read);
       }
       read++;
       ByteString kv = scan.version().encodedKeyValue(request.getKeysOnly());
       bytes += kv.size();
-      piece.addKvs(kv);
+      chunk.addKvs(kv);
     }
     if (read < limit) {
-      return piece.build();
+      return chunk.build();
     }
     long count = read;
     while (scan.next()) {
       count++;
     }
-    return last(piece, count);
+    return lastChunk(chunk, count);
   }
 
-  private EncodedRangeResponse last(EncodedRangeResponse.Builder piece, long count) {
-    ended = true;
-    return piece
+  private EncodedRangeResponse lastChunk(EncodedRangeResponse.Builder chunk, long count) {
+    finished = true;
+    return chunk
         .setHeader(view.header())
         .setCount(count)
         .setMore(!request.getCountOnly() && count > read)
@@ -88,7 +88,7 @@ public final class RangeChunks implements AutoCloseable {
 
   @Override
   public void close() {
-    ended = true;
+    finished = true;
     scan.close();
     view.close();
   }

@@ -128,8 +128,8 @@ public final class RequestChecks {
     }
 
     private void addPut(ByteString key, boolean otherBranchToo) {
-      boolean again = !puts.add(key) && !otherBranchToo;
-      if (again || deletes.stream().anyMatch(range -> range.contains(key))) {
+      boolean duplicate = !puts.add(key) && !otherBranchToo;
+      if (duplicate || deletes.stream().anyMatch(range -> range.contains(key))) {
         throw new RefusedException(EtcdError.DUPLICATE_KEY);
       }
     }

@@ -74,7 +74,7 @@ public record StoreState(
   }
 
   /** Returns this state with the key count filled in, counting the keys if necessary. */
-  StoreState counted(EngineView view) {
+  StoreState withKeyCount(EngineView view) {
     if (keys != UNCOUNTED) {
       return this;
     }

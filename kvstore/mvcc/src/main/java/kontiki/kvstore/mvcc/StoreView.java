@@ -26,7 +26,7 @@ public final class StoreView implements AutoCloseable {
   private final AuthState auth;
   private final List<AlarmMember> alarms;
   private final HeaderIds ids;
-  private final AtomicInteger holders = new AtomicInteger(1);
+  private final AtomicInteger refCount = new AtomicInteger(1);
 
   StoreView(
       EngineView engine,
@@ -51,8 +51,8 @@ public final class StoreView implements AutoCloseable {
   }
 
   /** Returns the permission checks for a caller. */
-  public Access access(Identity who) {
-    return new Access(auth, engine, who);
+  public Access access(Identity caller) {
+    return new Access(auth, engine, caller);
   }
 
   EngineView engine() {
@@ -76,7 +76,7 @@ public final class StoreView implements AutoCloseable {
    * @throws AnswerTooLargeException if the limit is exceeded
    */
   public RangeResponse range(RangeRequest request, long maxBytes) {
-    return Ranges.range(engine, state, request, maxBytes)
+    return RangeExecutor.range(engine, state, request, maxBytes)
         .response(request.getKeysOnly())
         .setHeader(header())
         .build();
@@ -91,7 +91,7 @@ public final class StoreView implements AutoCloseable {
    * @throws AnswerTooLargeException if the limit is exceeded
    */
   public EncodedRangeResponse encodedRange(RangeRequest request, long maxBytes) {
-    return Ranges.range(engine, state, request, maxBytes)
+    return RangeExecutor.range(engine, state, request, maxBytes)
         .encoded(request.getKeysOnly())
         .setHeader(header())
         .build();
@@ -109,11 +109,11 @@ public final class StoreView implements AutoCloseable {
    */
   public TxnResponse read(TxnRequest request, long maxRangeBytes) {
     WriteSet writes = new WriteSet();
-    Transaction transaction =
-        new Transaction(new Overlay(engine, writes), writes, state, new ReplacedVersions());
+    WriteTxn transaction =
+        new WriteTxn(new OverlayView(engine, writes), writes, state, new PrevKvBudget());
     TxnResponse.Builder response;
     try {
-      response = new TxnExecution(transaction, maxRangeBytes).run(request);
+      response = new TxnExecutor(transaction, maxRangeBytes).run(request);
     } catch (AnswerTooLargeException e) {
       throw new RefusedException(EtcdError.TXN_ANSWER_TOO_LARGE);
     }
@@ -135,7 +135,7 @@ public final class StoreView implements AutoCloseable {
     try (Cursor cursor = engine.cursor(Table.HISTORY, first, null)) {
       for (; cursor.valid(); cursor.next()) {
         StoredVersion version = StoredVersion.parse(cursor.value());
-        if (!visitor.test(new Change(version, () -> before(version)))) {
+        if (!visitor.test(new Change(version, () -> previousVersion(version)))) {
           return false;
         }
       }
@@ -155,7 +155,7 @@ public final class StoreView implements AutoCloseable {
     }
   }
 
-  private @Nullable StoredVersion before(StoredVersion version) {
+  private @Nullable StoredVersion previousVersion(StoredVersion version) {
     if (version.previous().equals(Revision.NONE)) {
       return null;
     }
@@ -188,7 +188,7 @@ public final class StoreView implements AutoCloseable {
    * Returns whether the initial members have been recorded, so that the member table is complete.
    */
   public boolean isFounded() {
-    return ClusterTable.isFounded(engine);
+    return ClusterTable.isBootstrapped(engine);
   }
 
   /** Returns whether the member has been permanently removed from the cluster. */
@@ -209,7 +209,7 @@ public final class StoreView implements AutoCloseable {
    */
   public int hashKv(long revision) {
     return revision > 0 && revision == state.compactRevision()
-        ? CompactedHash.of(engine, state)
+        ? CompactionHashStore.of(engine, state)
         : KvHash.of(engine, state, revision);
   }
 
@@ -229,19 +229,19 @@ public final class StoreView implements AutoCloseable {
 
   /** Increments the reference count. Returns false if the view is already closed. */
   boolean retain() {
-    int held = holders.get();
-    while (held > 0) {
-      if (holders.compareAndSet(held, held + 1)) {
+    int count = refCount.get();
+    while (count > 0) {
+      if (refCount.compareAndSet(count, count + 1)) {
         return true;
       }
-      held = holders.get();
+      count = refCount.get();
     }
     return false;
   }
 
   @Override
   public void close() {
-    int left = holders.decrementAndGet();
+    int left = refCount.decrementAndGet();
     if (left == 0) {
       engine.close();
     } else if (left < 0) {

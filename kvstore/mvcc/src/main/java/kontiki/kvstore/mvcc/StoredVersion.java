@@ -40,12 +40,12 @@ public final class StoredVersion {
   }
 
   private Fields fields() {
-    Fields known = fields;
-    if (known == null) {
-      known = read(bytes);
-      fields = known;
+    Fields parsed = fields;
+    if (parsed == null) {
+      parsed = read(bytes);
+      fields = parsed;
     }
-    return known;
+    return parsed;
   }
 
   private static Fields read(byte[] bytes) {
@@ -155,14 +155,14 @@ public final class StoredVersion {
   }
 
   KeyValue keyValue(boolean keyOnly) {
-    Fields known = fields();
+    Fields parsed = fields();
     return KeyValue.newBuilder()
-        .setKey(known.key)
-        .setCreateRevision(known.createRevision)
-        .setModRevision(known.modRevision)
-        .setVersion(known.version)
-        .setValue(keyOnly ? ByteString.EMPTY : known.value)
-        .setLease(known.lease)
+        .setKey(parsed.key)
+        .setCreateRevision(parsed.createRevision)
+        .setModRevision(parsed.modRevision)
+        .setVersion(parsed.version)
+        .setValue(keyOnly ? ByteString.EMPTY : parsed.value)
+        .setLease(parsed.lease)
         .build();
   }
 

@@ -55,7 +55,7 @@ class AuthTest {
   }
 
   @Test
-  void enablingNeedsTheUserRootWithTheRoleRoot() {
+  void enablingRequiresRootUserWithRootRole() {
     done(new AuthCommand.UserRevokeRole(revokeRole("root", "root")));
     assertThat(run(new AuthCommand.Enable())).isEqualTo(EtcdError.ROOT_ROLE_NOT_EXIST);
     done(new AuthCommand.UserDelete(AuthUserDeleteRequest.newBuilder().setName("root").build()));
@@ -63,7 +63,7 @@ class AuthTest {
   }
 
   @Test
-  void whatIsThereOrIsNotIsRefusedByName() {
+  void rejectsDuplicateAndUnknownUsersAndRoles() {
     assertThat(run(userAdd("ann"))).isEqualTo(EtcdError.USER_ALREADY_EXIST);
     assertThat(run(userAdd(""))).isEqualTo(EtcdError.USER_EMPTY);
     assertThat(run(roleAdd("reader"))).isEqualTo(EtcdError.ROLE_ALREADY_EXIST);
@@ -90,7 +90,7 @@ class AuthTest {
   }
 
   @Test
-  void nobodyTakesTheLastKeyAwayWhileItIsLocked() {
+  void rootCannotBeRemovedWhileAuthIsEnabled() {
     done(new AuthCommand.Enable());
     assertThat(
             as(
@@ -104,7 +104,7 @@ class AuthTest {
   }
 
   @Test
-  void onlyRootChangesUsersAndRoles() {
+  void onlyRootCanChangeUsersAndRoles() {
     done(new AuthCommand.Enable());
     assertThat(run(roleAdd("new"))).isEqualTo(EtcdError.USER_EMPTY);
     assertThat(as("ann", roleAdd("new"))).isEqualTo(EtcdError.PERMISSION_DENIED);
@@ -113,7 +113,7 @@ class AuthTest {
   }
 
   @Test
-  void eachChangeIsARevisionAndWhatChangesNothingIsNone() {
+  void onlyEffectiveChangesIncrementAuthRevision() {
     long before = store.auth().revision();
     assertThat(before).isEqualTo(10);
     done(grantRole("ann", "reader"));
@@ -130,7 +130,7 @@ class AuthTest {
   }
 
   @Test
-  void permissionsStandInTheOrderOfTheirKeysAndTheSameRangeOnce() {
+  void permissionsAreSortedByKeyAndDeduplicated() {
     done(grant("reader", Permission.Type.READ, KeyRange.single("z")));
     done(grant("reader", Permission.Type.READ, KeyRange.single("a")));
     done(grant("reader", Permission.Type.WRITE, KeyRange.single("z")));
@@ -143,7 +143,7 @@ class AuthTest {
   }
 
   @Test
-  void requestsAreCheckedWhereTheyAreApplied() {
+  void authorizesRequestsAtApplyTime() {
     done(new AuthCommand.Enable());
     assertThat(run(put("w/1"), Identity.NOBODY)).isEqualTo(EtcdError.USER_EMPTY);
     assertThat(run(put("w/1"), of("ann"))).isNull();
@@ -161,7 +161,7 @@ class AuthTest {
   }
 
   @Test
-  void aTransactionNeedsWhatEitherBranchNeeds() {
+  void txnRequiresPermissionsForBothBranches() {
     done(new AuthCommand.Enable());
     TxnRequest.Builder txn =
         TxnRequest.newBuilder()
@@ -186,7 +186,7 @@ class AuthTest {
   }
 
   @Test
-  void aLeaseBelongsToThoseWhoMayWriteAllItsKeys() {
+  void leaseRequiresWriteAccessToAllItsKeys() {
     done(new AuthCommand.Enable());
     assertThat(run(new Command.LeaseGrant(7, 60), of("ann"))).isNull();
     PutRequest.Builder leased = PutRequest.newBuilder().setLease(7);
@@ -199,7 +199,7 @@ class AuthTest {
   }
 
   @Test
-  void readsAreCheckedOnTheViewTheyRead() {
+  void authorizesReadsAgainstTheirView() {
     done(new AuthCommand.Enable());
     try (StoreView view = store.view()) {
       Access ann = view.access(of("ann"));
@@ -218,7 +218,7 @@ class AuthTest {
   }
 
   @Test
-  void aTokenIsGivenByTheEntryAndTakenWithThePassword() {
+  void issuesTokenAndRevokesItOnPasswordChange() {
     done(new AuthCommand.Enable());
     done(new AuthCommand.Authenticate("ann", "prefix"));
     String token = "prefix." + index;
@@ -243,7 +243,7 @@ class AuthTest {
   }
 
   @Test
-  void aUserWithoutAPasswordGetsNoTokenAndNoPassword() {
+  void passwordlessUserGetsNoTokenOrPassword() {
     done(
         new AuthCommand.UserAdd(
             AuthUserAddRequest.newBuilder()
@@ -262,7 +262,7 @@ class AuthTest {
   }
 
   @Test
-  void aRestartFindsEverythingAsItWas() {
+  void authStateSurvivesRestart() {
     done(new AuthCommand.Enable());
     done(
         new AuthCommand.UserDelete(AuthUserDeleteRequest.newBuilder().setName("ann").build()),

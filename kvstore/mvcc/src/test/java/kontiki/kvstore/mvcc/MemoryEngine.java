@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * closed view fails, because the real engine would read freed memory.
  */
 final class MemoryEngine implements Engine {
-  private Runnable meanwhile = () -> {};
+  private Runnable duringNextRead = () -> {};
   private Map<Table, NavigableMap<byte[], byte[]>> tables = new EnumMap<>(Table.class);
 
   MemoryEngine() {
@@ -42,8 +42,8 @@ final class MemoryEngine implements Engine {
   }
 
   /** Runs an action once, in the middle of the next read. */
-  void meanwhile(Runnable event) {
-    meanwhile = event;
+  void duringNextRead(Runnable event) {
+    duringNextRead = event;
   }
 
   synchronized int size(Table table) {
@@ -83,8 +83,8 @@ final class MemoryEngine implements Engine {
     }
 
     private NavigableMap<byte[], byte[]> read(Table table) {
-      Runnable event = meanwhile;
-      meanwhile = () -> {};
+      Runnable event = duringNextRead;
+      duringNextRead = () -> {};
       event.run();
       if (closed) {
         throw new IllegalStateException("the view is closed");

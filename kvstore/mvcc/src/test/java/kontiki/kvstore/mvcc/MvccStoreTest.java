@@ -21,15 +21,15 @@ import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 import org.junit.jupiter.api.Test;
 
-class MvccStoreTest extends StoreSuite {
+class MvccStoreTest extends MvccStoreTestBase {
   @Test
-  void aFreshStoreIsAtRevisionOneAndTheFirstPutMakesTwo() {
+  void newStoreStartsAtRevisionOne() {
     assertThat(store.state().revision()).isEqualTo(1);
     assertThat(put("a", "1").getHeader().getRevision()).isEqualTo(2);
   }
 
   @Test
-  void versionsCountFromTheCreationAndStartAgainAfterADeletion() {
+  void versionRestartsAfterDeletion() {
     put("a", "1");
     put("a", "2");
     KeyValue kv = get("a");
@@ -43,20 +43,20 @@ class MvccStoreTest extends StoreSuite {
   }
 
   @Test
-  void spaceMayBeReclaimedWhileAnEntryIsApplied() {
+  void reclaimsSpaceConcurrentlyWithApply() {
     put("a", "1");
-    engine.meanwhile(store::reclaim);
+    engine.duringNextRead(store::reclaim);
     put("a", "2");
     assertThat(get("a").getVersion()).isEqualTo(2);
   }
 
   @Test
-  void deletingNothingLeavesTheRevision() {
+  void emptyDeleteKeepsRevision() {
     assertThat(delete("nothing").getHeader().getRevision()).isEqualTo(1);
   }
 
   @Test
-  void aRangeAtAnOldRevisionShowsWhatWasThenUnderTheHeaderOfNow() {
+  void historicalRangeReturnsOldDataWithCurrentHeader() {
     put("a", "1");
     put("b", "1");
     put("a", "2");
@@ -71,7 +71,7 @@ class MvccStoreTest extends StoreSuite {
   }
 
   @Test
-  void compactedAndFutureRevisionsAreRefusedAndTheCompactRevisionItselfWorks() {
+  void rejectsCompactedAndFutureRevisionsButReadsCompactRevision() {
     put("a", "1");
     put("a", "2");
     put("a", "3");
@@ -93,7 +93,7 @@ class MvccStoreTest extends StoreSuite {
   }
 
   @Test
-  void theHashOfARevisionIsTheSameAfterItWasCompacted() {
+  void hashIsUnchangedByCompaction() {
     for (int i = 0; i < 3; i++) {
       put("a", "v" + i);
       put("b", "v" + i);
@@ -117,7 +117,7 @@ class MvccStoreTest extends StoreSuite {
   }
 
   @Test
-  void limitCutsAndCountDoesNot() {
+  void limitDoesNotAffectCount() {
     put("a", "1");
     put("b", "2");
     put("c", "3");
@@ -139,7 +139,7 @@ class MvccStoreTest extends StoreSuite {
   }
 
   @Test
-  void aDeletionWhosePreviousValuesHoldTooMuchDeletesNothingOnAnyMember() {
+  void deleteWithOversizedPrevKvsDeletesNothingOnAnyMember() {
     put("big/1", "x".repeat(1000));
     put("big/2", "x".repeat(1000));
     DeleteRangeRequest request =
@@ -176,8 +176,8 @@ class MvccStoreTest extends StoreSuite {
   }
 
   @Test
-  void whatALargeDeletionReplacedStandsInTheHistoryOnly() throws InvalidProtocolBufferException {
-    int values = 2 * (int) (ReplacedVersions.MAX_BYTES >> 20);
+  void largeDeleteKeepsPreviousValuesOnlyInHistory() throws InvalidProtocolBufferException {
+    int values = 2 * (int) (PrevKvBudget.MAX_BYTES >> 20);
     for (int i = 0; i < values; i++) {
       put("big/" + i, "x".repeat(1 << 20));
     }
@@ -188,20 +188,21 @@ class MvccStoreTest extends StoreSuite {
     Applied applied = store.apply(++index, 1, entry, true);
     assertThat(applied.complete()).isFalse();
     assertThat(applied.changes()).hasSize(values);
-    List<ByteString> told = new ArrayList<>();
+    List<ByteString> reported = new ArrayList<>();
     try (StoreView view = store.view()) {
       assertThat(
-              view.changesFrom(applied.state().revision(), change -> told.add(change.event(true))))
+              view.changesFrom(
+                  applied.state().revision(), change -> reported.add(change.event(true))))
           .isTrue();
     }
-    assertThat(told).hasSize(values);
-    for (ByteString event : told) {
+    assertThat(reported).hasSize(values);
+    for (ByteString event : reported) {
       assertThat(Event.parseFrom(event).getPrevKv().getValue().size()).isEqualTo(1 << 20);
     }
   }
 
   @Test
-  void revokingALeaseDeletesItsKeysInOneRevisionAndAnotherLeaseTakesAKeyAway() {
+  void leaseRevokeDeletesAttachedKeysInOneRevision() {
     done(new Command.LeaseGrant(5, 60));
     done(new Command.LeaseGrant(6, 60));
     for (String key : List.of("b", "a", "c")) {
@@ -223,7 +224,7 @@ class MvccStoreTest extends StoreSuite {
   }
 
   @Test
-  void withoutSpaceOnlyWhatFreesSpaceGoesOn() {
+  void noSpaceAlarmAllowsOnlyOperationsThatFreeSpace() {
     put("a", "1");
     AlarmMember alarm = AlarmMember.newBuilder().setAlarm(AlarmType.NOSPACE).setMemberID(2).build();
     done(new Command.SetAlarm(alarm, true));
@@ -237,7 +238,7 @@ class MvccStoreTest extends StoreSuite {
   }
 
   @Test
-  void keysThatAnEarlierVersionDidNotCountAreCountedAtTheStart() {
+  void countsKeysAtStartupForOlderData() {
     put("a", "1");
     put("a", "2");
     put("b", "1");
@@ -250,7 +251,7 @@ class MvccStoreTest extends StoreSuite {
   }
 
   @Test
-  void aCorruptClusterChangesNothingButItsAlarmsWhichOutliveARestart() {
+  void corruptAlarmBlocksWritesAndSurvivesRestart() {
     put("a", "1");
     AlarmMember corrupt =
         AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT).setMemberID(2).build();
@@ -276,7 +277,7 @@ class MvccStoreTest extends StoreSuite {
   }
 
   @Test
-  void anEntryThatWasProposedForAnEarlierTermDoesNothing() {
+  void ignoresEntryProposedForEarlierTerm() {
     Entry late =
         new Entry(new Entry.Origin(3, 4, 1), 0, List.of(new Command.Put(putRequest("late", "v"))));
     Applied applied = store.apply(++index, 2, late, true);

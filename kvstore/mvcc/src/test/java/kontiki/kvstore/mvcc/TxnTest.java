@@ -13,9 +13,9 @@ import kontiki.kvstore.api.pb.TxnResponse;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a transaction is atomic and creates one revision. */
-class TxnTest extends StoreSuite {
+class TxnTest extends MvccStoreTestBase {
   @Test
-  void aTransactionIsOneRevisionAndReadsItsOwnWrites() {
+  void txnCreatesOneRevisionAndReadsOwnWrites() {
     TxnRequest request =
         TxnRequest.newBuilder()
             .addSuccess(op(putRequest("a", "1")))
@@ -29,7 +29,7 @@ class TxnTest extends StoreSuite {
   }
 
   @Test
-  void nestedComparisonsAreDecidedOnTheStateBefore() {
+  void nestedComparisonsUseInitialState() {
     TxnRequest nested =
         TxnRequest.newBuilder()
             .addCompare(
@@ -50,7 +50,7 @@ class TxnTest extends StoreSuite {
   }
 
   @Test
-  void anErrorInATransactionAppliesNothing() {
+  void failedTxnAppliesNothing() {
     TxnRequest request =
         TxnRequest.newBuilder()
             .addSuccess(op(putRequest("a", "1")))
@@ -62,7 +62,7 @@ class TxnTest extends StoreSuite {
   }
 
   @Test
-  void aTransactionWhoseRangesHoldTooMuchAppliesNothingOnAnyMember() {
+  void txnWithOversizedRangesAppliesNothingOnAnyMember() {
     put("big", "x".repeat(1000));
     RequestOp range = RequestOp.newBuilder().setRequestRange(all()).build();
     TxnRequest nested = TxnRequest.newBuilder().addSuccess(range).build();
@@ -92,7 +92,7 @@ class TxnTest extends StoreSuite {
   }
 
   @Test
-  void aKeyMayBePutOnceInATransaction() {
+  void rejectsDuplicatePutInTxn() {
     TxnRequest twice =
         TxnRequest.newBuilder()
             .addSuccess(op(putRequest("a", "1")))

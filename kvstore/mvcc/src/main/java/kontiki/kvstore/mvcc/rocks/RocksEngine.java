@@ -49,7 +49,7 @@ public final class RocksEngine implements Engine {
   private static final int LOG_FILES = 2;
 
   /** Sorts after all realistic keys. A larger key is included in the size once it is flushed. */
-  private static final byte[] BEHIND_ALL_KEYS = {-1, -1, -1, -1, -1, -1, -1, -1, -1};
+  private static final byte[] MAX_KEY = {-1, -1, -1, -1, -1, -1, -1, -1, -1};
 
   static {
     RocksDB.loadLibrary();
@@ -62,7 +62,7 @@ public final class RocksEngine implements Engine {
   private final WriteOptions writeOptions;
   private final Consumer<EngineException> onDamage;
   private final CompletableFuture<Void> freed = new CompletableFuture<>();
-  private int users = 1;
+  private int refCount = 1;
   private boolean closed;
 
   private RocksEngine(Path directory, RocksSettings settings, Consumer<EngineException> onDamage)
@@ -128,14 +128,14 @@ public final class RocksEngine implements Engine {
 
   @Override
   public EngineView view() {
-    hold();
+    retain();
     return new RocksView(this, db);
   }
 
   @Override
   public void write(WriteSet writes) {
-    hold();
-    try (WriteBatch batch = new WriteBatch(BatchBytes.of(writes, familyIds))) {
+    retain();
+    try (WriteBatch batch = new WriteBatch(WriteBatchEncoder.of(writes, familyIds))) {
       db.write(writeOptions, batch);
     } catch (RocksDBException e) {
       throw failure("cannot write to the store's data", e);
@@ -146,7 +146,7 @@ public final class RocksEngine implements Engine {
 
   @Override
   public void flush() {
-    hold();
+    retain();
     try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
       db.flush(options, families);
     } catch (RocksDBException e) {
@@ -159,7 +159,7 @@ public final class RocksEngine implements Engine {
   @Override
   public void checkpoint(Path directory) {
     flush();
-    hold();
+    retain();
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
       checkpoint.createCheckpoint(directory.toString());
     } catch (RocksDBException e) {
@@ -172,7 +172,7 @@ public final class RocksEngine implements Engine {
   @Override
   public void reclaim() {
     flush();
-    hold();
+    retain();
     try (CompactRangeOptions options =
         new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
@@ -203,9 +203,9 @@ public final class RocksEngine implements Engine {
    * a megabyte.
    */
   private long unflushedBytes() {
-    hold();
+    retain();
     try (Slice first = new Slice(new byte[0]);
-        Slice last = new Slice(BEHIND_ALL_KEYS)) {
+        Slice last = new Slice(MAX_KEY)) {
       Range everything = new Range(first, last);
       long sum = 0;
       for (ColumnFamilyHandle family : families) {
@@ -243,8 +243,8 @@ public final class RocksEngine implements Engine {
     return freed;
   }
 
-  EngineException failure(String what, RocksDBException cause) {
-    EngineException failure = new EngineException(what, cause);
+  EngineException failure(String message, RocksDBException cause) {
+    EngineException failure = new EngineException(message, cause);
     if (failure.isDamage()) {
       onDamage.accept(failure);
     }
@@ -258,8 +258,8 @@ public final class RocksEngine implements Engine {
   /** Called by a view when it is closed. */
   void release() {
     synchronized (this) {
-      users--;
-      if (users > 0) {
+      refCount--;
+      if (refCount > 0) {
         return;
       }
     }
@@ -269,11 +269,11 @@ public final class RocksEngine implements Engine {
     freed.complete(null);
   }
 
-  private synchronized void hold() {
+  private synchronized void retain() {
     if (closed) {
       throw new StoreClosedException();
     }
-    users++;
+    refCount++;
   }
 
   private <T extends RocksObject> T own(T object) {
@@ -282,7 +282,7 @@ public final class RocksEngine implements Engine {
   }
 
   private long property(String name) {
-    hold();
+    retain();
     try {
       long sum = 0;
       for (ColumnFamilyHandle family : families) {

@@ -6,21 +6,21 @@ import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.Member;
 
 /** Applies membership changes as etcd does. The ID of a removed member can never be reused. */
-final class MembershipApplication {
+final class MembershipApplier {
   /** etcd's default for {@code --max-learners}. */
   static final int MAX_LEARNERS = 1;
 
   private final EngineView view;
   private final WriteSet writes;
 
-  MembershipApplication(EngineView view, WriteSet writes) {
+  MembershipApplier(EngineView view, WriteSet writes) {
     this.view = view;
     this.writes = writes;
   }
 
   void run(Command.ChangeMembers change) {
     switch (change.kind()) {
-      case FOUND -> found(change.members());
+      case FOUND -> bootstrap(change.members());
       case ADD -> change.members().forEach(this::add);
       case REMOVE -> change.members().forEach(member -> remove(member.getID()));
       case PROMOTE -> change.members().forEach(member -> promote(member.getID()));
@@ -29,9 +29,9 @@ final class MembershipApplication {
   }
 
   /** Updates a member's name and client URLs. Its peer URLs and learner status stay unchanged. */
-  void publish(Member said) {
-    Optional<Member> known = find(said.getID());
-    if (known.isEmpty() && ClusterTable.isFounded(view)) {
+  void publish(Member requested) {
+    Optional<Member> known = find(requested.getID());
+    if (known.isEmpty() && ClusterTable.isBootstrapped(view)) {
       throw new RefusedException(EtcdError.MEMBER_NOT_FOUND);
     }
     ClusterTable.put(
@@ -39,32 +39,34 @@ final class MembershipApplication {
         known
             .map(member ->
                 member.toBuilder()
-                    .setName(said.getName())
+                    .setName(requested.getName())
                     .clearClientURLs()
-                    .addAllClientURLs(said.getClientURLsList())
+                    .addAllClientURLs(requested.getClientURLsList())
                     .build())
-            .orElse(said));
+            .orElse(requested));
   }
 
-  private void found(List<Member> members) {
-    if (ClusterTable.isFounded(view)) {
+  private void bootstrap(List<Member> members) {
+    if (ClusterTable.isBootstrapped(view)) {
       return;
     }
-    ClusterTable.found(writes);
+    ClusterTable.markBootstrapped(writes);
     for (Member member : members) {
       List<String> clientUrls =
-          find(member.getID()).map(said -> List.copyOf(said.getClientURLsList())).orElse(List.of());
+          find(member.getID())
+              .map(requested -> List.copyOf(requested.getClientURLsList()))
+              .orElse(List.of());
       ClusterTable.put(writes, member.toBuilder().addAllClientURLs(clientUrls).build());
     }
   }
 
   private void add(Member member) {
-    refuseRemoved(member.getID());
+    rejectRemoved(member.getID());
     if (find(member.getID()).isPresent()) {
       throw new RefusedException(EtcdError.MEMBER_EXIST);
     }
     List<Member> members = ClusterTable.members(view);
-    refuseTaken(member, members);
+    rejectDuplicatePeerUrl(member, members);
     if (member.getIsLearner()
         && members.stream().filter(Member::getIsLearner).count() >= MAX_LEARNERS) {
       throw new RefusedException(EtcdError.TOO_MANY_LEARNERS);
@@ -85,28 +87,29 @@ final class MembershipApplication {
     ClusterTable.put(writes, member.toBuilder().setIsLearner(false).build());
   }
 
-  private void update(Member said) {
-    Member member = existing(said.getID());
-    refuseTaken(said, ClusterTable.members(view));
+  private void update(Member requested) {
+    Member member = existing(requested.getID());
+    rejectDuplicatePeerUrl(requested, ClusterTable.members(view));
     ClusterTable.put(
-        writes, member.toBuilder().clearPeerURLs().addAllPeerURLs(said.getPeerURLsList()).build());
+        writes,
+        member.toBuilder().clearPeerURLs().addAllPeerURLs(requested.getPeerURLsList()).build());
   }
 
-  private static void refuseTaken(Member said, List<Member> members) {
+  private static void rejectDuplicatePeerUrl(Member requested, List<Member> members) {
     if (members.stream()
-        .filter(other -> other.getID() != said.getID())
+        .filter(other -> other.getID() != requested.getID())
         .flatMap(other -> other.getPeerURLsList().stream())
-        .anyMatch(said.getPeerURLsList()::contains)) {
+        .anyMatch(requested.getPeerURLsList()::contains)) {
       throw new RefusedException(EtcdError.PEER_URL_EXIST);
     }
   }
 
   private Member existing(long id) {
-    refuseRemoved(id);
+    rejectRemoved(id);
     return find(id).orElseThrow(() -> new RefusedException(EtcdError.MEMBER_NOT_FOUND));
   }
 
-  private void refuseRemoved(long id) {
+  private void rejectRemoved(long id) {
     if (ClusterTable.isRemoved(view, id)) {
       throw new RefusedException(EtcdError.MEMBER_NOT_FOUND);
     }

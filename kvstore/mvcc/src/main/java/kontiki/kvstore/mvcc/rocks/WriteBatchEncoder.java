@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * sequence (8 bytes, zero), count (4, little endian), then for each record its tag, the column
  * family ID (varint), and the key and value, each prefixed with its length (varint).
  */
-final class BatchBytes {
-  private static final int COUNT_AT = 8;
+final class WriteBatchEncoder {
+  private static final int COUNT_OFFSET = 8;
   private static final int HEADER = 12;
   private static final byte DELETION = 4;
   private static final byte VALUE = 5;
-  private static final int LONGEST_VARINT = 5;
+  private static final int MAX_VARINT_BYTES = 5;
 
   private byte[] bytes = new byte[1 << 10];
   private int size = HEADER;
@@ -25,32 +25,32 @@ final class BatchBytes {
    * @param familyIds the column family IDs, indexed by {@link Table#ordinal}
    */
   static byte[] of(WriteSet writes, int[] familyIds) {
-    BatchBytes batch = new BatchBytes();
+    WriteBatchEncoder batch = new WriteBatchEncoder();
     writes.forEach((table, key, value) -> batch.add(familyIds[table.ordinal()], key, value));
     for (int i = 0; i < 4; i++) {
-      batch.bytes[COUNT_AT + i] = (byte) (batch.count >>> (8 * i));
+      batch.bytes[COUNT_OFFSET + i] = (byte) (batch.count >>> (8 * i));
     }
     return Arrays.copyOf(batch.bytes, batch.size);
   }
 
   private void add(int family, byte[] key, byte @Nullable [] value) {
-    reserve(1 + 3 * LONGEST_VARINT + key.length + (value == null ? 0 : value.length));
+    reserve(1 + 3 * MAX_VARINT_BYTES + key.length + (value == null ? 0 : value.length));
     bytes[size++] = value == null ? DELETION : VALUE;
-    varint(family);
-    slice(key);
+    writeVarint(family);
+    writeSlice(key);
     if (value != null) {
-      slice(value);
+      writeSlice(value);
     }
     count++;
   }
 
-  private void slice(byte[] slice) {
-    varint(slice.length);
+  private void writeSlice(byte[] slice) {
+    writeVarint(slice.length);
     System.arraycopy(slice, 0, bytes, size, slice.length);
     size += slice.length;
   }
 
-  private void varint(int value) {
+  private void writeVarint(int value) {
     int rest = value;
     while (rest > 0x7f) {
       bytes[size++] = (byte) (rest | 0x80);

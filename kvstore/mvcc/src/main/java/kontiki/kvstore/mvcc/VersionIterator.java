@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * keys whose latest version is old enough, and the superseded versions that were current then.
  * Holds one version in memory. Not thread-safe.
  */
-final class VersionScan implements AutoCloseable {
+final class VersionIterator implements AutoCloseable {
   /** The revision that selects the latest state, including pending writes. */
   static final long HEAD = Long.MAX_VALUE;
 
   private final EngineView view;
-  private final long at;
+  private final long atRevision;
   private final Cursor latest;
   private final @Nullable Cursor superseded;
   private byte @Nullable [] newest;
@@ -24,14 +24,14 @@ final class VersionScan implements AutoCloseable {
   private boolean started;
   private byte @Nullable [] current;
 
-  private VersionScan(EngineView view, KeyRange range, long at) {
+  private VersionIterator(EngineView view, KeyRange range, long atRevision) {
     this.view = view;
-    this.at = at;
+    this.atRevision = atRevision;
     byte[] from = range.key().toByteArray();
     byte @Nullable [] to = upperBound(range, from);
     this.latest = view.cursor(Table.LATEST, from, to);
     this.superseded =
-        at == HEAD
+        atRevision == HEAD
             ? null
             : view.cursor(
                 Table.SUPERSEDED,
@@ -39,8 +39,8 @@ final class VersionScan implements AutoCloseable {
                 to == null ? null : SupersededKey.beforeAll(to));
   }
 
-  static VersionScan open(EngineView view, KeyRange range, long at) {
-    return new VersionScan(view, range, at);
+  static VersionIterator open(EngineView view, KeyRange range, long atRevision) {
+    return new VersionIterator(view, range, atRevision);
   }
 
   /** Returns the latest version of a key, or null if the key does not exist. */
@@ -82,8 +82,8 @@ final class VersionScan implements AutoCloseable {
   private boolean nextMerged(Cursor superseded) {
     if (!started) {
       started = true;
-      newest = nextNewest();
-      old = nextOld(superseded);
+      newest = nextLatest();
+      old = nextSuperseded(superseded);
     }
     if (newest == null && old == null) {
       return false;
@@ -92,11 +92,11 @@ final class VersionScan implements AutoCloseable {
         old != null && (newest == null || Arrays.compareUnsigned(old.key(), latest.key()) < 0);
     if (oldFirst && old != null) {
       current = history(old.revision());
-      old = nextOld(superseded);
+      old = nextSuperseded(superseded);
     } else {
       current = newest;
       latest.next();
-      newest = nextNewest();
+      newest = nextLatest();
     }
     return true;
   }
@@ -105,10 +105,10 @@ final class VersionScan implements AutoCloseable {
    * Returns the next latest version that is not newer than the revision, and leaves the cursor on
    * it.
    */
-  private byte @Nullable [] nextNewest() {
+  private byte @Nullable [] nextLatest() {
     for (; latest.valid(); latest.next()) {
       byte[] bytes = latest.value();
-      if (StoredVersion.modRevision(bytes) <= at) {
+      if (StoredVersion.modRevision(bytes) <= atRevision) {
         return bytes;
       }
     }
@@ -119,14 +119,14 @@ final class VersionScan implements AutoCloseable {
    * Returns the next superseded version that was current at the revision, and moves the cursor past
    * its key.
    */
-  private @Nullable SupersededKey nextOld(Cursor superseded) {
+  private @Nullable SupersededKey nextSuperseded(Cursor superseded) {
     while (superseded.valid()) {
       byte[] key = SupersededKey.decode(superseded.key()).key();
       SupersededKey found = null;
-      superseded.seek(SupersededKey.notAfter(key, at));
+      superseded.seek(SupersededKey.notAfter(key, atRevision));
       if (superseded.valid()) {
         SupersededKey candidate = SupersededKey.decode(superseded.key());
-        boolean valid = Revision.decode(superseded.value()).main() > at;
+        boolean valid = Revision.decode(superseded.value()).main() > atRevision;
         found = valid && Arrays.equals(candidate.key(), key) ? candidate : null;
       }
       superseded.seek(SupersededKey.afterAll(key));

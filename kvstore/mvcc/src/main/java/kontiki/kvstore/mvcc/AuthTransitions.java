@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Computes the {@link AuthState} that results from an {@link AuthCommand}, following etcd's rules.
  * Has no side effects.
  */
-final class AuthChange {
-  private AuthChange() {}
+final class AuthTransitions {
+  private AuthTransitions() {}
 
   /**
    * Returns the resulting state, or the same instance if the command changes nothing.
@@ -37,7 +37,7 @@ final class AuthChange {
       case AuthCommand.Authenticate c -> authenticate(state, c.user());
       case AuthCommand.UserAdd c -> add(state, c.request());
       case AuthCommand.UserDelete c -> {
-        refuse(state.enabled() && c.request().getName().equals(AuthState.ROOT));
+        rejectIfInvalid(state.enabled() && c.request().getName().equals(AuthState.ROOT));
         User user = user(state, c.request().getName());
         yield state.withoutUser(user.getName().toStringUtf8()).withNextRevision();
       }
@@ -125,7 +125,7 @@ final class AuthChange {
   }
 
   private static AuthState revoke(AuthState state, AuthUserRevokeRoleRequest request) {
-    refuse(
+    rejectIfInvalid(
         state.enabled()
             && request.getName().equals(AuthState.ROOT)
             && request.getRole().equals(AuthState.ROOT));
@@ -148,7 +148,7 @@ final class AuthChange {
   }
 
   private static AuthState deleteRole(AuthState state, String name) {
-    refuse(state.enabled() && name.equals(AuthState.ROOT));
+    rejectIfInvalid(state.enabled() && name.equals(AuthState.ROOT));
     role(state, name);
     AuthState changed = state.withoutRole(name);
     for (User user : state.users()) {
@@ -164,7 +164,7 @@ final class AuthChange {
       throw new RefusedException(EtcdError.PERMISSION_NOT_GIVEN);
     }
     Permission permission = request.getPerm();
-    refuse(permission.getKey().isEmpty() || range(permission).isEmpty());
+    rejectIfInvalid(permission.getKey().isEmpty() || range(permission).isEmpty());
     Role role = role(state, request.getName());
     List<Permission> permissions = role.getKeyPermissionList();
     Role.Builder changed = role.toBuilder().clearKeyPermission();
@@ -185,14 +185,14 @@ final class AuthChange {
   private static AuthState revoke(AuthState state, AuthRoleRevokePermissionRequest request) {
     Role role = role(state, request.getRole());
     KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
-    List<Permission> left =
+    List<Permission> remaining =
         role.getKeyPermissionList().stream()
             .filter(permission -> !range(permission).equals(range))
             .toList();
-    if (left.size() == role.getKeyPermissionCount()) {
+    if (remaining.size() == role.getKeyPermissionCount()) {
       throw new RefusedException(EtcdError.PERMISSION_NOT_GRANTED);
     }
-    Role changed = role.toBuilder().clearKeyPermission().addAllKeyPermission(left).build();
+    Role changed = role.toBuilder().clearKeyPermission().addAllKeyPermission(remaining).build();
     return state.with(changed).withNextRevision();
   }
 
@@ -201,8 +201,9 @@ final class AuthChange {
   }
 
   private static User without(User user, String role) {
-    List<String> left = user.getRolesList().stream().filter(name -> !name.equals(role)).toList();
-    return user.toBuilder().clearRoles().addAllRoles(left).build();
+    List<String> remaining =
+        user.getRolesList().stream().filter(name -> !name.equals(role)).toList();
+    return user.toBuilder().clearRoles().addAllRoles(remaining).build();
   }
 
   private static User user(AuthState state, String name) {
@@ -222,8 +223,8 @@ final class AuthChange {
   }
 
   /** Rejects an invalid change, such as one that would remove root access while auth is enabled. */
-  private static void refuse(boolean locksOut) {
-    if (locksOut) {
+  private static void rejectIfInvalid(boolean invalid) {
+    if (invalid) {
       throw new RefusedException(EtcdError.INVALID_AUTH_MGMT);
     }
   }

@@ -5,14 +5,14 @@ package kontiki.kvstore.mvcc;
  * #MAX_BYTES}, values are dropped and watchers must read them from the history, so even a very
  * large deletion needs little memory. Not thread-safe.
  */
-final class ReplacedVersions {
+final class PrevKvBudget {
   static final long MAX_BYTES = 16 << 20;
 
   private long bytes;
   private boolean complete = true;
 
   /** Returns the version, without its value if the budget is used up. */
-  StoredVersion keep(StoredVersion replaced) {
+  StoredVersion retain(StoredVersion replaced) {
     bytes += replaced.bytes().length;
     if (bytes <= MAX_BYTES) {
       return replaced;
@@ -22,7 +22,7 @@ final class ReplacedVersions {
   }
 
   /** Returns whether all values were retained. */
-  boolean areComplete() {
+  boolean isComplete() {
     return complete;
   }
 }

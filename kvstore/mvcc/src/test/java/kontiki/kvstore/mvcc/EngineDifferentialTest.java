@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Runs random histories against RocksDB, the in-memory engine and a model that keeps every version.
  */
-class TwinTest {
+class EngineDifferentialTest {
   private static final HeaderIds IDS = new HeaderIds(7, 8);
   private static final int ENTRIES = 400;
 
@@ -34,9 +34,9 @@ class TwinTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void bothEnginesAndTheModelAgree(long seed) throws IOException {
+  void bothEnginesMatchModel(long seed) throws IOException {
     Random random = new Random(seed);
-    Commands commands = new Commands(random);
+    RandomCommandGenerator commands = new RandomCommandGenerator(random);
     MemoryEngine memory = new MemoryEngine();
     Path data = directory.resolve("db");
     MvccStore rocks = open(data);
@@ -135,10 +135,10 @@ class TwinTest {
       if (revision > 0 && revision < twinView.state().compactRevision()) {
         return;
       }
-      RangeResponse answer = rocksView.range(request);
-      assertThat(answer).isEqualTo(twinView.range(request));
+      RangeResponse response = rocksView.range(request);
+      assertThat(response).isEqualTo(twinView.range(request));
       ByteString encoded = rocksView.encodedRange(request, Long.MAX_VALUE).toByteString();
-      assertThat(RangeResponse.parseFrom(encoded)).isEqualTo(answer);
+      assertThat(RangeResponse.parseFrom(encoded)).isEqualTo(response);
       RangeRequest plain =
           RangeRequest.newBuilder()
               .setKey(request.getKey())
@@ -151,14 +151,14 @@ class TwinTest {
               .filter(kv -> range.contains(kv.getKey()))
               .toList();
       assertThat(rocksView.range(plain).getKvsList()).isEqualTo(expected);
-      assertThat(answer.getCount()).isEqualTo(expected.size());
+      assertThat(response.getCount()).isEqualTo(expected.size());
       RangeRequest unordered =
           plain.toBuilder()
               .setLimit(request.getLimit())
               .setKeysOnly(request.getKeysOnly())
               .setCountOnly(request.getCountOnly())
               .build();
-      assertThat(inPieces(rocks.view(), unordered)).isEqualTo(rocksView.range(unordered));
+      assertThat(inChunks(rocks.view(), unordered)).isEqualTo(rocksView.range(unordered));
       if (RangeAnswer.suits(rocksView, unordered)) {
         assertThat(written(rocksView, unordered)).isEqualTo(rocksView.range(unordered));
         assertThat(written(twinView, unordered)).isEqualTo(rocksView.range(unordered));
@@ -182,28 +182,28 @@ class TwinTest {
   private static void assertHistory(List<Event> events, MvccStore store) {
     try (StoreView view = store.view()) {
       long from = Math.max(1, view.state().compactRevision() + 1);
-      List<ByteString> told = new ArrayList<>();
-      assertThat(view.changesFrom(from, change -> told.add(change.event(false)))).isTrue();
-      assertThat(told)
+      List<ByteString> reported = new ArrayList<>();
+      assertThat(view.changesFrom(from, change -> reported.add(change.event(false)))).isTrue();
+      assertThat(reported)
           .isEqualTo(
               events.stream()
                   .filter(event -> event.getKv().getModRevision() >= from)
                   .map(event -> event.toBuilder().clearPrevKv().build().toByteString())
                   .toList());
-      assertThat(told).isNotEmpty();
+      assertThat(reported).isNotEmpty();
     }
   }
 
   private static RangeResponse written(StoreView view, RangeRequest request) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (RangeAnswer answer = RangeAnswer.of(view, request, Long.MAX_VALUE)) {
-      answer.writeTo(bytes);
-      assertThat(bytes.size()).isEqualTo(answer.size());
+    try (RangeAnswer response = RangeAnswer.of(view, request, Long.MAX_VALUE)) {
+      response.writeTo(bytes);
+      assertThat(bytes.size()).isEqualTo(response.size());
     }
     return RangeResponse.parseFrom(bytes.toByteArray());
   }
 
-  private static RangeResponse inPieces(StoreView view, RangeRequest request) throws IOException {
+  private static RangeResponse inChunks(StoreView view, RangeRequest request) throws IOException {
     RangeResponse.Builder whole = RangeResponse.newBuilder();
     try (RangeChunks pieces = new RangeChunks(view, request, 1 + request.getKey().size() * 20)) {
       while (pieces.hasNext()) {

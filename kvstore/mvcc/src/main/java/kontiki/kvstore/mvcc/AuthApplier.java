@@ -18,7 +18,7 @@ import kontiki.kvstore.api.pb.AuthenticateResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
 
 /** Applies the auth commands of one entry. Single-use and not thread-safe. */
-final class AuthApplication {
+final class AuthApplier {
   private final WriteSet writes;
   private final long index;
   private final List<Applied.TokenChange> tokens = new ArrayList<>();
@@ -27,7 +27,7 @@ final class AuthApplication {
   /**
    * @param index the raft index of the entry
    */
-  AuthApplication(AuthState state, WriteSet writes, long index) {
+  AuthApplier(AuthState state, WriteSet writes, long index) {
     this.state = state;
     this.writes = writes;
     this.index = index;
@@ -41,11 +41,11 @@ final class AuthApplication {
     return tokens;
   }
 
-  void run(Identity who, AuthCommand command) {
+  void run(Identity caller, AuthCommand command) {
     if (!(command instanceof AuthCommand.Authenticate)) {
-      state.requireAdmin(who);
+      state.requireAdmin(caller);
     }
-    AuthState after = AuthChange.apply(state, command);
+    AuthState after = AuthTransitions.apply(state, command);
     AuthTable.write(writes, state, after);
     state = after;
     switch (command) {

@@ -1,4 +1,4 @@
-package kontiki.kvstore.mvcc;
+package kontiki.kvstore.mvcc.internal.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import kontiki.kvstore.api.KeyRange;
 import org.junit.jupiter.api.Test;
 
 /** Compares the set with a brute-force check of every range and key in a small key space. */
-class KeySetTest {
+class KeyRangeSetTest {
   private static final int ROUNDS = 20_000;
   private static final long SEED = 7;
 
@@ -18,12 +18,12 @@ class KeySetTest {
    * All one- and two-letter keys over a four-letter alphabet, in order. A single key in the set may
    * have a successor.
    */
-  private static final List<ByteString> WORLD = world();
+  private static final List<ByteString> ALL_KEYS = allKeys();
 
   private final Random random = new Random(SEED);
 
   @Test
-  void coversARangeWhereEachOfItsKeysIsInSomeRange() {
+  void coversRangeIfEveryKeyIsCovered() {
     int covered = 0;
     for (int round = 0; round < ROUNDS; round++) {
       List<KeyRange> ranges = new ArrayList<>();
@@ -35,10 +35,10 @@ class KeySetTest {
         continue;
       }
       boolean expected =
-          WORLD.stream()
+          ALL_KEYS.stream()
               .filter(wanted::contains)
               .allMatch(key -> ranges.stream().anyMatch(range -> range.contains(key)));
-      assertThat(KeySet.of(ranges).covers(wanted))
+      assertThat(KeyRangeSet.of(ranges).covers(wanted))
           .as("%s in %s", wanted, ranges)
           .isEqualTo(expected);
       covered += expected ? 1 : 0;
@@ -47,9 +47,10 @@ class KeySetTest {
   }
 
   @Test
-  void rangesThatTouchAreOne() {
-    KeySet set =
-        KeySet.of(List.of(range("c", "e"), range("a", "c"), KeyRange.single("e"), range("x", "")));
+  void mergesAdjacentRanges() {
+    KeyRangeSet set =
+        KeyRangeSet.of(
+            List.of(range("c", "e"), range("a", "c"), KeyRange.single("e"), range("x", "")));
     assertThat(set.covers(range("a", "e"))).isTrue();
     assertThat(set.covers(new KeyRange(key("a"), key("e\0")))).isTrue();
     assertThat(set.covers(range("a", "f"))).isFalse();
@@ -58,16 +59,16 @@ class KeySetTest {
   }
 
   @Test
-  void onlyWhatHasNoEndCoversWhatHasNone() {
-    assertThat(KeySet.of(List.of(range("a", "z"))).covers(KeyRange.from(key("b")))).isFalse();
-    assertThat(KeySet.of(List.of(KeyRange.from(key("a")))).covers(KeyRange.from(key("b"))))
+  void onlyUnboundedRangeCoversUnboundedRange() {
+    assertThat(KeyRangeSet.of(List.of(range("a", "z"))).covers(KeyRange.from(key("b")))).isFalse();
+    assertThat(KeyRangeSet.of(List.of(KeyRange.from(key("a")))).covers(KeyRange.from(key("b"))))
         .isTrue();
-    assertThat(KeySet.of(List.of(KeyRange.all())).covers(KeyRange.all())).isTrue();
-    assertThat(KeySet.of(List.of(KeyRange.prefix(key("p")))).covers(KeyRange.prefix("p/q")))
+    assertThat(KeyRangeSet.of(List.of(KeyRange.all())).covers(KeyRange.all())).isTrue();
+    assertThat(KeyRangeSet.of(List.of(KeyRange.prefix(key("p")))).covers(KeyRange.prefix("p/q")))
         .isTrue();
-    assertThat(KeySet.NONE.covers(KeyRange.single("a"))).isFalse();
+    assertThat(KeyRangeSet.EMPTY.covers(KeyRange.single("a"))).isFalse();
     // A permission on an empty range grants nothing.
-    assertThat(KeySet.of(List.of(range("b", "a"))).covers(KeyRange.single("b"))).isFalse();
+    assertThat(KeyRangeSet.of(List.of(range("b", "a"))).covers(KeyRange.single("b"))).isFalse();
   }
 
   private KeyRange range() {
@@ -84,7 +85,7 @@ class KeySetTest {
     return List.of(key("a"), key("ab"), key("b"), key("ba"), key("bb"), key("c"), key("ca"));
   }
 
-  private static List<ByteString> world() {
+  private static List<ByteString> allKeys() {
     List<ByteString> keys = new ArrayList<>();
     for (ByteString end : ends()) {
       keys.add(end);

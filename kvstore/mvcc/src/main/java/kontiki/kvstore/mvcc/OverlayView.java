@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * earlier commands before they reach the engine. Cursors do not see writes made after they were
  * positioned. Closing the overlay leaves the base view open. Not thread-safe.
  */
-final class Overlay implements EngineView {
+final class OverlayView implements EngineView {
   private final EngineView base;
   private final WriteSet writes;
 
-  Overlay(EngineView base, WriteSet writes) {
+  OverlayView(EngineView base, WriteSet writes) {
     this.base = base;
     this.writes = writes;
   }
@@ -31,97 +31,100 @@ final class Overlay implements EngineView {
 
   @Override
   public Cursor cursor(Table table, byte[] from, byte @Nullable [] to) {
-    Cursor below = base.cursor(table, from, to);
+    Cursor baseCursor = base.cursor(table, from, to);
     NavigableMap<byte[], byte[]> pending = writes.pending(table);
     boolean empty = to != null && Arrays.compareUnsigned(from, to) >= 0;
     if (pending.isEmpty() || empty) {
-      return below;
+      return baseCursor;
     }
     NavigableMap<byte[], byte[]> part =
         to == null ? pending.tailMap(from, true) : pending.subMap(from, true, to, false);
-    return part.isEmpty() ? below : new Merged(below, part, from);
+    return part.isEmpty() ? baseCursor : new MergingCursor(baseCursor, part, from);
   }
 
   @Override
   public void close() {}
 
-  private static final class Merged implements Cursor {
-    private final Cursor below;
+  private static final class MergingCursor implements Cursor {
+    private final Cursor baseCursor;
     private final NavigableMap<byte[], byte[]> pending;
     private final byte[] from;
-    private Iterator<Map.Entry<byte[], byte[]>> above;
-    private Map.@Nullable Entry<byte[], byte[]> top;
-    private boolean onTop;
+    private Iterator<Map.Entry<byte[], byte[]>> pendingIterator;
+    private Map.@Nullable Entry<byte[], byte[]> pendingEntry;
+    private boolean atPending;
 
-    Merged(Cursor below, NavigableMap<byte[], byte[]> pending, byte[] from) {
-      this.below = below;
+    MergingCursor(Cursor baseCursor, NavigableMap<byte[], byte[]> pending, byte[] from) {
+      this.baseCursor = baseCursor;
       this.pending = pending;
       this.from = from;
-      this.above = pending.entrySet().iterator();
-      this.top = above.hasNext() ? above.next() : null;
-      settle();
+      this.pendingIterator = pending.entrySet().iterator();
+      this.pendingEntry = pendingIterator.hasNext() ? pendingIterator.next() : null;
+      moveToVisibleEntry();
     }
 
     @Override
     public boolean valid() {
-      return top != null || below.valid();
+      return pendingEntry != null || baseCursor.valid();
     }
 
     @Override
     public void seek(byte[] key) {
       byte[] start = Arrays.compareUnsigned(key, from) < 0 ? from : key;
-      below.seek(start);
-      above = pending.tailMap(start, true).entrySet().iterator();
-      top = above.hasNext() ? above.next() : null;
-      settle();
+      baseCursor.seek(start);
+      pendingIterator = pending.tailMap(start, true).entrySet().iterator();
+      pendingEntry = pendingIterator.hasNext() ? pendingIterator.next() : null;
+      moveToVisibleEntry();
     }
 
     @Override
     public void next() {
-      if (onTop) {
-        advanceTop();
+      if (atPending) {
+        advancePending();
       } else {
-        below.next();
+        baseCursor.next();
       }
-      settle();
+      moveToVisibleEntry();
     }
 
     @Override
     public byte[] key() {
-      return onTop && top != null ? top.getKey() : below.key();
+      return atPending && pendingEntry != null ? pendingEntry.getKey() : baseCursor.key();
     }
 
     @Override
     public byte[] value() {
-      return onTop && top != null ? top.getValue() : below.value();
+      return atPending && pendingEntry != null ? pendingEntry.getValue() : baseCursor.value();
     }
 
     @Override
     public void close() {
-      below.close();
+      baseCursor.close();
     }
 
     /** Selects the source with the smaller key, skipping deleted and overwritten entries. */
-    private void settle() {
-      onTop = false;
-      while (top != null) {
-        int order = below.valid() ? Arrays.compareUnsigned(top.getKey(), below.key()) : -1;
+    private void moveToVisibleEntry() {
+      atPending = false;
+      while (pendingEntry != null) {
+        int order =
+            baseCursor.valid()
+                ? Arrays.compareUnsigned(pendingEntry.getKey(), baseCursor.key())
+                : -1;
         if (order > 0) {
           return;
         }
         if (order == 0) {
-          below.next();
+          baseCursor.next();
         }
-        if (!WriteSet.isDeleted(top.getValue())) {
-          onTop = true;
+        if (!WriteSet.isDeleted(pendingEntry.getValue())) {
+          atPending = true;
           return;
         }
-        advanceTop();
+        advancePending();
       }
     }
 
-    private void advanceTop() {
-      top = above.hasNext() ? above.next() : null;
+    private void advancePending() {
+      pendingEntry = pendingIterator.hasNext() ? pendingIterator.next() : null;
     }
   }
 }

@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
  * The changes of one command, which share a main revision and get consecutive sub revisions. Writes
  * go to a {@link WriteSet} and are visible to later reads. Not thread-safe.
  */
-final class Transaction {
-  private final Overlay view;
+final class WriteTxn {
+  private final OverlayView view;
   private final WriteSet writes;
   private final StoreState before;
-  private final ReplacedVersions replaced;
+  private final PrevKvBudget replaced;
   private final List<Change> changes = new ArrayList<>();
   private int puts;
   private int deletes;
   private int ranges;
   private int comparisons;
   private long putBytes;
-  private long newKeys;
+  private long keyCountDelta;
 
-  Transaction(Overlay view, WriteSet writes, StoreState before, ReplacedVersions replaced) {
+  WriteTxn(OverlayView view, WriteSet writes, StoreState before, PrevKvBudget replaced) {
     this.replaced = replaced;
     this.view = view;
     this.writes = writes;
@@ -65,8 +65,8 @@ final class Transaction {
   }
 
   /** Returns the number of keys created minus the number deleted. */
-  long newKeys() {
-    return newKeys;
+  long keyCountDelta() {
+    return keyCountDelta;
   }
 
   /** Returns the total size of the keys and values put. */
@@ -74,11 +74,11 @@ final class Transaction {
     return putBytes;
   }
 
-  void ranged() {
+  void countRange() {
     ranges++;
   }
 
-  void compared() {
+  void countComparison() {
     comparisons++;
   }
 
@@ -93,7 +93,7 @@ final class Transaction {
       throw new RefusedException(EtcdError.LEASE_NOT_FOUND);
     }
     if ((request.getIgnoreValue() || request.getIgnoreLease())
-        && VersionScan.latest(view, request.getKey()) == null) {
+        && VersionIterator.latest(view, request.getKey()) == null) {
       throw new RefusedException(EtcdError.KEY_NOT_FOUND);
     }
   }
@@ -102,9 +102,9 @@ final class Transaction {
   PutResponse.Builder put(PutRequest request) {
     puts++;
     putBytes += request.getKey().size() + request.getValue().size();
-    StoredVersion old = VersionScan.latest(view, request.getKey());
+    StoredVersion old = VersionIterator.latest(view, request.getKey());
     Revision revision = nextRevision();
-    newKeys += old == null ? 1 : 0;
+    keyCountDelta += old == null ? 1 : 0;
     long lease = request.getIgnoreLease() && old != null ? old.lease() : request.getLease();
     ByteString value = request.getIgnoreValue() && old != null ? old.value() : request.getValue();
     KeyValue kv =
@@ -119,7 +119,7 @@ final class Transaction {
     Revision previous = old == null ? Revision.NONE : old.revision();
     StoredVersion version = StoredVersion.put(kv, revision.sub(), previous);
     writes.put(Table.LATEST, kv.getKey().toByteArray(), version.bytes());
-    record(version, old == null ? null : replaced.keep(old));
+    record(version, old == null ? null : replaced.retain(old));
     LeaseTable.move(writes, kv.getKey(), old == null ? 0 : old.lease(), lease);
     PutResponse.Builder response = PutResponse.newBuilder();
     if (request.getPrevKv() && old != null) {
@@ -131,54 +131,54 @@ final class Transaction {
   /**
    * Deletes a range. The response has no header.
    *
-   * @param maxAnswerBytes the size limit for the previous values in the response
+   * @param maxResponseBytes the size limit for the previous values in the response
    * @throws AnswerTooLargeException if the limit is exceeded; nothing is deleted
    */
-  DeleteRangeResponse.Builder delete(DeleteRangeRequest request, long maxAnswerBytes) {
+  DeleteRangeResponse.Builder delete(DeleteRangeRequest request, long maxResponseBytes) {
     deletes++;
     long bytes = 0;
-    List<StoredVersion> doomed = new ArrayList<>();
+    List<StoredVersion> toDelete = new ArrayList<>();
     KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
     if (range.isSingle()) {
-      StoredVersion one = VersionScan.latest(view, range.key());
-      if (one != null) {
-        doomed.add(request.getPrevKv() ? one : replaced.keep(one));
+      StoredVersion version = VersionIterator.latest(view, range.key());
+      if (version != null) {
+        toDelete.add(request.getPrevKv() ? version : replaced.retain(version));
       }
     } else if (!range.isEmpty()) {
-      try (VersionScan scan = VersionScan.open(view, range, VersionScan.HEAD)) {
+      try (VersionIterator scan = VersionIterator.open(view, range, VersionIterator.HEAD)) {
         while (scan.next()) {
           StoredVersion version = scan.version();
           bytes += request.getPrevKv() ? version.bytes().length : 0;
-          if (bytes > maxAnswerBytes) {
-            throw new AnswerTooLargeException(maxAnswerBytes);
+          if (bytes > maxResponseBytes) {
+            throw new AnswerTooLargeException(maxResponseBytes);
           }
-          doomed.add(request.getPrevKv() ? version : replaced.keep(version));
+          toDelete.add(request.getPrevKv() ? version : replaced.retain(version));
         }
       }
     }
     DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
-    for (StoredVersion version : doomed) {
+    for (StoredVersion version : toDelete) {
       if (request.getPrevKv()) {
         response.addPrevKvs(version.keyValue());
-        delete(replaced.keep(version));
+        delete(replaced.retain(version));
       } else {
         delete(version);
       }
     }
-    return response.setDeleted(doomed.size());
+    return response.setDeleted(toDelete.size());
   }
 
   /** Deletes the key if it exists. */
   void delete(ByteString key) {
     deletes++;
-    StoredVersion version = VersionScan.latest(view, key);
+    StoredVersion version = VersionIterator.latest(view, key);
     if (version != null) {
-      delete(replaced.keep(version));
+      delete(replaced.retain(version));
     }
   }
 
   private void delete(StoredVersion old) {
-    newKeys--;
+    keyCountDelta--;
     StoredVersion tombstone = StoredVersion.tombstone(old.key(), nextRevision(), old.revision());
     writes.delete(Table.LATEST, old.key().toByteArray());
     record(tombstone, old);

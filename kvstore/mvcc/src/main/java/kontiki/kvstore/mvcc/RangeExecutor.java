@@ -15,16 +15,16 @@ import kontiki.kvstore.api.pb.RangeResponse;
  * Executes range requests with etcd's exact semantics for limit, count, filters and sorting. Has no
  * side effects.
  */
-final class Ranges {
-  private Ranges() {}
+final class RangeExecutor {
+  private RangeExecutor() {}
 
   /**
    * The result of a range request.
    *
    * @param count the number of keys in the range, regardless of limit and filters
    */
-  record Found(List<StoredVersion> versions, boolean more, long count) {
-    private static final Found NOTHING = new Found(List.of(), false, 0);
+  record Result(List<StoredVersion> versions, boolean more, long count) {
+    private static final Result EMPTY = new Result(List.of(), false, 0);
 
     /** Builds the response without its header. */
     RangeResponse.Builder response(boolean keysOnly) {
@@ -48,17 +48,17 @@ final class Ranges {
    * @throws RefusedException if the revision is compacted or in the future
    * @throws AnswerTooLargeException if the limit is exceeded
    */
-  static Found range(EngineView view, StoreState state, RangeRequest request, long maxBytes) {
+  static Result range(EngineView view, StoreState state, RangeRequest request, long maxBytes) {
     checkRevision(state, request.getRevision());
-    long at = request.getRevision() <= 0 ? VersionScan.HEAD : request.getRevision();
-    if (at == state.revision() && !(view instanceof Overlay)) {
-      at = VersionScan.HEAD;
+    long at = request.getRevision() <= 0 ? VersionIterator.HEAD : request.getRevision();
+    if (at == state.revision() && !(view instanceof OverlayView)) {
+      at = VersionIterator.HEAD;
     }
     KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
-    if (range.isSingle() && at == VersionScan.HEAD) {
+    if (range.isSingle() && at == VersionIterator.HEAD) {
       return single(view, request);
     }
-    return range.isEmpty() ? Found.NOTHING : scan(view, range, at, request, maxBytes);
+    return range.isEmpty() ? Result.EMPTY : scan(view, range, at, request, maxBytes);
   }
 
   /** Rejects a compacted or future revision. Zero or less means the current revision. */
@@ -71,35 +71,35 @@ final class Ranges {
     }
   }
 
-  private static Found single(EngineView view, RangeRequest request) {
-    StoredVersion version = VersionScan.latest(view, request.getKey());
+  private static Result single(EngineView view, RangeRequest request) {
+    StoredVersion version = VersionIterator.latest(view, request.getKey());
     if (version == null) {
-      return Found.NOTHING;
+      return Result.EMPTY;
     }
-    boolean wanted = !request.getCountOnly() && passes(version, request);
-    return new Found(wanted ? List.of(version) : List.of(), false, 1);
+    boolean wanted = !request.getCountOnly() && matchesFilters(version, request);
+    return new Result(wanted ? List.of(version) : List.of(), false, 1);
   }
 
-  private static Found scan(
+  private static Result scan(
       EngineView view, KeyRange range, long at, RangeRequest request, long maxBytes) {
     // As in etcd, the limit stops the scan only if no sort order or filter needs all keys. One
     // extra key is read to find out whether there are more.
-    boolean needsAll = request.getSortOrder() != SortOrder.NONE || filters(request);
+    boolean needsAll = request.getSortOrder() != SortOrder.NONE || hasFilters(request);
     long limit = request.getLimit();
     long readLimit = limit <= 0 || needsAll ? Long.MAX_VALUE : limit + 1;
     List<StoredVersion> versions = new ArrayList<>();
     long count = 0;
     long read = 0;
     long bytes = 0;
-    boolean valueless = request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE;
-    try (VersionScan scan = VersionScan.open(view, range, at)) {
+    boolean dropValues = request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE;
+    try (VersionIterator scan = VersionIterator.open(view, range, at)) {
       while (scan.next()) {
         count++;
         if (!request.getCountOnly() && read < readLimit) {
           read++;
           StoredVersion version = scan.version();
-          if (passes(version, request)) {
-            version = valueless ? version.withoutValue() : version;
+          if (matchesFilters(version, request)) {
+            version = dropValues ? version.withoutValue() : version;
             versions.add(version);
             bytes += version.bytes().length;
             if (bytes > maxBytes) {
@@ -111,7 +111,7 @@ final class Ranges {
     }
     List<StoredVersion> ordered = order(versions, request);
     boolean more = limit > 0 && versions.size() > limit;
-    return new Found(more ? ordered.subList(0, (int) limit) : ordered, more, count);
+    return new Result(more ? ordered.subList(0, (int) limit) : ordered, more, count);
   }
 
   private static List<StoredVersion> order(List<StoredVersion> versions, RangeRequest request) {
@@ -137,15 +137,15 @@ final class Ranges {
     return versions;
   }
 
-  static boolean filters(RangeRequest request) {
+  static boolean hasFilters(RangeRequest request) {
     return request.getMinModRevision() != 0
         || request.getMaxModRevision() != 0
         || request.getMinCreateRevision() != 0
         || request.getMaxCreateRevision() != 0;
   }
 
-  private static boolean passes(StoredVersion version, RangeRequest request) {
-    if (!filters(request)) {
+  private static boolean matchesFilters(StoredVersion version, RangeRequest request) {
+    if (!hasFilters(request)) {
       return true;
     }
     long mod = version.revision().main();

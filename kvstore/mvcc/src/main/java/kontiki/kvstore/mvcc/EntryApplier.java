@@ -23,33 +23,34 @@ import kontiki.kvstore.api.pb.TxnResponse;
  * Applies the commands of one entry, in order, to a single {@link WriteSet}. Each command is
  * atomic. Single-use and not thread-safe.
  */
-final class EntryApplication {
+final class EntryApplier {
   private final WriteSet writes = new WriteSet();
-  private final Overlay view;
+  private final OverlayView view;
   private final HeaderIds ids;
   private final long term;
-  private final boolean answer;
+  private final boolean buildResponses;
   private final List<Change> changes = new ArrayList<>();
   private final List<Applied.LeaseChange> leases = new ArrayList<>();
-  private final Operations.Tally operations = new Operations.Tally();
-  private final AuthApplication auth;
-  private final ReplacedVersions replaced = new ReplacedVersions();
+  private final Operations.Counter operations = new Operations.Counter();
+  private final AuthApplier auth;
+  private final PrevKvBudget replaced = new PrevKvBudget();
   private final long index;
   private StoreState state;
   private List<AlarmMember> alarms;
 
   /**
-   * @param answer false if no client of this member is waiting, so responses need not be built
+   * @param buildResponses false if no client of this member is waiting, so responses need not be
+   *     built
    */
-  EntryApplication(StoreView before, HeaderIds ids, long index, long term, boolean answer) {
-    this.view = new Overlay(before.engine(), writes);
+  EntryApplier(StoreView before, HeaderIds ids, long index, long term, boolean buildResponses) {
+    this.view = new OverlayView(before.engine(), writes);
     this.state = before.state();
-    this.auth = new AuthApplication(before.auth(), writes, index);
+    this.auth = new AuthApplier(before.auth(), writes, index);
     this.alarms = before.alarms();
     this.index = index;
     this.ids = ids;
     this.term = term;
-    this.answer = answer;
+    this.buildResponses = buildResponses;
   }
 
   WriteSet writes() {
@@ -73,34 +74,34 @@ final class EntryApplication {
     state = state.applied(index, term, entry.timeMillis());
     writes.put(Table.META, StoreState.KEY, state.encode());
     return new Applied(
-        state, outcomes, changes, replaced.areComplete(), leases, auth.tokens(), operations.sum());
+        state, outcomes, changes, replaced.isComplete(), leases, auth.tokens(), operations.sum());
   }
 
-  private Outcome run(Command command, Identity who) {
+  private Outcome run(Command command, Identity caller) {
     try {
       return switch (command) {
-        case Command.Put put -> put(put, who);
-        case Command.DeleteRange delete -> delete(delete, who);
-        case Command.Txn txn -> txn(txn, who);
+        case Command.Put put -> put(put, caller);
+        case Command.DeleteRange delete -> delete(delete, caller);
+        case Command.Txn txn -> txn(txn, caller);
         case Command.Compact compact -> compact(compact.revision());
         case Command.LeaseGrant grant -> grant(grant);
         case Command.LeaseRevoke revoke -> {
-          access(who).leaseWrites(revoke.id());
+          access(caller).leaseWrites(revoke.id());
           yield revoke(revoke.id());
         }
         case Command.LeaseExpire expire -> revoke(expire.id());
         case Command.SetAlarm alarm -> setAlarm(alarm);
         case Command.PublishMember publish -> {
-          new MembershipApplication(view, writes).publish(publish.member());
+          new MembershipApplier(view, writes).publish(publish.member());
           yield members();
         }
         case Command.ChangeMembers change -> {
-          new MembershipApplication(view, writes).run(change);
+          new MembershipApplier(view, writes).run(change);
           yield members();
         }
         case Command.Auth change -> {
-          auth.run(who, change.command());
-          yield done(() -> auth.response(change.command(), header()));
+          auth.run(caller, change.command());
+          yield success(() -> auth.response(change.command(), header()));
         }
         case Command.As as -> run(as.command(), as.identity());
       };
@@ -110,27 +111,27 @@ final class EntryApplication {
   }
 
   private Outcome members() {
-    return done(() ->
+    return success(() ->
         MemberListResponse.newBuilder()
             .setHeader(ids.header(0, term))
             .addAllMembers(ClusterTable.members(view))
             .build());
   }
 
-  private Outcome put(Command.Put put, Identity who) {
-    access(who).check(put.request());
-    refuseWhenFull();
-    Transaction transaction = begin();
+  private Outcome put(Command.Put put, Identity caller) {
+    access(caller).check(put.request());
+    rejectIfNoSpace();
+    WriteTxn transaction = begin();
     transaction.check(put.request());
     var response = transaction.put(put.request());
     commit(transaction);
-    return done(() -> response.setHeader(header()).build());
+    return success(() -> response.setHeader(header()).build());
   }
 
-  private Outcome delete(Command.DeleteRange delete, Identity who) {
-    refuseWhenCorrupt();
-    access(who).check(delete.request());
-    Transaction transaction = begin();
+  private Outcome delete(Command.DeleteRange delete, Identity caller) {
+    rejectIfCorrupt();
+    access(caller).check(delete.request());
+    WriteTxn transaction = begin();
     DeleteRangeResponse.Builder response;
     try {
       response = transaction.delete(delete.request(), delete.maxAnswerBytes());
@@ -138,61 +139,61 @@ final class EntryApplication {
       return new Outcome.Refused(EtcdError.DELETE_ANSWER_TOO_LARGE);
     }
     commit(transaction);
-    return done(() -> response.setHeader(header()).build());
+    return success(() -> response.setHeader(header()).build());
   }
 
-  private Outcome txn(Command.Txn txn, Identity who) {
+  private Outcome txn(Command.Txn txn, Identity caller) {
     TxnRequest request = txn.request();
-    refuseWhenCorrupt();
-    access(who).check(request);
-    if (puts(request)) {
-      refuseWhenFull();
+    rejectIfCorrupt();
+    access(caller).check(request);
+    if (hasPut(request)) {
+      rejectIfNoSpace();
     }
     if (txn.isBounded()) {
-      return bounded(txn);
+      return boundedTxn(txn);
     }
-    Transaction transaction = begin();
-    var response = new TxnExecution(transaction, Long.MAX_VALUE).run(request);
+    WriteTxn transaction = begin();
+    var response = new TxnExecutor(transaction, Long.MAX_VALUE).run(request);
     commit(transaction);
-    return done(() -> response.setHeader(header()).build());
+    return success(() -> response.setHeader(header()).build());
   }
 
   /** Stages the transaction's writes until its ranges are known to fit the size limit. */
-  private Outcome bounded(Command.Txn txn) {
-    WriteSet aside = new WriteSet();
-    Transaction transaction = new Transaction(new Overlay(view, aside), aside, state, replaced);
+  private Outcome boundedTxn(Command.Txn txn) {
+    WriteSet staged = new WriteSet();
+    WriteTxn transaction = new WriteTxn(new OverlayView(view, staged), staged, state, replaced);
     TxnResponse.Builder response;
     try {
-      response = new TxnExecution(transaction, txn.maxRangeBytes()).run(txn.request());
+      response = new TxnExecutor(transaction, txn.maxRangeBytes()).run(txn.request());
     } catch (AnswerTooLargeException e) {
       return new Outcome.Refused(EtcdError.TXN_ANSWER_TOO_LARGE);
     }
-    writes.addAll(aside);
+    writes.addAll(staged);
     commit(transaction);
-    return done(() -> response.setHeader(header()).build());
+    return success(() -> response.setHeader(header()).build());
   }
 
   private Outcome compact(long revision) {
-    refuseWhenCorrupt();
+    rejectIfCorrupt();
     if (revision > state.revision()) {
       throw new RefusedException(EtcdError.FUTURE_REV);
     }
     if (revision <= state.compactRevision()) {
       throw new RefusedException(EtcdError.COMPACTED);
     }
-    CompactedHash.compacted(writes, revision, state.compactRevision());
+    CompactionHashStore.recordCompaction(writes, revision, state.compactRevision());
     state = state.withCompactRevision(revision);
-    return done(() -> CompactionResponse.newBuilder().setHeader(header()).build());
+    return success(() -> CompactionResponse.newBuilder().setHeader(header()).build());
   }
 
   private Outcome grant(Command.LeaseGrant grant) {
-    refuseWhenFull();
+    rejectIfNoSpace();
     if (LeaseTable.find(view, grant.id()) != null) {
       throw new RefusedException(EtcdError.LEASE_EXIST);
     }
     LeaseTable.grant(writes, new LeaseTable.Lease(grant.id(), grant.ttlSeconds()));
     leases.add(new Applied.LeaseChange.Granted(grant.id(), grant.ttlSeconds()));
-    return done(() ->
+    return success(() ->
         LeaseGrantResponse.newBuilder()
             .setHeader(header())
             .setID(grant.id())
@@ -201,25 +202,25 @@ final class EntryApplication {
   }
 
   private Outcome revoke(long id) {
-    refuseWhenCorrupt();
+    rejectIfCorrupt();
     if (LeaseTable.find(view, id) == null) {
       throw new RefusedException(EtcdError.LEASE_NOT_FOUND);
     }
-    Transaction transaction = begin();
+    WriteTxn transaction = begin();
     for (ByteString key : LeaseTable.keys(view, id)) {
       transaction.delete(key);
     }
     commit(transaction);
     LeaseTable.revoke(writes, id);
     leases.add(new Applied.LeaseChange.Revoked(id));
-    return done(() -> LeaseRevokeResponse.newBuilder().setHeader(header()).build());
+    return success(() -> LeaseRevokeResponse.newBuilder().setHeader(header()).build());
   }
 
   private Outcome setAlarm(Command.SetAlarm command) {
     AlarmResponse.Builder response = AlarmResponse.newBuilder();
     AlarmMember alarm = command.alarm();
-    boolean named = alarm.getAlarm() != AlarmType.NONE;
-    boolean changes = named && alarms.contains(alarm) != command.active();
+    boolean hasType = alarm.getAlarm() != AlarmType.NONE;
+    boolean changes = hasType && alarms.contains(alarm) != command.active();
     if (changes && command.active()) {
       ClusterTable.raise(writes, alarm);
     } else if (changes) {
@@ -228,42 +229,42 @@ final class EntryApplication {
     if (changes) {
       alarms = ClusterTable.alarms(view);
     }
-    if (changes || (named && command.active())) {
+    if (changes || (hasType && command.active())) {
       response.addAlarms(alarm);
     }
-    return done(() -> response.setHeader(header()).build());
+    return success(() -> response.setHeader(header()).build());
   }
 
-  private Access access(Identity who) {
-    return new Access(auth.state(), view, who);
+  private Access access(Identity caller) {
+    return new Access(auth.state(), view, caller);
   }
 
-  private Transaction begin() {
-    return new Transaction(view, writes, state, replaced);
+  private WriteTxn begin() {
+    return new WriteTxn(view, writes, state, replaced);
   }
 
-  private void commit(Transaction transaction) {
-    state = state.withRevision(transaction.revision(), state.keys() + transaction.newKeys());
+  private void commit(WriteTxn transaction) {
+    state = state.withRevision(transaction.revision(), state.keys() + transaction.keyCountDelta());
     changes.addAll(transaction.changes());
     operations.add(transaction);
   }
 
-  private Outcome done(Supplier<MessageLite> response) {
-    return answer ? new Outcome.Done(response.get()) : Outcome.Unanswered.UNANSWERED;
+  private Outcome success(Supplier<MessageLite> response) {
+    return buildResponses ? new Outcome.Done(response.get()) : Outcome.Unanswered.UNANSWERED;
   }
 
   private ResponseHeader header() {
     return ids.header(state.revision(), term);
   }
 
-  private void refuseWhenFull() {
-    refuseWhenCorrupt();
+  private void rejectIfNoSpace() {
+    rejectIfCorrupt();
     if (isRaised(AlarmType.NOSPACE)) {
       throw new RefusedException(EtcdError.NO_SPACE);
     }
   }
 
-  private void refuseWhenCorrupt() {
+  private void rejectIfCorrupt() {
     if (isRaised(AlarmType.CORRUPT)) {
       throw new RefusedException(EtcdError.CORRUPT);
     }
@@ -273,12 +274,12 @@ final class EntryApplication {
     return alarms.stream().anyMatch(alarm -> alarm.getAlarm() == type);
   }
 
-  private static boolean puts(TxnRequest request) {
-    return request.getSuccessList().stream().anyMatch(EntryApplication::puts)
-        || request.getFailureList().stream().anyMatch(EntryApplication::puts);
+  private static boolean hasPut(TxnRequest request) {
+    return request.getSuccessList().stream().anyMatch(EntryApplier::hasPut)
+        || request.getFailureList().stream().anyMatch(EntryApplier::hasPut);
   }
 
-  private static boolean puts(RequestOp op) {
-    return op.hasRequestPut() || (op.hasRequestTxn() && puts(op.getRequestTxn()));
+  private static boolean hasPut(RequestOp op) {
+    return op.hasRequestPut() || (op.hasRequestTxn() && hasPut(op.getRequestTxn()));
   }
 }

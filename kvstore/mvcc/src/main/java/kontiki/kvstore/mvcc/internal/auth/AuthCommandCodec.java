@@ -1,4 +1,4 @@
-package kontiki.kvstore.mvcc;
+package kontiki.kvstore.mvcc.internal.auth;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -14,12 +14,14 @@ import kontiki.kvstore.api.pb.AuthUserChangePasswordRequest;
 import kontiki.kvstore.api.pb.AuthUserDeleteRequest;
 import kontiki.kvstore.api.pb.AuthUserGrantRoleRequest;
 import kontiki.kvstore.api.pb.AuthUserRevokeRoleRequest;
+import kontiki.kvstore.mvcc.AuthCommand;
+import kontiki.kvstore.mvcc.Entry;
 
 /**
  * Encodes an {@link AuthCommand} inside an {@link Entry}: its kind (1 byte), then its request or
  * string fields.
  */
-final class AuthCommandBytes {
+public final class AuthCommandCodec {
   private static final int ENABLE = 1;
   private static final int DISABLE = 2;
   private static final int AUTHENTICATE = 3;
@@ -33,9 +35,9 @@ final class AuthCommandBytes {
   private static final int ROLE_GRANT_PERMISSION = 11;
   private static final int ROLE_REVOKE_PERMISSION = 12;
 
-  private AuthCommandBytes() {}
+  private AuthCommandCodec() {}
 
-  static int size(AuthCommand command) {
+  public static int size(AuthCommand command) {
     return 1
         + switch (command) {
           case AuthCommand.Enable _, AuthCommand.Disable _ -> 0;
@@ -54,7 +56,7 @@ final class AuthCommandBytes {
         };
   }
 
-  static void write(CodedOutputStream out, AuthCommand command) throws IOException {
+  public static void write(CodedOutputStream out, AuthCommand command) throws IOException {
     switch (command) {
       case AuthCommand.Enable _ -> out.write((byte) ENABLE);
       case AuthCommand.Disable _ -> out.write((byte) DISABLE);
@@ -75,7 +77,7 @@ final class AuthCommandBytes {
     }
   }
 
-  static AuthCommand read(CodedInputStream in) throws IOException {
+  public static AuthCommand read(CodedInputStream in) throws IOException {
     int kind = in.readRawByte();
     return switch (kind) {
       case ENABLE -> new AuthCommand.Enable();

@@ -1,4 +1,4 @@
-package kontiki.kvstore.mvcc;
+package kontiki.kvstore.mvcc.internal.auth;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -8,11 +8,11 @@ import java.util.List;
 import kontiki.kvstore.api.KeyRange;
 
 /** A union of key ranges. Immutable. */
-final class KeySet {
-  static final KeySet NONE = new KeySet(List.of());
+public final class KeyRangeSet {
+  static final KeyRangeSet EMPTY = new KeyRangeSet(List.of());
 
   /** The end of an unbounded range. This is unambiguous because keys are never empty. */
-  private static final ByteString OPEN = ByteString.EMPTY;
+  private static final ByteString UNBOUNDED = ByteString.EMPTY;
 
   /** The keys from {@code begin} (inclusive) to {@code end} (exclusive). */
   private record Span(ByteString begin, ByteString end) {
@@ -20,18 +20,18 @@ final class KeySet {
       if (range.isSingle()) {
         return new Span(range.key(), range.key().concat(KeyRange.ZERO));
       }
-      return new Span(range.key(), range.isUnbounded() ? OPEN : range.end());
+      return new Span(range.key(), range.isUnbounded() ? UNBOUNDED : range.end());
     }
   }
 
   /** Sorted by start key; spans never overlap or touch. */
   private final List<Span> spans;
 
-  private KeySet(List<Span> spans) {
+  private KeyRangeSet(List<Span> spans) {
     this.spans = spans;
   }
 
-  static KeySet of(List<KeyRange> ranges) {
+  public static KeyRangeSet of(List<KeyRange> ranges) {
     List<Span> sorted =
         ranges.stream()
             .filter(range -> !range.isEmpty())
@@ -49,14 +49,14 @@ final class KeySet {
         merged.add(span);
       }
     }
-    return merged.isEmpty() ? NONE : new KeySet(List.copyOf(merged));
+    return merged.isEmpty() ? EMPTY : new KeyRangeSet(List.copyOf(merged));
   }
 
   /**
    * Returns whether the set contains every key in the range. An inverted range is checked by its
    * start key.
    */
-  boolean covers(KeyRange range) {
+  public boolean covers(KeyRange range) {
     Span wanted = Span.of(range);
     int found =
         Collections.binarySearch(

@@ -12,7 +12,7 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RequestOp;
 
 /** A base class for tests, with an in-memory store and request builders. */
-abstract class StoreSuite {
+abstract class MvccStoreTestBase {
   final MemoryEngine engine = new MemoryEngine();
   final MvccStore store = new MvccStore(engine, new HeaderIds(1, 2));
   long index;

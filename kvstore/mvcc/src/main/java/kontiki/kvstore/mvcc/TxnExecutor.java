@@ -24,15 +24,15 @@ import kontiki.kvstore.api.pb.TxnResponse;
  * nested ones, against the initial state; then checks every operation that will run; and only then
  * applies them.
  */
-final class TxnExecution {
-  private final Transaction transaction;
+final class TxnExecutor {
+  private final WriteTxn transaction;
   private final long maxRangeBytes;
   private long rangeBytes;
 
   /**
    * @param maxRangeBytes the combined size limit for all ranges and previous values
    */
-  TxnExecution(Transaction transaction, long maxRangeBytes) {
+  TxnExecutor(WriteTxn transaction, long maxRangeBytes) {
     this.transaction = transaction;
     this.maxRangeBytes = maxRangeBytes;
   }
@@ -41,7 +41,7 @@ final class TxnExecution {
    * The selected branch of a transaction, with the selected branches of its nested transactions in
    * order.
    */
-  private record Path(boolean succeeded, List<RequestOp> ops, List<Path> nested) {}
+  private record Branch(boolean succeeded, List<RequestOp> ops, List<Branch> nested) {}
 
   /**
    * Runs the transaction. The response has no top-level header.
@@ -51,47 +51,47 @@ final class TxnExecution {
    *     applied
    */
   TxnResponse.Builder run(TxnRequest request) {
-    Path path = decide(request);
-    check(path);
-    return execute(path);
+    Branch branch = selectBranch(request);
+    check(branch);
+    return execute(branch);
   }
 
-  private Path decide(TxnRequest request) {
-    boolean succeeded = request.getCompareList().stream().allMatch(this::holds);
+  private Branch selectBranch(TxnRequest request) {
+    boolean succeeded = request.getCompareList().stream().allMatch(this::evaluate);
     List<RequestOp> ops = succeeded ? request.getSuccessList() : request.getFailureList();
-    List<Path> nested = new ArrayList<>();
+    List<Branch> nested = new ArrayList<>();
     for (RequestOp op : ops) {
       if (op.hasRequestTxn()) {
-        nested.add(decide(op.getRequestTxn()));
+        nested.add(selectBranch(op.getRequestTxn()));
       }
     }
-    return new Path(succeeded, ops, nested);
+    return new Branch(succeeded, ops, nested);
   }
 
-  private void check(Path path) {
-    for (RequestOp op : path.ops()) {
+  private void check(Branch branch) {
+    for (RequestOp op : branch.ops()) {
       switch (op.getRequestCase()) {
         case REQUEST_RANGE ->
-            Ranges.checkRevision(transaction.before(), op.getRequestRange().getRevision());
+            RangeExecutor.checkRevision(transaction.before(), op.getRequestRange().getRevision());
         case REQUEST_PUT -> transaction.check(op.getRequestPut());
         case REQUEST_DELETE_RANGE, REQUEST_TXN, REQUEST_NOT_SET -> {}
       }
     }
-    path.nested().forEach(this::check);
+    branch.nested().forEach(this::check);
   }
 
-  private TxnResponse.Builder execute(Path path) {
-    TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(path.succeeded());
-    Iterator<Path> nested = path.nested().iterator();
-    for (RequestOp op : path.ops()) {
-      ResponseOp.Builder answer = response.addResponsesBuilder();
+  private TxnResponse.Builder execute(Branch branch) {
+    TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(branch.succeeded());
+    Iterator<Branch> nested = branch.nested().iterator();
+    for (RequestOp op : branch.ops()) {
+      ResponseOp.Builder opResponse = response.addResponsesBuilder();
       switch (op.getRequestCase()) {
-        case REQUEST_RANGE -> answer.setResponseRange(range(op.getRequestRange()));
-        case REQUEST_PUT -> answer.setResponsePut(put(op.getRequestPut()));
+        case REQUEST_RANGE -> opResponse.setResponseRange(range(op.getRequestRange()));
+        case REQUEST_PUT -> opResponse.setResponsePut(put(op.getRequestPut()));
         case REQUEST_DELETE_RANGE ->
-            answer.setResponseDeleteRange(delete(op.getRequestDeleteRange()));
+            opResponse.setResponseDeleteRange(delete(op.getRequestDeleteRange()));
         case REQUEST_TXN ->
-            answer.setResponseTxn(
+            opResponse.setResponseTxn(
                 execute(nested.next()).setHeader(ResponseHeader.getDefaultInstance()));
         case REQUEST_NOT_SET -> {}
       }
@@ -100,29 +100,30 @@ final class TxnExecution {
   }
 
   private RangeResponse.Builder range(RangeRequest request) {
-    transaction.ranged();
+    transaction.countRange();
     RangeResponse.Builder response =
-        Ranges.range(transaction.view(), transaction.before(), request, maxRangeBytes - rangeBytes)
+        RangeExecutor.range(
+                transaction.view(), transaction.before(), request, maxRangeBytes - rangeBytes)
             .response(request.getKeysOnly());
-    hold(response.getKvsList());
+    chargeBytes(response.getKvsList());
     return response.setHeader(header());
   }
 
   private PutResponse.Builder put(PutRequest request) {
     PutResponse.Builder response = transaction.put(request);
     if (response.hasPrevKv()) {
-      hold(List.of(response.getPrevKv()));
+      chargeBytes(List.of(response.getPrevKv()));
     }
     return response.setHeader(header());
   }
 
   private DeleteRangeResponse.Builder delete(DeleteRangeRequest request) {
     DeleteRangeResponse.Builder response = transaction.delete(request, maxRangeBytes - rangeBytes);
-    hold(response.getPrevKvsList());
+    chargeBytes(response.getPrevKvsList());
     return response.setHeader(header());
   }
 
-  private void hold(List<KeyValue> kvs) {
+  private void chargeBytes(List<KeyValue> kvs) {
     for (KeyValue kv : kvs) {
       rangeBytes += kv.getSerializedSize();
     }
@@ -136,22 +137,23 @@ final class TxnExecution {
   }
 
   /** For a missing key, a value comparison fails and all other fields compare as 0. */
-  private boolean holds(Compare compare) {
-    transaction.compared();
+  private boolean evaluate(Compare compare) {
+    transaction.countComparison();
     KeyRange range = new KeyRange(compare.getKey(), compare.getRangeEnd());
     if (range.isSingle()) {
-      StoredVersion one = VersionScan.latest(transaction.view(), range.key());
-      return one == null ? holdsForMissing(compare) : holds(compare, one);
+      StoredVersion version = VersionIterator.latest(transaction.view(), range.key());
+      return version == null ? evaluateForMissingKey(compare) : evaluate(compare, version);
     }
     if (range.isEmpty()) {
-      return holdsForMissing(compare);
+      return evaluateForMissingKey(compare);
     }
-    try (VersionScan scan = VersionScan.open(transaction.view(), range, VersionScan.HEAD)) {
+    try (VersionIterator scan =
+        VersionIterator.open(transaction.view(), range, VersionIterator.HEAD)) {
       if (!scan.next()) {
-        return holdsForMissing(compare);
+        return evaluateForMissingKey(compare);
       }
       do {
-        if (!holds(compare, scan.version())) {
+        if (!evaluate(compare, scan.version())) {
           return false;
         }
       } while (scan.next());
@@ -159,7 +161,7 @@ final class TxnExecution {
     }
   }
 
-  private static boolean holdsForMissing(Compare compare) {
+  private static boolean evaluateForMissingKey(Compare compare) {
     return switch (compare.getTarget()) {
       case VALUE -> false;
       case VERSION -> result(compare, Long.compare(0, compare.getVersion()));
@@ -170,7 +172,7 @@ final class TxnExecution {
     };
   }
 
-  private static boolean holds(Compare compare, StoredVersion version) {
+  private static boolean evaluate(Compare compare, StoredVersion version) {
     int order =
         switch (compare.getTarget()) {
           case VALUE -> compareBytes(version.value(), compare.getValue());

@@ -12,13 +12,13 @@ import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 
 /** Generates random commands over a small key space, so that they collide. */
-final class Commands {
+final class RandomCommandGenerator {
   private static final int KEYS = 12;
   private static final int LEASES = 4;
 
   private final RandomGenerator random;
 
-  Commands(RandomGenerator random) {
+  RandomCommandGenerator(RandomGenerator random) {
     this.random = random;
   }
 

@@ -9,50 +9,50 @@ import org.jspecify.annotations.Nullable;
  * compact revision, and the compactor saves the hash before it removes anything. Members therefore
  * agree regardless of their compaction progress.
  */
-final class CompactedHash {
+final class CompactionHashStore {
   /** Maps to the compact revision and the previous compact revision. */
-  private static final byte[] BEFORE = {'B'};
+  private static final byte[] PREVIOUS_COMPACTION_KEY = {'B'};
 
   /** Maps to the compact revision and its hash. */
-  private static final byte[] HASH = {'H'};
+  private static final byte[] HASH_KEY = {'H'};
 
-  private CompactedHash() {}
+  private CompactionHashStore() {}
 
   /** Records the previous compact revision, as part of applying the compaction entry. */
-  static void compacted(WriteSet writes, long revision, long before) {
-    writes.put(Table.META, BEFORE, pair(revision, before));
+  static void recordCompaction(WriteSet writes, long revision, long before) {
+    writes.put(Table.META, PREVIOUS_COMPACTION_KEY, pair(revision, before));
   }
 
   /** Returns whether the hash of this compact revision has been saved. */
-  static boolean isKept(EngineView view, long revision) {
-    return second(view, HASH, revision) != null;
+  static boolean isSaved(EngineView view, long revision) {
+    return lookup(view, HASH_KEY, revision) != null;
   }
 
   /**
    * Saves the hash. Must run before any of its input is removed. Reads all history up to the
    * compact revision.
    */
-  static void keep(WriteSet writes, EngineView view, StoreState state) {
-    writes.put(Table.META, HASH, pair(state.compactRevision(), of(view, state)));
+  static void save(WriteSet writes, EngineView view, StoreState state) {
+    writes.put(Table.META, HASH_KEY, pair(state.compactRevision(), of(view, state)));
   }
 
   /** Returns the hash of the compact revision. */
   static int of(EngineView view, StoreState state) {
     long revision = state.compactRevision();
-    Long kept = second(view, HASH, revision);
-    if (kept != null) {
-      return kept.intValue();
+    Long saved = lookup(view, HASH_KEY, revision);
+    if (saved != null) {
+      return saved.intValue();
     }
-    Long before = second(view, BEFORE, revision);
+    Long before = lookup(view, PREVIOUS_COMPACTION_KEY, revision);
     // Data written by an older release does not have the previous compact revision.
     return KvHash.of(view, before == null ? state : state.withCompactRevision(before), revision);
   }
 
-  private static byte[] pair(long revision, long second) {
-    return ByteBuffer.allocate(2 * Long.BYTES).putLong(revision).putLong(second).array();
+  private static byte[] pair(long revision, long value) {
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(revision).putLong(value).array();
   }
 
-  private static @Nullable Long second(EngineView view, byte[] key, long revision) {
+  private static @Nullable Long lookup(EngineView view, byte[] key, long revision) {
     byte[] pair = view.get(Table.META, key);
     return pair != null && ByteBuffer.wrap(pair).getLong() == revision
         ? ByteBuffer.wrap(pair).getLong(Long.BYTES)
