@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import kontiki.kvstore.server.FreePorts;
+import kontiki.kvstore.server.TestPortAllocator;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 
@@ -58,8 +58,8 @@ public final class RealEtcd implements AutoCloseable {
     var plan =
         ClusterPlan.of(List.of(new ClusterPlan.Member("m1", List.of())), List.of(), List.of());
     PkiDirectory.create(directory.resolve("pki"), plan, InstantSource.system());
-    int port = FreePorts.take(1).getFirst();
-    int peerPort = FreePorts.take(1).getFirst();
+    int port = TestPortAllocator.take(1).getFirst();
+    int peerPort = TestPortAllocator.take(1).getFirst();
     Path peer = directory.resolve("pki/store-peer");
     Path client = directory.resolve("pki/store-client");
     var command =

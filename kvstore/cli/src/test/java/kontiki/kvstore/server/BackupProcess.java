@@ -91,7 +91,7 @@ final class BackupProcess implements AutoCloseable {
   }
 
   int ended() throws InterruptedException {
-    if (!process.waitFor(TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+    if (!process.waitFor(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       throw new AssertionError("the backup does not end: " + said());
     }
     return process.exitValue();

@@ -149,7 +149,7 @@ class CommandLinesTest {
 
   @BeforeEach
   void choosePorts() throws IOException {
-    ports = FreePorts.take(PORTS);
+    ports = TestPortAllocator.take(PORTS);
   }
 
   @AfterEach

@@ -32,7 +32,7 @@ class NewMemberTest {
             usual.firstElection(),
             usual.maxEntryBytes(),
             usual.flushEntries(),
-            usual.keptEntries(),
+            usual.retainedEntries(),
             Duration.ofSeconds(5));
     try (TestCluster cluster = new TestCluster(directory, 3).with(careful)) {
       cluster.startAll();

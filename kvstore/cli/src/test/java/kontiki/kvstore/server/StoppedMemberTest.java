@@ -48,12 +48,12 @@ class StoppedMemberTest {
       sameAsServed(client.channel(), "ours");
       List<HashKVResponse> served = hashes(client.channel());
       Path data = cluster.dataDirectory(1);
-      assertThatThrownBy(() -> StoppedMember.checksum(data, 0))
+      assertThatThrownBy(() -> OfflineMaintenance.checksum(data, 0))
           .isInstanceOf(StartException.class)
           .hasMessageContaining("is in use by another process");
       cluster.stop(1);
       for (HashKVResponse hash : served) {
-        Checksum checksum = StoppedMember.checksum(data, hash.getHashRevision());
+        Checksum checksum = OfflineMaintenance.checksum(data, hash.getHashRevision());
         assertThat(checksum.history()).isEqualTo(hash.getHash());
         assertThat(checksum.compactRevision()).isEqualTo(hash.getCompactRevision());
       }
@@ -79,7 +79,7 @@ class StoppedMemberTest {
       }
       cluster.stop(1);
       Path data = cluster.dataDirectory(1);
-      StoppedMember.defragment(data);
+      OfflineMaintenance.defragment(data);
       assertThat(bytes(data.resolve("member/db"))).isLessThan(1_000_000);
       cluster.start(1);
       cluster.awaitReady(1);
@@ -89,7 +89,7 @@ class StoppedMemberTest {
             .containsExactly(last.get(98), last.get(99));
       }
     }
-    assertThatThrownBy(() -> StoppedMember.defragment(directory))
+    assertThatThrownBy(() -> OfflineMaintenance.defragment(directory))
         .hasMessageContaining("is not the data directory of a member");
   }
 

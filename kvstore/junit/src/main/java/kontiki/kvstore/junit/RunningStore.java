@@ -12,8 +12,8 @@ import kontiki.kvstore.server.EtcdServer;
 import kontiki.kvstore.server.InitialCluster;
 import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
-import kontiki.kvstore.server.raft.ProposerLimits;
 import kontiki.kvstore.server.raft.RaftSettings;
+import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
@@ -108,7 +108,7 @@ final class RunningStore implements AutoCloseable {
             FIRST_ELECTION,
             raft.maxEntryBytes(),
             raft.flushEntries(),
-            raft.keptEntries()),
+            raft.retainedEntries()),
         RocksSettings.TINY,
         ProposerLimits.DEFAULT,
         WatchLimits.DEFAULT,

@@ -66,11 +66,11 @@ final class CertificateOptions {
       names = "--client-crl-file",
       paramLabel = "FILE",
       description = "Revocation list (CRL) for client certificates. Reloaded when it changes.")
-  String clientRevocations = "";
+  String clientCrlFile = "";
 
   @Option(
       names = "--client-cert-allowed-hostname",
-      converter = CommaList.Reader.class,
+      converter = CommaList.Converter.class,
       paramLabel = "HOST,...",
       description = "Only accept client certificates that are valid for one of these hosts.")
   CommaList clientHostnames = CommaList.EMPTY;
@@ -79,18 +79,18 @@ final class CertificateOptions {
       names = "--peer-crl-file",
       paramLabel = "FILE",
       description = "Like --client-crl-file, for peer certificates.")
-  String peerRevocations = "";
+  String peerCrlFile = "";
 
   @Option(
       names = "--peer-cert-allowed-cn",
-      converter = CommaList.Reader.class,
+      converter = CommaList.Converter.class,
       paramLabel = "NAME,...",
       description = "Only accept peer certificates with one of these common names.")
   CommaList peerCommonNames = CommaList.EMPTY;
 
   @Option(
       names = "--peer-cert-allowed-hostname",
-      converter = CommaList.Reader.class,
+      converter = CommaList.Converter.class,
       paramLabel = "HOST,...",
       description = "Only accept peer certificates that are valid for one of these hosts.")
   CommaList peerHostnames = CommaList.EMPTY;
@@ -106,22 +106,22 @@ final class CertificateOptions {
   /**
    * Returns the certificates for client connections.
    *
-   * @param needed whether any client URL uses TLS
+   * @param required whether any client URL uses TLS
    * @return null if clients are served only without TLS
    * @throws StartException if a required flag is missing
    */
-  EtcdConfig.@Nullable Certificates client(Path dataDirectory, boolean needed) {
-    if (clientCertAuth && needed && trustedCaFile == null) {
+  EtcdConfig.@Nullable Certificates client(Path dataDirectory, boolean required) {
+    if (clientCertAuth && required && trustedCaFile == null) {
       throw new StartException("--client-cert-auth needs --trusted-ca-file, the client CA");
     }
-    Admission admission = admission(clientRevocations, CommaList.EMPTY, clientHostnames);
+    Admission admission = admission(clientCrlFile, CommaList.EMPTY, clientHostnames);
     if (certFile != null || keyFile != null) {
-      return given("--cert-file", certFile, "--key-file", keyFile, trustedCaFile, admission);
+      return fromFiles("--cert-file", certFile, "--key-file", keyFile, trustedCaFile, admission);
     }
     if (autoTls) {
-      return EtcdConfig.Certificates.selfMade(dataDirectory.resolve("fixtures/client"));
+      return EtcdConfig.Certificates.selfSigned(dataDirectory.resolve("fixtures/client"));
     }
-    if (needed) {
+    if (required) {
       throw new StartException(
           "an https:// URL for clients needs --cert-file and --key-file"
               + ADVICE
@@ -136,7 +136,7 @@ final class CertificateOptions {
    * @param url this member's peer listen URL
    * @throws StartException if a required flag is missing
    */
-  EtcdConfig.Certificates peer(Path dataDirectory, Endpoint url) {
+  EtcdConfig.Certificates peer(Path dataDirectory, EndpointUrl url) {
     if (!peerCommonNames.values().isEmpty() && !peerHostnames.values().isEmpty()) {
       throw new StartException(
           "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive");
@@ -146,8 +146,8 @@ final class CertificateOptions {
         throw new StartException(
             "--peer-cert-file needs --peer-trusted-ca-file, the peer CA" + ADVICE);
       }
-      Admission admission = admission(peerRevocations, peerCommonNames, peerHostnames);
-      return given(
+      Admission admission = admission(peerCrlFile, peerCommonNames, peerHostnames);
+      return fromFiles(
           "--peer-cert-file",
           peerCertFile,
           "--peer-key-file",
@@ -162,18 +162,17 @@ final class CertificateOptions {
               + ADVICE
               + ", or use --peer-auto-tls");
     }
-    return EtcdConfig.Certificates.selfMade(dataDirectory.resolve("fixtures/peer"));
+    return EtcdConfig.Certificates.selfSigned(dataDirectory.resolve("fixtures/peer"));
   }
 
-  private static Admission admission(
-      String revocations, CommaList commonNames, CommaList hostnames) {
+  private static Admission admission(String crlFile, CommaList commonNames, CommaList hostnames) {
     return new Admission(
-        revocations.isEmpty() ? Optional.empty() : Optional.of(Path.of(revocations)),
+        crlFile.isEmpty() ? Optional.empty() : Optional.of(Path.of(crlFile)),
         commonNames.values(),
         hostnames.values());
   }
 
-  private static EtcdConfig.Certificates given(
+  private static EtcdConfig.Certificates fromFiles(
       String chainFlag,
       @Nullable Path chain,
       String keyFlag,

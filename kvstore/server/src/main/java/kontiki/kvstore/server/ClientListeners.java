@@ -7,7 +7,7 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import kontiki.kvstore.server.front.HttpFront;
+import kontiki.kvstore.server.front.ClientHttpHandler;
 import kontiki.pki.transport.HttpHandler;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
@@ -34,35 +34,37 @@ final class ClientListeners implements AutoCloseable {
       EtcdConfig config,
       @Nullable TlsIdentity identity,
       TransportLimits limits,
-      HttpFront front,
+      ClientHttpHandler httpHandler,
       List<ServerServiceDefinition> services,
       Predicate<String> neverBlocks)
       throws IOException {
     ClientListeners listeners = new ClientListeners();
     EtcdConfig.Certificates certificates = config.client();
-    TlsServer.ClientAuth clients =
+    TlsServer.ClientAuth clientAuth =
         certificates == null || certificates.trust() == null
             ? TlsServer.ClientAuth.NONE
             : TlsServer.ClientAuth.REQUIRED;
-    List<String> http = config.beside().http();
-    List<String> metrics = config.beside().metrics();
+    List<String> http = config.extraUrls().http();
+    List<String> metrics = config.extraUrls().metrics();
     try {
       TlsServer.Builder main = builder("--listen-client-urls", config.listenClient(), identity);
       main.grpc(services).neverBlocks(neverBlocks);
-      listeners.add(http.isEmpty() ? main.http(front) : main, clients, limits);
+      listeners.add(http.isEmpty() ? main.http(httpHandler) : main, clientAuth, limits);
       if (!http.isEmpty()) {
-        TlsServer.Builder beside = builder("--listen-client-http-urls", http, identity);
-        listeners.add(beside.http(front), clients, limits);
+        TlsServer.Builder httpOnly = builder("--listen-client-http-urls", http, identity);
+        listeners.add(httpOnly.http(httpHandler), clientAuth, limits);
       }
       if (!metrics.isEmpty()) {
-        HttpHandler pages = front.withoutGateway();
+        HttpHandler monitoring = httpHandler.withoutGateway();
         listeners.add(
-            builder("--listen-metrics-urls", metrics, identity).http(pages), clients, limits);
+            builder("--listen-metrics-urls", metrics, identity).http(monitoring),
+            clientAuth,
+            limits);
       }
       return listeners;
-    } catch (IOException refused) {
+    } catch (IOException failure) {
       listeners.close();
-      throw refused;
+      throw failure;
     }
   }
 
@@ -73,7 +75,7 @@ final class ClientListeners implements AutoCloseable {
       builder.identity(identity);
     }
     for (String url : urls) {
-      Endpoint endpoint = Endpoint.parse(flag, url);
+      EndpointUrl endpoint = EndpointUrl.parse(flag, url);
       SocketAddress address = endpoint.socketAddress();
       if (endpoint.isEncrypted()) {
         builder.listen(address);
@@ -91,9 +93,10 @@ final class ClientListeners implements AutoCloseable {
     return builder;
   }
 
-  private void add(TlsServer.Builder builder, TlsServer.ClientAuth clients, TransportLimits limits)
+  private void add(
+      TlsServer.Builder builder, TlsServer.ClientAuth clientAuth, TransportLimits limits)
       throws IOException {
-    servers.add(builder.clientAuth(clients).limits(limits).start());
+    servers.add(builder.clientAuth(clientAuth).limits(limits).start());
   }
 
   /** Returns the bound addresses, with the actual ports. */

@@ -15,11 +15,11 @@ record CommaList(List<String> values) {
     values = List.copyOf(values);
   }
 
-  static final class Reader implements ITypeConverter<CommaList> {
+  static final class Converter implements ITypeConverter<CommaList> {
     @Override
     public CommaList convert(String text) {
       return new CommaList(
-          Stream.of(text.split(",")).map(String::strip).filter(word -> !word.isEmpty()).toList());
+          Stream.of(text.split(",")).map(String::strip).filter(item -> !item.isEmpty()).toList());
     }
   }
 }

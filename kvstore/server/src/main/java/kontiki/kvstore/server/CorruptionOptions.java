@@ -13,19 +13,20 @@ import picocli.CommandLine.Option;
 final class CorruptionOptions {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionOptions.class);
 
-  private static final String AT_START = "InitialCorruptCheck";
-  private static final String COMPACTIONS = "CompactHashCheck";
+  private static final String INITIAL_CORRUPT_CHECK = "InitialCorruptCheck";
+  private static final String COMPACT_HASH_CHECK = "CompactHashCheck";
 
   /** Feature gates of etcd 3.6 and 3.7 that have no effect here, with the reason. */
-  private static final TreeMap<String, String> OTHERS = new TreeMap<>();
+  private static final TreeMap<String, String> IGNORED_GATES = new TreeMap<>();
 
   static {
-    OTHERS.put("FastLeaseKeepAlive", "leases are renewed in the leader's memory");
-    OTHERS.put("LeaseCheckpoint", "a new leader resets every lease to its full TTL");
-    OTHERS.put("LeaseCheckpointPersist", "a new leader resets every lease to its full TTL");
-    OTHERS.put("SetMemberLocalAddr", "the OS chooses the source address of outgoing connections");
-    OTHERS.put("StopGRPCServiceOnDefrag", "defragmentation does not block requests");
-    OTHERS.put("TxnModeWriteWithSharedBuffer", "the storage engine is not bbolt");
+    IGNORED_GATES.put("FastLeaseKeepAlive", "leases are renewed in the leader's memory");
+    IGNORED_GATES.put("LeaseCheckpoint", "a new leader resets every lease to its full TTL");
+    IGNORED_GATES.put("LeaseCheckpointPersist", "a new leader resets every lease to its full TTL");
+    IGNORED_GATES.put(
+        "SetMemberLocalAddr", "the OS chooses the source address of outgoing connections");
+    IGNORED_GATES.put("StopGRPCServiceOnDefrag", "defragmentation does not block requests");
+    IGNORED_GATES.put("TxnModeWriteWithSharedBuffer", "the storage engine is not bbolt");
   }
 
   @Option(
@@ -54,41 +55,41 @@ final class CorruptionOptions {
 
   /** Returns the settings; throws StartException for a feature gate that etcd does not have. */
   CorruptionCheck.Settings settings() {
-    TreeSet<String> on = new TreeSet<>();
+    TreeSet<String> enabled = new TreeSet<>();
     for (String gate : gates) {
       if (!gate.isBlank()) {
-        switchGate(gate.strip(), on);
+        applyGate(gate.strip(), enabled);
       }
     }
     return new CorruptionCheck.Settings(
-        on.contains(AT_START),
+        enabled.contains(INITIAL_CORRUPT_CHECK),
         GoDuration.parse("--corrupt-check-time", interval),
-        on.contains(COMPACTIONS)
+        enabled.contains(COMPACT_HASH_CHECK)
             ? GoDuration.parse("--compact-hash-check-time", compactionInterval)
             : Duration.ZERO);
   }
 
   /** The last setting of a gate wins. */
-  private static void switchGate(String gate, TreeSet<String> on) {
+  private static void applyGate(String gate, TreeSet<String> enabled) {
     int equals = gate.indexOf('=');
     String name = equals < 0 ? gate : gate.substring(0, equals);
     String value = gate.substring(equals + 1);
-    boolean wanted = value.equalsIgnoreCase("true");
-    if (equals < 0 || !(wanted || value.equalsIgnoreCase("false"))) {
+    boolean enable = value.equalsIgnoreCase("true");
+    if (equals < 0 || !(enable || value.equalsIgnoreCase("false"))) {
       throw new StartException("--feature-gates: expected NAME=true or NAME=false, not " + gate);
     }
-    if (name.equals(AT_START) || name.equals(COMPACTIONS)) {
-      boolean unused = wanted ? on.add(name) : on.remove(name);
-    } else if (!OTHERS.containsKey(name)) {
+    if (name.equals(INITIAL_CORRUPT_CHECK) || name.equals(COMPACT_HASH_CHECK)) {
+      boolean unused = enable ? enabled.add(name) : enabled.remove(name);
+    } else if (!IGNORED_GATES.containsKey(name)) {
       throw new StartException(
           "--feature-gates: etcd has no feature "
               + name
               + "; supported: "
-              + String.join(", ", List.of(COMPACTIONS, AT_START))
+              + String.join(", ", List.of(COMPACT_HASH_CHECK, INITIAL_CORRUPT_CHECK))
               + "; accepted but ignored: "
-              + String.join(", ", OTHERS.keySet()));
+              + String.join(", ", IGNORED_GATES.keySet()));
     } else {
-      LOG.warn("--feature-gates: {} has no effect: {}", gate, OTHERS.get(name));
+      LOG.warn("--feature-gates: {} has no effect: {}", gate, IGNORED_GATES.get(name));
     }
   }
 }

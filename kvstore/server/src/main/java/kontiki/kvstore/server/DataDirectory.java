@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Properties;
 import kontiki.kvstore.server.front.SpaceQuota;
-import kontiki.kvstore.server.raft.Directories;
+import kontiki.kvstore.server.raft.storage.DurableFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,15 +45,15 @@ final class DataDirectory implements AutoCloseable {
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
       } catch (UnsupportedOperationException e) {
         // The file system has no POSIX permissions, so access cannot be restricted.
-        return locked(root, member, name, clusterId, memberId);
+        return openLocked(root, member, name, clusterId, memberId);
       }
-      return locked(root, member, name, clusterId, memberId);
+      return openLocked(root, member, name, clusterId, memberId);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static DataDirectory locked(
+  private static DataDirectory openLocked(
       Path root, Path member, String name, long clusterId, long memberId) throws IOException {
     FileChannel channel = lock(root);
     try {
@@ -102,29 +102,29 @@ final class DataDirectory implements AutoCloseable {
     String id = Long.toHexString(memberId);
     if (!Files.exists(file)) {
       String text = "name=" + name + "\nmember=" + id + "\ncluster=" + cluster + "\n";
-      Directories.write(file, text.getBytes(StandardCharsets.UTF_8));
+      DurableFiles.writeAtomically(file, text.getBytes(StandardCharsets.UTF_8));
       return;
     }
-    Properties said = new Properties();
+    Properties stored = new Properties();
     try (var reader = Files.newBufferedReader(file)) {
-      said.load(reader);
+      stored.load(reader);
     }
-    if (!cluster.equals(said.getProperty("cluster"))) {
+    if (!cluster.equals(stored.getProperty("cluster"))) {
       throw new StartException(
           "the data directory "
               + root
               + " belongs to another cluster ("
-              + said.getProperty("cluster")
+              + stored.getProperty("cluster")
               + ", not "
               + cluster
               + "): its --initial-cluster or --initial-cluster-token was different");
     }
-    if (!id.equals(said.getProperty("member"))) {
+    if (!id.equals(stored.getProperty("member"))) {
       throw new StartException(
           "the data directory "
               + root
               + " belongs to member "
-              + said.getProperty("name")
+              + stored.getProperty("name")
               + ", not to "
               + name);
     }
@@ -139,9 +139,9 @@ final class DataDirectory implements AutoCloseable {
    *
    * @param usedBytes bytes used by the storage engine
    */
-  SpaceQuota.Space space(long usedBytes) {
+  SpaceQuota.DiskUsage space(long usedBytes) {
     try {
-      return new SpaceQuota.Space(usedBytes, disk.getUsableSpace(), disk.getTotalSpace());
+      return new SpaceQuota.DiskUsage(usedBytes, disk.getUsableSpace(), disk.getTotalSpace());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
-import kontiki.kvstore.server.raft.ProposerLimits;
+import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.pki.transport.ServiceNotice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,9 +38,9 @@ import picocli.CommandLine.Unmatched;
     description = "Run one member of the store. The flags are etcd's; ETCD_NAME=m1 is --name m1.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    defaultValueProvider = EtcdCommand.Environment.class,
-    preprocessor = FormerFlags.class,
-    versionProvider = EtcdVersion.Printed.class,
+    defaultValueProvider = EtcdCommand.EnvironmentDefaults.class,
+    preprocessor = DeprecatedFlags.class,
+    versionProvider = EtcdVersion.VersionProvider.class,
     footer = {
       "",
       "A single-member store on localhost, without TLS:",
@@ -61,8 +61,8 @@ import picocli.CommandLine.Unmatched;
     })
 public final class EtcdCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdCommand.class);
-  private static final Duration LOOK = Duration.ofSeconds(1);
-  private static final int TRIES_PER_WARNING = 30;
+  private static final Duration READY_POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final int POLLS_PER_WARNING = 30;
 
   @Mixin MemberOptions member = new MemberOptions();
 
@@ -78,7 +78,7 @@ public final class EtcdCommand implements Callable<Integer> {
 
   @Option(
       names = "--listen-client-urls",
-      converter = CommaList.Reader.class,
+      converter = CommaList.Converter.class,
       paramLabel = "URL,...",
       description = {
         "URLs to serve clients on; http:// is not encrypted. Default: http://localhost:2379, or",
@@ -88,7 +88,7 @@ public final class EtcdCommand implements Callable<Integer> {
 
   @Option(
       names = "--listen-client-http-urls",
-      converter = CommaList.Reader.class,
+      converter = CommaList.Converter.class,
       paramLabel = "URL,...",
       description =
           "URLs for the JSON gateway and health; --listen-client-urls then serves only gRPC.")
@@ -96,14 +96,14 @@ public final class EtcdCommand implements Callable<Integer> {
 
   @Option(
       names = "--listen-metrics-urls",
-      converter = CommaList.Reader.class,
+      converter = CommaList.Converter.class,
       paramLabel = "URL,...",
       description = "Additional URLs for metrics and health.")
   CommaList listenMetrics = CommaList.EMPTY;
 
   @Option(
       names = "--advertise-client-urls",
-      converter = CommaList.Reader.class,
+      converter = CommaList.Converter.class,
       paramLabel = "URL,...",
       description = "Client URLs to advertise. Default: the listen URLs.")
   @Nullable CommaList advertiseClient;
@@ -144,16 +144,16 @@ public final class EtcdCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  private Map<String, String> environment = FormerFlags.today(System.getenv());
+  private Map<String, String> environment = DeprecatedFlags.translate(System.getenv());
 
   /** Supplies flag defaults from the {@code ETCD_*} environment variables. */
-  static final class Environment implements IDefaultValueProvider {
-    private final Map<String, String> variables = FormerFlags.today(System.getenv());
+  static final class EnvironmentDefaults implements IDefaultValueProvider {
+    private final Map<String, String> variables = DeprecatedFlags.translate(System.getenv());
 
     @Override
     public @Nullable String defaultValue(ArgSpec argument) {
       return argument instanceof OptionSpec option && !option.usageHelp() && !option.versionHelp()
-          ? variables.get(ForeignFlags.variable(option.longestName()))
+          ? variables.get(UnsupportedFlagChecker.environmentVariable(option.longestName()))
           : null;
     }
   }
@@ -163,33 +163,34 @@ public final class EtcdCommand implements Callable<Integer> {
     EtcdConfig config = config();
     failpoints.arm();
     AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
-    CountDownLatch ended = new CountDownLatch(1);
+    CountDownLatch failed = new CountDownLatch(1);
     EtcdServer server =
         EtcdServer.start(
             config,
             InstantSource.system(),
             failure -> {
               fault.set(failure);
-              ended.countDown();
+              failed.countDown();
             });
-    Thread closing = Thread.ofPlatform().name("shutdown").unstarted(server::close);
-    Runtime.getRuntime().addShutdownHook(closing);
+    Thread shutdownHook = Thread.ofPlatform().name("shutdown").unstarted(server::close);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
     boolean ready = false;
-    for (long tries = 1;
-        !ready && ended.getCount() > 0;
-        tries++) { // The member may fail before it is ready.
-      ready = server.awaitReady(LOOK);
-      if (!ready && tries % TRIES_PER_WARNING == 0) {
+    for (long polls = 1;
+        !ready && failed.getCount() > 0;
+        polls++) { // The member may fail before it is ready.
+      ready = server.awaitReady(READY_POLL_INTERVAL);
+      if (!ready && polls % POLLS_PER_WARNING == 0) {
         LOG.warn("waiting for quorum: a majority of members must be up and reach each other");
       }
     }
-    String manager = System.getenv(ServiceNotice.VARIABLE);
-    if (ready && manager != null) {
-      ServiceNotice.ready(Path.of(manager));
+    String notifySocket = System.getenv(ServiceNotice.VARIABLE);
+    if (ready && notifySocket != null) {
+      ServiceNotice.ready(Path.of(notifySocket));
     }
-    ended.await();
+    failed.await();
     // The disk can no longer be trusted, so halt without a graceful shutdown.
-    System.err.println("error: the store cannot continue: " + Faults.describe(fault.get()));
+    System.err.println(
+        "error: the store cannot continue: " + FatalErrorMessages.describe(fault.get()));
     Runtime.getRuntime().halt(1);
     return 1;
   }
@@ -202,17 +203,18 @@ public final class EtcdCommand implements Callable<Integer> {
     if (configFile != null) {
       return fromFile(configFile);
     }
-    ForeignFlags.check(unmatched == null ? List.of() : unmatched, environment)
+    UnsupportedFlagChecker.check(unmatched == null ? List.of() : unmatched, environment)
         .forEach(warning -> LOG.warn("{}", warning));
     warnOfShadowedVariables();
     if (!initialClusterState.equals("new") && !initialClusterState.equals("existing")) {
       throw new StartException(
           "--initial-cluster-state must be new or existing, not " + initialClusterState);
     }
-    String peerUrl = listenPeer == null ? local(certificates.encryptsPeers(), 2380) : listenPeer;
+    String peerUrl =
+        listenPeer == null ? localhostUrl(certificates.encryptsPeers(), 2380) : listenPeer;
     List<String> clientUrls =
         listenClient == null
-            ? List.of(local(certificates.encryptsClients(), 2379))
+            ? List.of(localhostUrl(certificates.encryptsClients(), 2379))
             : listenClient.values();
     if (member.advertisePeer == null) {
       member.advertisePeer = peerUrl;
@@ -226,12 +228,12 @@ public final class EtcdCommand implements Callable<Integer> {
               + " --initial-cluster-state existing to join a running cluster");
     }
     List<String> advertised = advertiseClient == null ? clientUrls : advertiseClient.values();
-    advertised.forEach(url -> Endpoint.parse("--advertise-client-urls", url));
+    advertised.forEach(url -> EndpointUrl.parse("--advertise-client-urls", url));
     boolean encrypted =
         Stream.of(clientUrls, listenHttp.values(), listenMetrics.values())
             .flatMap(List::stream)
-            .anyMatch(url -> Endpoint.parse("--listen-client-urls", url).isEncrypted());
-    Endpoint peer = Endpoint.ofPeers("--listen-peer-urls", peerUrl).getFirst();
+            .anyMatch(url -> EndpointUrl.parse("--listen-client-urls", url).isEncrypted());
+    EndpointUrl peer = EndpointUrl.parsePeers("--listen-peer-urls", peerUrl).getFirst();
     return new EtcdConfig(
         member.name,
         directory,
@@ -250,10 +252,10 @@ public final class EtcdCommand implements Callable<Integer> {
         limits.watch(),
         auth.settings(),
         corruption.settings(),
-        new EtcdConfig.Beside(listenHttp.values(), listenMetrics.values()));
+        new EtcdConfig.ExtraListenUrls(listenHttp.values(), listenMetrics.values()));
   }
 
-  private static String local(boolean encrypted, int port) {
+  private static String localhostUrl(boolean encrypted, int port) {
     return (encrypted ? "https" : "http") + "://localhost:" + port;
   }
 
@@ -262,12 +264,12 @@ public final class EtcdCommand implements Callable<Integer> {
     List<String> ignored = new ArrayList<>();
     for (OptionSpec option : spec.options()) {
       String name = option.longestName();
-      boolean given = spec.commandLine().getParseResult().hasMatchedOption(option);
-      if (given && !name.equals("--config-file")) {
+      boolean onCommandLine = spec.commandLine().getParseResult().hasMatchedOption(option);
+      if (onCommandLine && !name.equals("--config-file")) {
         ignored.add(name);
       }
-      if (environment.containsKey(ForeignFlags.variable(name))) {
-        ignored.add(ForeignFlags.variable(name));
+      if (environment.containsKey(UnsupportedFlagChecker.environmentVariable(name))) {
+        ignored.add(UnsupportedFlagChecker.environmentVariable(name));
       }
     }
     if (unmatched != null) {
@@ -280,7 +282,7 @@ public final class EtcdCommand implements Callable<Integer> {
     command.environment = Map.of();
     CommandLine line = new CommandLine(command).setDefaultValueProvider(_ -> null);
     try {
-      var unused = line.parseArgs(ConfigFile.arguments(file).toArray(String[]::new));
+      var unused = line.parseArgs(EtcdConfigFile.arguments(file).toArray(String[]::new));
     } catch (CommandLine.ParameterException e) {
       throw new StartException("--config-file " + file + ": " + e.getMessage(), e);
     }
@@ -289,7 +291,7 @@ public final class EtcdCommand implements Callable<Integer> {
 
   private void warnOfShadowedVariables() {
     for (OptionSpec option : spec.options()) {
-      String variable = ForeignFlags.variable(option.longestName());
+      String variable = UnsupportedFlagChecker.environmentVariable(option.longestName());
       if (environment.containsKey(variable)
           && spec.commandLine().getParseResult().hasMatchedOption(option)) {
         LOG.warn("{} is given, so {} is ignored", option.longestName(), variable);

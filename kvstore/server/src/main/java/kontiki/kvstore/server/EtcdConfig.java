@@ -7,8 +7,8 @@ import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
 import kontiki.kvstore.server.front.SpaceQuota;
-import kontiki.kvstore.server.raft.ProposerLimits;
 import kontiki.kvstore.server.raft.RaftSettings;
+import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.pki.transport.Admission;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param listenPeer one or more comma-separated URLs
  * @param advertiseClient the client URLs published in the member list
  * @param client null if no client URL uses TLS
- * @param beside additional URLs that serve a subset of the client API
+ * @param extraUrls additional URLs that serve a subset of the client API
  */
 public record EtcdConfig(
     String name,
@@ -42,7 +42,7 @@ public record EtcdConfig(
     WatchLimits watch,
     AuthSettings auth,
     CorruptionCheck.Settings corruption,
-    Beside beside) {
+    ExtraListenUrls extraUrls) {
   /** Creates a configuration that serves all client traffic on {@code listenClient}. */
   public EtcdConfig(
       String name,
@@ -80,7 +80,7 @@ public record EtcdConfig(
         watch,
         auth,
         corruption,
-        new Beside(List.of(), List.of()));
+        new ExtraListenUrls(List.of(), List.of()));
   }
 
   /**
@@ -90,7 +90,7 @@ public record EtcdConfig(
    *     gRPC
    * @param metrics for metrics and health, which the other URLs also serve
    */
-  public record Beside(List<String> http, List<String> metrics) {}
+  public record ExtraListenUrls(List<String> http, List<String> metrics) {}
 
   /**
    * The PEM files for one listener.
@@ -98,10 +98,10 @@ public record EtcdConfig(
    * @param chain the certificate chain, this member's certificate first
    * @param trust the trusted CAs; if null, clients need no certificate and peers are not verified
    * @param admission which certificates signed by those CAs may connect
-   * @param isSelfMade whether missing files are generated at startup
+   * @param isSelfSigned whether missing files are generated at startup
    */
   public record Certificates(
-      Path chain, Path key, @Nullable Path trust, Admission admission, boolean isSelfMade) {
+      Path chain, Path key, @Nullable Path trust, Admission admission, boolean isSelfSigned) {
     /** Uses existing files. */
     public Certificates(Path chain, Path key, @Nullable Path trust, Admission admission) {
       this(chain, key, trust, admission, false);
@@ -112,9 +112,13 @@ public record EtcdConfig(
       this(chain, key, trust, Admission.EVERYBODY);
     }
 
-    static Certificates selfMade(Path folder) {
+    static Certificates selfSigned(Path directory) {
       return new Certificates(
-          folder.resolve("cert.pem"), folder.resolve("key.pem"), null, Admission.EVERYBODY, true);
+          directory.resolve("cert.pem"),
+          directory.resolve("key.pem"),
+          null,
+          Admission.EVERYBODY,
+          true);
     }
   }
 
@@ -138,7 +142,7 @@ public record EtcdConfig(
       int compactionRecords,
       Duration compactionPause,
       Duration slowRequest,
-      Retention retention,
+      CompactionRetention retention,
       long maxRangeBytes,
       int maxStreams) {
     public static final Limits DEFAULT =
@@ -149,7 +153,7 @@ public record EtcdConfig(
             1000,
             Duration.ofMillis(10),
             Duration.ofMillis(300),
-            new Retention.Everything(),
+            new CompactionRetention.Everything(),
             defaultRangeBytes(),
             Integer.MAX_VALUE);
 
@@ -163,7 +167,7 @@ public record EtcdConfig(
       return maxRequestBytes + (1 << 19);
     }
 
-    Limits with(Retention other) {
+    Limits withRetention(CompactionRetention other) {
       return new Limits(
           maxRequestBytes,
           maxTxnOps,

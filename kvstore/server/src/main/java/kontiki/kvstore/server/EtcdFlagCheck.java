@@ -19,6 +19,7 @@ public final class EtcdFlagCheck {
     var _ = command.raft.settings(1, command.limits.maxRequestBytes());
     var _ = command.auth.settings();
     var _ = command.corruption.settings();
-    return ForeignFlags.check(command.unmatched == null ? List.of() : command.unmatched, Map.of());
+    return UnsupportedFlagChecker.check(
+        command.unmatched == null ? List.of() : command.unmatched, Map.of());
   }
 }

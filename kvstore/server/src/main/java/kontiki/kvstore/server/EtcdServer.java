@@ -18,45 +18,45 @@ import java.util.function.Consumer;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.HeaderIds;
-import kontiki.kvstore.server.auth.AuthGate;
-import kontiki.kvstore.server.auth.Passwords;
-import kontiki.kvstore.server.auth.Tokens;
-import kontiki.kvstore.server.concurrency.Concurrency;
+import kontiki.kvstore.server.auth.AuthInterceptor;
+import kontiki.kvstore.server.auth.PasswordHasher;
+import kontiki.kvstore.server.auth.TokenProvider;
+import kontiki.kvstore.server.concurrency.ConcurrencyServices;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
 import kontiki.kvstore.server.front.AuthService;
-import kontiki.kvstore.server.front.Calls;
+import kontiki.kvstore.server.front.CallTrackingInterceptor;
+import kontiki.kvstore.server.front.ClientHttpHandler;
 import kontiki.kvstore.server.front.ClusterService;
-import kontiki.kvstore.server.front.Compaction;
-import kontiki.kvstore.server.front.FrontLimits;
+import kontiki.kvstore.server.front.CompactionWorker;
+import kontiki.kvstore.server.front.GrpcServices;
 import kontiki.kvstore.server.front.HealthService;
-import kontiki.kvstore.server.front.HttpFront;
 import kontiki.kvstore.server.front.KvService;
-import kontiki.kvstore.server.front.LeaderWatch;
-import kontiki.kvstore.server.front.LearnerGuard;
+import kontiki.kvstore.server.front.LeaderMonitor;
+import kontiki.kvstore.server.front.LearnerInterceptor;
 import kontiki.kvstore.server.front.LeaseService;
 import kontiki.kvstore.server.front.MaintenanceService;
+import kontiki.kvstore.server.front.RequestLimits;
 import kontiki.kvstore.server.front.RequestLog;
-import kontiki.kvstore.server.front.Services;
 import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.kvstore.server.front.WatchService;
-import kontiki.kvstore.server.gateway.Gateway;
-import kontiki.kvstore.server.lease.LeaseIds;
+import kontiki.kvstore.server.gateway.JsonGateway;
+import kontiki.kvstore.server.lease.LeaseIdGenerator;
 import kontiki.kvstore.server.lease.Lessor;
-import kontiki.kvstore.server.membership.Bootstrap;
-import kontiki.kvstore.server.membership.Identity;
-import kontiki.kvstore.server.membership.Introduction;
-import kontiki.kvstore.server.membership.Membership;
-import kontiki.kvstore.server.metrics.Metrics;
-import kontiki.kvstore.server.metrics.PeerProbe;
-import kontiki.kvstore.server.metrics.RpcMeters;
-import kontiki.kvstore.server.metrics.StoreMeters;
-import kontiki.kvstore.server.raft.Damage;
+import kontiki.kvstore.server.membership.MemberBootstrap;
+import kontiki.kvstore.server.membership.MemberIdentity;
+import kontiki.kvstore.server.membership.MemberPublisher;
+import kontiki.kvstore.server.membership.MembershipReconciler;
+import kontiki.kvstore.server.metrics.GrpcServerMetrics;
+import kontiki.kvstore.server.metrics.MemberMetricsExporter;
+import kontiki.kvstore.server.metrics.PeerProber;
+import kontiki.kvstore.server.metrics.StoreMetrics;
+import kontiki.kvstore.server.raft.BootstrapPeerClient;
 import kontiki.kvstore.server.raft.PeerMessage;
-import kontiki.kvstore.server.raft.PeerQuestions;
 import kontiki.kvstore.server.raft.RaftNode;
-import kontiki.kvstore.server.raft.RaftSetup;
-import kontiki.kvstore.server.raft.Role;
-import kontiki.kvstore.server.snapshot.Snapshots;
+import kontiki.kvstore.server.raft.RaftNodeConfig;
+import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.raft.storage.CorruptionErrors;
+import kontiki.kvstore.server.snapshot.SnapshotProvider;
 import kontiki.kvstore.server.watch.WatchHub;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TransportLimits;
@@ -69,30 +69,30 @@ import org.slf4j.LoggerFactory;
  */
 public final class EtcdServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
-  private static final Duration DRAIN = Duration.ofMillis(300);
-  private static final Duration HAND_OVER = Duration.ofMillis(700);
-  private static final int LEADERLESS_ELECTIONS = 3;
+  private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(300);
+  private static final Duration LEADER_TRANSFER_TIMEOUT = Duration.ofMillis(700);
+  private static final int NO_LEADER_ELECTION_TIMEOUTS = 3;
 
   /**
    * One open call is allowed per this many bytes of heap. An idle watch uses about a fifth of that.
    */
-  private static final int HEAP_OF_A_CALL = 16 << 10;
+  private static final int HEAP_BYTES_PER_CALL = 16 << 10;
 
   private final EtcdConfig config;
-  private final Identity identity;
+  private final MemberIdentity identity;
   private final Member self;
   private final DataDirectory directory;
   private final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
-  private final StoreMeters meters = new StoreMeters();
+  private final StoreMetrics meters = new StoreMetrics();
   private final RaftNode node;
   private final WatchHub hub;
   private final Lessor lessor;
-  private final Compaction compaction;
-  private final LeaderWatch leaders;
-  private final Membership membership;
+  private final CompactionWorker compaction;
+  private final LeaderMonitor leaderMonitor;
+  private final MembershipReconciler membership;
   private final CorruptionCheck corruption;
-  private final Housekeeping housekeeping;
-  private final Gateway gateway;
+  private final HousekeepingLoop housekeeping;
+  private final JsonGateway gateway;
   private final ClientListeners server;
   private boolean closed;
 
@@ -101,37 +101,37 @@ public final class EtcdServer implements AutoCloseable {
     this.config = config;
     TlsIdentity clientIdentity = MemberCertificates.forClients(config, clock);
     TlsIdentity peerIdentity = MemberCertificates.forPeers(config.peer(), clock);
-    Predecessor.takeOver(config);
+    DataDirectoryPreflight.checkAndMigrate(config);
     Path memberDirectory = config.dataDirectory().resolve("member");
-    boolean returns = Files.exists(memberDirectory);
-    Bootstrap bootstrap =
-        new Bootstrap(
-            new PeerQuestions(peerIdentity, config.raft()),
+    boolean isRestart = Files.exists(memberDirectory);
+    MemberBootstrap bootstrap =
+        new MemberBootstrap(
+            new BootstrapPeerClient(peerIdentity, config.raft()),
             memberDirectory,
             config.cluster().identity(config.name()));
     this.identity = bootstrap.identify(config.existing());
     this.self = identity.self();
-    Tokens tokens = Tokens.of(config.auth(), clock, System::nanoTime);
+    TokenProvider tokens = TokenProvider.of(config.auth(), clock, System::nanoTime);
     this.directory =
         DataDirectory.open(
             config.dataDirectory(), config.name(), identity.clusterId(), self.getID());
-    bootstrap.remember(identity);
+    bootstrap.persist(identity);
     HeaderIds ids = new HeaderIds(identity.clusterId(), self.getID());
-    FrontLimits limits =
-        new FrontLimits(
+    RequestLimits limits =
+        new RequestLimits(
             config.limits().maxRequestBytes(),
             config.limits().maxTxnOps(),
             config.minLeaseTtlSeconds(),
-            config.raft().election().multipliedBy(LEADERLESS_ELECTIONS),
+            config.raft().election().multipliedBy(NO_LEADER_ELECTION_TIMEOUTS),
             config.limits().maxRangeBytes());
-    AppliedFanOut fanOut = new AppliedFanOut(meters, onFault);
+    ApplyEventDispatcher dispatcher = new ApplyEventDispatcher(meters, onFault);
     List<InetSocketAddress> peerPorts =
-        Endpoint.ofPeers("--listen-peer-urls", config.listenPeer()).stream()
-            .map(one -> new InetSocketAddress(one.host(), one.port()))
+        EndpointUrl.parsePeers("--listen-peer-urls", config.listenPeer()).stream()
+            .map(endpoint -> new InetSocketAddress(endpoint.host(), endpoint.port()))
             .toList();
     this.node =
         new RaftNode(
-            new RaftSetup(
+            new RaftNodeConfig(
                 ids,
                 identity.raftGroup(),
                 identity.joined(),
@@ -143,20 +143,24 @@ public final class EtcdServer implements AutoCloseable {
                 peerIdentity,
                 background,
                 clock),
-            fanOut,
-            message -> answer(message, fanOut));
+            dispatcher,
+            message -> handlePeerMessage(message, dispatcher));
     this.membership =
-        new Membership(
-            node, identity, config.raft().election(), config.raft().settled(), fanOut::fault);
+        new MembershipReconciler(
+            node,
+            identity,
+            config.raft().election(),
+            config.raft().minLeaderTenure(),
+            dispatcher::fault);
     this.corruption = new CorruptionCheck(node, membership, config.corruption(), System::nanoTime);
-    fanOut.explain(membership::explain);
+    dispatcher.setFaultExplainer(membership::diagnose);
     this.hub = new WatchHub(config.watch(), ids, node::store);
-    this.lessor = new Lessor(System::nanoTime, this::expire);
+    this.lessor = new Lessor(System::nanoTime, this::expireLease);
     this.compaction =
-        new Compaction(
+        new CompactionWorker(
             node::store, config.limits().compactionRecords(), config.limits().compactionPause());
-    this.leaders = new LeaderWatch(node::role, background, limits.noLeaderTimeout());
-    AuthGate gate = new AuthGate(node, tokens);
+    this.leaderMonitor = new LeaderMonitor(node::role, background, limits.noLeaderTimeout());
+    AuthInterceptor authInterceptor = new AuthInterceptor(node, tokens);
     SpaceQuota quota =
         new SpaceQuota(
             node,
@@ -165,56 +169,63 @@ public final class EtcdServer implements AutoCloseable {
             () -> directory.space(node.store().engine().sizeBytes()));
     LeaseService leases =
         new LeaseService(
-            node, gate, lessor, limits, quota, new LeaseIds(self.getID(), clock)::next);
-    fanOut.connect(node, hub, lessor, compaction, leases, tokens);
-    this.housekeeping = new Housekeeping(config, node, quota, membership, leaders, corruption);
+            node,
+            authInterceptor,
+            lessor,
+            limits,
+            quota,
+            new LeaseIdGenerator(self.getID(), clock)::next);
+    dispatcher.connect(node, hub, lessor, compaction, leases, tokens);
+    this.housekeeping =
+        new HousekeepingLoop(config, node, quota, membership, leaderMonitor, corruption);
     startRaft();
     HealthService health = new HealthService(() -> node.role().hasLeader());
-    leaders.onTick(health::tick);
-    leaders.onTick(() -> {
+    leaderMonitor.onTick(health::tick);
+    leaderMonitor.onTick(() -> {
       if (hub.watcherCount() > 0) {
-        node.listen();
+        node.subscribeToCommits();
       }
     });
-    KvService kv = new KvService(node, gate, limits, quota, compaction, meters);
-    RpcMeters rpcs = new RpcMeters();
+    KvService kv = new KvService(node, authInterceptor, limits, quota, compaction, meters);
+    GrpcServerMetrics rpcs = new GrpcServerMetrics();
     List<ServerServiceDefinition> services =
-        Services.of(
+        GrpcServices.of(
             rpcs,
-            new Calls(
+            new CallTrackingInterceptor(
                 rpcs,
                 new RequestLog(config.limits().slowRequest()),
                 System::nanoTime,
-                Runtime.getRuntime().maxMemory() / HEAP_OF_A_CALL),
-            gate,
-            new LearnerGuard(membership::isLearner),
-            leaders,
+                Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CALL),
+            authInterceptor,
+            new LearnerInterceptor(membership::isLearner),
+            leaderMonitor,
             kv,
-            new WatchService(hub, node, gate),
+            new WatchService(hub, node, authInterceptor),
             leases,
             new ClusterService(node, membership, clock),
             new MaintenanceService(
                 node,
-                gate,
+                authInterceptor,
                 membership,
-                new Snapshots(directory.member().resolve("snapshots")),
+                new SnapshotProvider(directory.member().resolve("snapshots")),
                 compaction,
                 quota),
-            new AuthService(node, gate, tokens, new Passwords(config.auth().bcryptCost())),
-            Concurrency.of(kv, leases, hub),
+            new AuthService(
+                node, authInterceptor, tokens, new PasswordHasher(config.auth().bcryptCost())),
+            ConcurrencyServices.of(kv, leases, hub),
             health);
     // Base64 is a third larger than the bytes it encodes.
-    this.gateway = new Gateway(services, 2 * config.limits().maxRequestBytes());
-    if (returns && node.members().view().voters().size() > 1) {
-      new CatchUp(() -> node.role().hasLeader(), node.reads()::barrier)
-          .await(limits.noLeaderTimeout(), CatchUp.PATIENCE);
+    this.gateway = new JsonGateway(services, 2 * config.limits().maxRequestBytes());
+    if (isRestart && node.members().view().voters().size() > 1) {
+      new StartupCatchUp(() -> node.role().hasLeader(), node.reads()::barrier)
+          .await(limits.noLeaderTimeout(), StartupCatchUp.TIMEOUT);
     }
     this.server =
         ClientListeners.start(
             config,
             clientIdentity,
             transportLimits(config),
-            new HttpFront(node, membership::isLearner, metrics(rpcs), gateway),
+            new ClientHttpHandler(node, membership::isLearner, metrics(rpcs), gateway),
             services,
             kv::neverBlocks);
   }
@@ -241,11 +252,11 @@ public final class EtcdServer implements AutoCloseable {
 
   /** Waits until the cluster has a leader and this member has published its client URLs. */
   public boolean awaitReady(Duration timeout) throws InterruptedException {
-    long end = System.nanoTime() + timeout.toNanos();
-    List<String> urls = advertised();
-    Introduction introduction = new Introduction(node, identity, urls);
-    while (System.nanoTime() - end < 0) {
-      if (node.role().hasLeader() && introduction.done()) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    List<String> urls = advertisedClientUrls();
+    MemberPublisher introduction = new MemberPublisher(node, identity, urls);
+    while (System.nanoTime() - deadline < 0) {
+      if (node.role().hasLeader() && introduction.tryPublish()) {
         LOG.info(
             "ready to serve client requests name={} member={} cluster={} urls={}",
             self.getName(),
@@ -260,7 +271,7 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   /** Returns the client URLs to advertise, with port 0 replaced by the bound port. */
-  private List<String> advertised() {
+  private List<String> advertisedClientUrls() {
     return config.advertiseClient().stream()
         .map(url ->
             url.endsWith(":0")
@@ -270,7 +281,7 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   /** Returns this member's current raft role. */
-  public Role role() {
+  public RaftStatus role() {
     return node.role();
   }
 
@@ -290,7 +301,7 @@ public final class EtcdServer implements AutoCloseable {
       }
       closed = true;
     }
-    handOver();
+    transferLeadership();
     hub.close();
     server.close();
     gateway.close();
@@ -316,11 +327,11 @@ public final class EtcdServer implements AutoCloseable {
       corruption.close();
       node.close();
       directory.close();
-      StartException damage = Damage.in(e);
+      StartException damage = CorruptionErrors.find(e);
       if (damage != null) {
         throw damage;
       }
-      throw PeerListener.explain(config.listenPeer(), e);
+      throw PeerListenErrors.explain(config.listenPeer(), e);
     }
     hub.start();
     lessor.start();
@@ -328,25 +339,26 @@ public final class EtcdServer implements AutoCloseable {
     housekeeping.start();
   }
 
-  private byte[] answer(PeerMessage message, AppliedFanOut fanOut) {
+  private byte[] handlePeerMessage(PeerMessage message, ApplyEventDispatcher dispatcher) {
     return switch (message) {
-      case PeerMessage.Standing standing -> membership.answer(standing);
-      case PeerMessage.ChangeMembers change -> membership.answer(change);
-      case PeerMessage.DataChecksum question -> corruption.answer(question);
-      default -> fanOut.leaseService().answer(message);
+      case PeerMessage.GetMembershipStatus standing -> membership.handle(standing);
+      case PeerMessage.ChangeMembers change -> membership.handle(change);
+      case PeerMessage.DataChecksum request -> corruption.handle(request);
+      default -> dispatcher.leaseService().handle(message);
     };
   }
 
-  private Metrics metrics(RpcMeters rpcs) {
-    PeerProbe peers = PeerProbe.of(node);
-    leaders.onTick(peers::tick);
-    return new Metrics(
-        new Metrics.Parts(node, hub, leaders, lessor, compaction, meters, rpcs, peers),
+  private MemberMetricsExporter metrics(GrpcServerMetrics rpcs) {
+    PeerProber peers = PeerProber.of(node);
+    leaderMonitor.onTick(peers::tick);
+    return new MemberMetricsExporter(
+        new MemberMetricsExporter.Sources(
+            node, hub, leaderMonitor, lessor, compaction, meters, rpcs, peers),
         membership::isLearner,
         config.limits().quotaBytes());
   }
 
-  private void expire(long lease, long term) {
+  private void expireLease(long lease, long term) {
     meters.leaseExpired();
     var unused = node.proposer().proposeAsLeader(new Command.LeaseExpire(lease), term);
   }
@@ -355,15 +367,15 @@ public final class EtcdServer implements AutoCloseable {
    * Transfers leadership on a graceful shutdown, so that clients wait milliseconds instead of
    * seconds.
    */
-  private void handOver() {
-    if (!node.role().leads()) {
+  private void transferLeadership() {
+    if (!node.role().isLeader()) {
       return;
     }
-    for (long other : node.members().successors()) {
+    for (long other : node.members().transferCandidates()) {
       try {
         node.members()
-            .transferLeadership(other, HAND_OVER)
-            .get(HAND_OVER.toMillis(), TimeUnit.MILLISECONDS);
+            .transferLeadership(other, LEADER_TRANSFER_TIMEOUT)
+            .get(LEADER_TRANSFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         return;
       } catch (ExecutionException | TimeoutException e) {
         LOG.info(
@@ -379,6 +391,6 @@ public final class EtcdServer implements AutoCloseable {
     return TransportLimits.DEFAULT
         .withGrpcMessageBytes(config.limits().messageBytes())
         .withStreamsPerConnection(config.limits().maxStreams())
-        .withDrain(DRAIN);
+        .withDrain(DRAIN_TIMEOUT);
   }
 }

@@ -14,7 +14,7 @@ public final class EtcdVersion {
   private EtcdVersion() {}
 
   /** Prints the version in etcd's format, because tools parse the first line. */
-  static final class Printed implements IVersionProvider {
+  static final class VersionProvider implements IVersionProvider {
     @Override
     public String[] getVersion() {
       return new String[] {

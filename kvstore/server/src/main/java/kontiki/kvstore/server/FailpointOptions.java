@@ -27,7 +27,7 @@ final class FailpointOptions {
         Failpoints.arm(failpoints);
       }
       if (file != null) {
-        Failpoints.follow(file);
+        Failpoints.watchFile(file);
       }
     } catch (IllegalArgumentException e) {
       throw new StartException("--failpoints: " + e.getMessage(), e);

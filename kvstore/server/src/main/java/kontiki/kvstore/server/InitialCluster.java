@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import kontiki.kvstore.api.pb.Member;
-import kontiki.kvstore.server.membership.Identity;
+import kontiki.kvstore.server.membership.MemberIdentity;
 import kontiki.kvstore.server.membership.MemberIds;
 
 /**
@@ -28,7 +28,7 @@ public record InitialCluster(long clusterId, TreeMap<String, Member> members) {
             "--initial-cluster: \"" + part + "\" is not name=url; use m1=https://host:2380,...");
       }
       String url = part.substring(equals + 1);
-      Endpoint.ofPeer("--initial-cluster", url);
+      EndpointUrl.parsePeer("--initial-cluster", url);
       urls.computeIfAbsent(part.substring(0, equals), _ -> new ArrayList<>()).add(url);
     }
     TreeMap<String, Member> members = new TreeMap<>();
@@ -57,7 +57,7 @@ public record InitialCluster(long clusterId, TreeMap<String, Member> members) {
   }
 
   /** Returns the named member's identity according to the flags. */
-  Identity identity(String name) {
-    return new Identity(clusterId, member(name), List.copyOf(members.values()), false);
+  MemberIdentity identity(String name) {
+    return new MemberIdentity(clusterId, member(name), List.copyOf(members.values()), false);
   }
 }

@@ -10,7 +10,7 @@ final class LimitOptions {
   int maxTxnOps = EtcdConfig.Limits.DEFAULT.maxTxnOps();
 
   /** A peer frame holds four requests, and its size is an int. */
-  private static final int MOST_REQUEST_BYTES = Integer.MAX_VALUE / 4;
+  private static final int MAX_REQUEST_BYTES = Integer.MAX_VALUE / 4;
 
   @Option(
       names = "--max-request-bytes",
@@ -78,35 +78,35 @@ final class LimitOptions {
 
   /** Returns --max-request-bytes, capped at the size this member can handle. */
   int maxRequestBytes() {
-    long most = Math.min(MOST_REQUEST_BYTES, Runtime.getRuntime().maxMemory() / 4);
-    return (int) Math.min(positive("--max-request-bytes", maxRequestBytes), most);
+    long cap = Math.min(MAX_REQUEST_BYTES, Runtime.getRuntime().maxMemory() / 4);
+    return (int) Math.min(requirePositive("--max-request-bytes", maxRequestBytes), cap);
   }
 
   EtcdConfig.Limits limits() {
     return new EtcdConfig.Limits(
         maxRequestBytes(),
-        positive("--max-txn-ops", maxTxnOps),
+        requirePositive("--max-txn-ops", maxTxnOps),
         quotaBytes == 0 ? SpaceQuota.DEFAULT_BYTES : quotaBytes,
-        positive("--compaction-batch-limit", compactionRecords),
+        requirePositive("--compaction-batch-limit", compactionRecords),
         GoDuration.parse("--compaction-sleep-interval", compactionPause),
         GoDuration.parse("--warning-unary-request-duration", slowRequest),
-        Retention.parse(compactionMode, retention),
+        CompactionRetention.parse(compactionMode, retention),
         maxRangeBytes <= 0 ? EtcdConfig.Limits.defaultRangeBytes() : maxRangeBytes,
         maxStreams <= 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, maxStreams));
   }
 
   WatchLimits watch() {
-    WatchLimits usual = WatchLimits.DEFAULT;
+    WatchLimits defaults = WatchLimits.DEFAULT;
     return new WatchLimits(
-        usual.queuedChanges(),
-        usual.streamBufferBytes(),
-        usual.buffersBytes(),
-        usual.catchUpBytes(),
+        defaults.queuedChanges(),
+        defaults.streamBufferBytes(),
+        defaults.totalBufferBytes(),
+        defaults.catchUpBytes(),
         limits().messageBytes(),
         GoDuration.parse("--watch-progress-notify-interval", progressInterval));
   }
 
-  private static int positive(String flag, int value) {
+  private static int requirePositive(String flag, int value) {
     if (value <= 0) {
       throw new StartException(flag + " must be positive, not " + value);
     }

@@ -25,10 +25,10 @@ final class MemberCertificates {
     if (files == null) {
       return null;
     }
-    if (files.isSelfMade()) {
+    if (files.isSelfSigned()) {
       List<String> hosts =
           Stream.concat(config.listenClient().stream(), config.advertiseClient().stream())
-              .map(url -> Endpoint.parse("--listen-client-urls", url).host())
+              .map(url -> EndpointUrl.parse("--listen-client-urls", url).host())
               .distinct()
               .toList();
       SelfMade.make(
@@ -39,7 +39,7 @@ final class MemberCertificates {
 
   static TlsIdentity forPeers(EtcdConfig.Certificates files, InstantSource clock)
       throws IOException {
-    if (files.isSelfMade()) {
+    if (files.isSelfSigned()) {
       SelfMade.make(
           CertificateSet.STORE_PEER, files.chain(), files.key(), List.of(), clock.instant());
     }
@@ -47,27 +47,27 @@ final class MemberCertificates {
   }
 
   /**
-   * @param what "client" or "peer", for error messages
+   * @param kind "client" or "peer", for error messages
    * @throws StartException if the certificate has expired or is not yet valid
    */
-  static TlsIdentity load(String what, EtcdConfig.Certificates files, InstantSource clock) {
+  static TlsIdentity load(String kind, EtcdConfig.Certificates files, InstantSource clock) {
     Path trust = files.trust();
     TlsIdentity identity =
         trust == null
             ? TlsIdentity.believing(files.chain(), files.key())
             : TlsIdentity.load(files.admission(), files.chain(), files.key(), trust);
-    X509Certificate own = identity.certificateChain().getFirst();
-    String which = "the " + what + " certificate " + files.chain();
+    X509Certificate leaf = identity.certificateChain().getFirst();
+    String description = "the " + kind + " certificate " + files.chain();
     try {
-      own.checkValidity(Date.from(clock.instant()));
+      leaf.checkValidity(Date.from(clock.instant()));
     } catch (CertificateExpiredException e) {
       throw new StartException(
-          which + " expired on " + own.getNotAfter().toInstant() + "; renew it", e);
+          description + " expired on " + leaf.getNotAfter().toInstant() + "; renew it", e);
     } catch (CertificateNotYetValidException e) {
       throw new StartException(
-          which
+          description
               + " is not valid until "
-              + own.getNotBefore().toInstant()
+              + leaf.getNotBefore().toInstant()
               + "; check the system clock",
           e);
     }
@@ -76,10 +76,14 @@ final class MemberCertificates {
     }
     boolean trusted =
         identity.trustAnchors().stream()
-            .anyMatch(ca -> ca.getSubjectX500Principal().equals(own.getIssuerX500Principal()));
+            .anyMatch(ca -> ca.getSubjectX500Principal().equals(leaf.getIssuerX500Principal()));
     if (!trusted && identity.certificateChain().size() == 1) {
       throw new StartException(
-          which + " was issued by " + own.getIssuerX500Principal() + ", which is not in " + trust);
+          description
+              + " was issued by "
+              + leaf.getIssuerX500Principal()
+              + ", which is not in "
+              + trust);
     }
     return identity;
   }

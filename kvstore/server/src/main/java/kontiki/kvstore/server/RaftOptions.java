@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 /** Flags for elections and the raft log. */
 final class RaftOptions {
   /** How long etcd requires all members to have been connected before a reconfiguration. */
-  private static final Duration HEALTHY = Duration.ofSeconds(5);
+  private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(5);
 
   @Option(names = "--heartbeat-interval", paramLabel = "MS", description = "Default: 100")
   long heartbeatMillis = 100;
@@ -25,7 +25,7 @@ final class RaftOptions {
       names = "--snapshot-catchup-entries",
       paramLabel = "N",
       description = "Log entries to keep for lagging members. Default: 5000")
-  long keptEntries = RaftSettings.DEFAULT.keptEntries();
+  long catchUpEntries = RaftSettings.DEFAULT.retainedEntries();
 
   @Option(
       names = "--strict-reconfig-check",
@@ -39,22 +39,23 @@ final class RaftOptions {
   /** Returns the settings; throws StartException if the options conflict. */
   RaftSettings settings(int members, int maxRequestBytes) {
     // A single member has no peers to wait for.
-    Duration first = members == 1 ? Duration.ofMillis(20) : RaftSettings.DEFAULT.firstElection();
+    Duration firstElection =
+        members == 1 ? Duration.ofMillis(20) : RaftSettings.DEFAULT.firstElection();
     if (snapshotCount <= 0) {
       throw new StartException("--snapshot-count must be positive, not " + snapshotCount);
     }
-    if (keptEntries < 0) {
+    if (catchUpEntries < 0) {
       throw new StartException("--snapshot-catchup-entries must not be negative");
     }
     try {
       return new RaftSettings(
           Duration.ofMillis(heartbeatMillis),
           Duration.ofMillis(electionMillis),
-          first,
+          firstElection,
           Math.max(RaftSettings.DEFAULT.maxEntryBytes(), 2 * maxRequestBytes),
           snapshotCount,
-          keptEntries,
-          strictCheck ? HEALTHY : Duration.ZERO);
+          catchUpEntries,
+          strictCheck ? HEALTH_INTERVAL : Duration.ZERO);
     } catch (IllegalArgumentException e) {
       throw new StartException("--election-timeout: " + e.getMessage(), e);
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import kontiki.kvstore.api.backup.Backup;
 import kontiki.kvstore.api.backup.BackupException;
 import kontiki.kvstore.api.pb.Member;
-import kontiki.kvstore.server.snapshot.Restore;
+import kontiki.kvstore.server.snapshot.SnapshotRestorer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -55,7 +55,7 @@ import picocli.CommandLine.TypeConversionException;
     })
 public final class RestoreCommand implements Callable<Integer> {
   /** More revisions than a day at 10,000 writes per second, so that no client is further ahead. */
-  private static final long BUMP = 1_000_000_000;
+  private static final long DEFAULT_REVISION_BUMP = 1_000_000_000;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -73,7 +73,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--to-time",
       paramLabel = "TIME",
-      converter = TimeOfBackup.class,
+      converter = TimeConverter.class,
       description =
           "Restore to this time, such as 2026-05-04T03:12:00Z; local time if no zone is given.")
   @Nullable Instant time;
@@ -89,7 +89,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--bump-revision",
       paramLabel = "N",
       description = "How much to increase the revision (default: ${DEFAULT-VALUE}).")
-  long bump = BUMP;
+  long bump = DEFAULT_REVISION_BUMP;
 
   @Option(names = "--mark-compacted", description = "Always enabled when the revision is bumped.")
   boolean markCompacted;
@@ -112,8 +112,8 @@ public final class RestoreCommand implements Callable<Integer> {
             .getParseResult()
             .matchedOptionValue("--data-dir", Path.of(member.name + ".etcd"));
     requireEmpty(root);
-    Backup.Point point = point();
-    Restore.Summary summary = restore(root, point, cluster.clusterId(), self.getID());
+    Backup.Point point = restorePoint();
+    SnapshotRestorer.Summary summary = restore(root, point, cluster.clusterId(), self.getID());
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         "restored "
@@ -131,13 +131,13 @@ public final class RestoreCommand implements Callable<Integer> {
             + summary.revision());
     out.flush();
     PrintWriter err = spec.commandLine().getErr();
-    summary.missing().forEach(what -> err.println("warning: " + what));
+    summary.warnings().forEach(warning -> err.println("warning: " + warning));
     err.flush();
     return 0;
   }
 
   /** Returns the point in the backup to restore, or null when restoring a single snapshot. */
-  private Backup.@Nullable Point point() throws IOException {
+  private Backup.@Nullable Point restorePoint() throws IOException {
     if (revision != null && time != null) {
       throw new StartException("--to-revision and --to-time are mutually exclusive");
     }
@@ -160,7 +160,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /** Parses a timestamp, in the local time zone if it has none. */
-  static final class TimeOfBackup implements ITypeConverter<Instant> {
+  static final class TimeConverter implements ITypeConverter<Instant> {
     @Override
     public Instant convert(String text) {
       try {
@@ -177,20 +177,21 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private Restore.Summary restore(
+  private SnapshotRestorer.Summary restore(
       Path root, Backup.@Nullable Point point, long clusterId, long memberId) throws IOException {
-    boolean whole = false;
+    boolean succeeded = false;
     try (DataDirectory directory = DataDirectory.open(root, member.name, clusterId, memberId)) {
-      Path engine = directory.member().resolve("db");
-      var options = new Restore.Options(keepRevision ? 0 : bump, !skipHashCheck);
-      Restore.Summary summary =
+      Path engineDirectory = directory.member().resolve("db");
+      var options = new SnapshotRestorer.Options(keepRevision ? 0 : bump, !skipHashCheck);
+      SnapshotRestorer.Summary summary =
           point == null
-              ? Restore.run(snapshot, revision == null ? Long.MAX_VALUE : revision, engine, options)
-              : Restore.run(point, engine, options);
-      whole = true;
+              ? SnapshotRestorer.run(
+                  snapshot, revision == null ? Long.MAX_VALUE : revision, engineDirectory, options)
+              : SnapshotRestorer.run(point, engineDirectory, options);
+      succeeded = true;
       return summary;
     } finally {
-      if (!whole) {
+      if (!succeeded) {
         delete(root);
       }
     }

@@ -57,10 +57,10 @@ class AuthClusterTest {
   @TempDir Path directory;
 
   @Test
-  void aTokenIsGoodAtEveryMember() throws IOException, InterruptedException {
+  void tokenIsValidOnEveryMember() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 3).with(QUICK)) {
       cluster.startAll();
-      Bystander.certify(cluster.pki(), "nameless", "/O=nobody");
+      OpensslClientCertificates.issue(cluster.pki(), "nameless", "/O=nobody");
       try (KvClient first = cluster.client(1, "nameless");
           KvClient second = cluster.client(2, "nameless");
           KvClient third = cluster.client(3, "nameless")) {
@@ -80,7 +80,7 @@ class AuthClusterTest {
         }
         String old = login(second, "secret");
         AuthGrpc.newBlockingStub(third.channel())
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(bearing(old)))
+            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(withToken(old)))
             .userChangePassword(
                 AuthUserChangePasswordRequest.newBuilder()
                     .setName("root")
@@ -101,10 +101,10 @@ class AuthClusterTest {
   }
 
   @Test
-  void usersOutliveTheMemberAndTokensDoNot() throws IOException, InterruptedException {
+  void usersSurviveRestartButSimpleTokensDoNot() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1).with(QUICK)) {
       cluster.startAll();
-      Bystander.certify(cluster.pki(), "nameless", "/O=nobody");
+      OpensslClientCertificates.issue(cluster.pki(), "nameless", "/O=nobody");
       String token;
       try (KvClient client = cluster.client(1, "nameless")) {
         lock(client);
@@ -131,7 +131,7 @@ class AuthClusterTest {
   }
 
   @Test
-  void aSignedTokenOutlivesTheMemberAndNoChangeOfUsers() throws IOException, InterruptedException {
+  void jwtSurvivesRestartButNotAuthChange() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Path key =
           PkiDirectory.create(
@@ -144,7 +144,7 @@ class AuthClusterTest {
           new AuthSettings(
               "jwt,sign-method=RS256,priv-key=" + key, AuthSettings.DEFAULT.tokenTtl(), 4));
       cluster.startAll();
-      Bystander.certify(cluster.pki(), "nameless", "/O=nobody");
+      OpensslClientCertificates.issue(cluster.pki(), "nameless", "/O=nobody");
       String token;
       try (KvClient client = cluster.client(1, "nameless")) {
         lock(client);
@@ -174,7 +174,7 @@ class AuthClusterTest {
   }
 
   @Test
-  void throughTheGatewayOnlyTokensCount() throws IOException, InterruptedException {
+  void gatewayAuthenticatesOnlyByToken() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1).with(QUICK)) {
       cluster.startAll();
       try (KvClient root = cluster.client(1);
@@ -191,10 +191,10 @@ class AuthClusterTest {
   }
 
   @Test
-  void aLockNeedsPermissionToWriteItsKey() throws IOException, InterruptedException {
+  void lockRequiresWritePermissionOnItsKey() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1).with(QUICK)) {
       cluster.startAll();
-      Bystander.certify(cluster.pki(), "nameless", "/O=nobody");
+      OpensslClientCertificates.issue(cluster.pki(), "nameless", "/O=nobody");
       LockRequest name = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("l")).build();
       try (KvClient root = cluster.client(1);
           KvClient nobody = cluster.client(1, "nameless")) {
@@ -214,10 +214,10 @@ class AuthClusterTest {
   }
 
   @Test
-  void whoeverMayNotPutHearsFirstThatThereIsNoSpace() throws IOException, InterruptedException {
+  void noSpaceErrorPrecedesPermissionDenied() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1).with(QUICK)) {
       cluster.startAll();
-      Bystander.certify(cluster.pki(), "nameless", "/O=nobody");
+      OpensslClientCertificates.issue(cluster.pki(), "nameless", "/O=nobody");
       TxnRequest txn =
           TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(PUT)).build();
       try (KvClient root = cluster.client(1);
@@ -278,10 +278,10 @@ class AuthClusterTest {
 
   private static KVGrpc.KVBlockingStub kv(KvClient client, String token) {
     return KVGrpc.newBlockingStub(client.channel())
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(bearing(token)));
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(withToken(token)));
   }
 
-  private static Metadata bearing(String token) {
+  private static Metadata withToken(String token) {
     Metadata metadata = new Metadata();
     metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
     return metadata;

@@ -30,22 +30,22 @@ class AuthParityTest {
   /**
    * @param certificate the name of the client certificate
    */
-  private record Step(String certificate, String input, List<String> words) {
-    static Step root(String... words) {
-      return new Step("kv", "", List.of(words));
+  private record Step(String certificate, String input, List<String> arguments) {
+    static Step root(String... arguments) {
+      return new Step("kv", "", List.of(arguments));
     }
 
-    static Step by(String certificate, String... words) {
-      return new Step(certificate, "", List.of(words));
+    static Step by(String certificate, String... arguments) {
+      return new Step(certificate, "", List.of(arguments));
     }
 
-    static Step reading(String input, String... words) {
-      return new Step("kv", input, List.of(words));
+    static Step reading(String input, String... arguments) {
+      return new Step("kv", input, List.of(arguments));
     }
 
     String on(String endpoints, TestCluster cluster) throws IOException, InterruptedException {
       return new Etcdctl(endpoints, cluster.pki(), certificate)
-          .runWithInput(input, words.toArray(String[]::new))
+          .runWithInput(input, arguments.toArray(String[]::new))
           .lines()
           // Drop etcdctl's own log lines, which contain addresses and timestamps.
           .filter(line -> !line.startsWith("{\"level\""))
@@ -56,14 +56,14 @@ class AuthParityTest {
   }
 
   @Test
-  void everyAnswerIsEtcds() throws IOException, InterruptedException {
+  void outputMatchesEtcd() throws IOException, InterruptedException {
     try (TestCluster cluster =
         new TestCluster(directory, 1)
             .with(new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), 4))) {
       cluster.startAll();
-      Bystander.certify(cluster.pki(), "ann", "/CN=ann");
-      Bystander.certify(cluster.pki(), "cn-user", "/CN=cn-user");
-      Bystander.certify(cluster.pki(), "nameless", "/O=nobody");
+      OpensslClientCertificates.issue(cluster.pki(), "ann", "/CN=ann");
+      OpensslClientCertificates.issue(cluster.pki(), "cn-user", "/CN=cn-user");
+      OpensslClientCertificates.issue(cluster.pki(), "nameless", "/O=nobody");
       try (RealEtcd etcd = RealEtcd.startSecure(directory, cluster)) {
         List<Step> script = new ArrayList<>();
         users(script);
@@ -78,9 +78,9 @@ class AuthParityTest {
         List<String> differences = new ArrayList<>();
         for (Step step : script) {
           String expected = step.on(etcd.endpoint(), cluster);
-          String answer = step.on(cluster.endpoints(), cluster);
-          if (!answer.equals(expected)) {
-            differences.add(step + "\netcd: " + expected + "\nhere: " + answer);
+          String response = step.on(cluster.endpoints(), cluster);
+          if (!response.equals(expected)) {
+            differences.add(step + "\netcd: " + expected + "\nhere: " + response);
           }
         }
         assertThat(differences).isEmpty();
@@ -90,12 +90,12 @@ class AuthParityTest {
 
   /** Cases where etcd 3.4 differs from later releases, which this store follows. */
   @Test
-  void laterEtcdsAreStricter() throws IOException, InterruptedException {
+  void isAsStrictAsNewerEtcdReleases() throws IOException, InterruptedException {
     try (TestCluster cluster =
         new TestCluster(directory, 1)
             .with(new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), 4))) {
       cluster.startAll();
-      Bystander.certify(cluster.pki(), "ann", "/CN=ann");
+      OpensslClientCertificates.issue(cluster.pki(), "ann", "/CN=ann");
       Etcdctl root = new Etcdctl(cluster.endpoints(), cluster.pki());
       Etcdctl ann = new Etcdctl(cluster.endpoints(), cluster.pki(), "ann");
       root.run("user", "add", "root:toor");
@@ -242,17 +242,17 @@ class AuthParityTest {
             List.of("lease", "list"),
             List.of("lease", "revoke", "7"));
     // etcd 3.4 does not authenticate these calls.
-    boolean stranger = user.isEmpty() && List.of("nameless", "apiserver").contains(who);
+    boolean untrusted = user.isEmpty() && List.of("nameless", "apiserver").contains(who);
     for (List<String> command :
-        Stream.concat(commands.stream(), stranger ? Stream.empty() : ofUsers.stream()).toList()) {
-      List<String> words = new ArrayList<>(command);
-      words.addAll(user);
-      script.add(new Step(who, "", words));
+        Stream.concat(commands.stream(), untrusted ? Stream.empty() : ofUsers.stream()).toList()) {
+      List<String> arguments = new ArrayList<>(command);
+      arguments.addAll(user);
+      script.add(new Step(who, "", arguments));
     }
     if (!user.contains("root:toor")) {
-      List<String> words = new ArrayList<>(List.of("watch", "secret/1"));
-      words.addAll(user);
-      script.add(new Step(who, "", words));
+      List<String> arguments = new ArrayList<>(List.of("watch", "secret/1"));
+      arguments.addAll(user);
+      script.add(new Step(who, "", arguments));
     }
     for (String input :
         List.of(
@@ -261,9 +261,9 @@ class AuthParityTest {
             "value(\"r/1\") = \"x\"\n\nput w/1 1\n\nput secret/1 2\n\n",
             "value(\"r/1\") = \"x\"\n\nget secret/1\n\n\n",
             "value(\"r/1\") = \"x\"\n\nget m2\nget r/1\n\n\n")) {
-      List<String> words = new ArrayList<>(List.of("txn"));
-      words.addAll(user);
-      script.add(new Step(who, input, words));
+      List<String> arguments = new ArrayList<>(List.of("txn"));
+      arguments.addAll(user);
+      script.add(new Step(who, input, arguments));
     }
   }
 

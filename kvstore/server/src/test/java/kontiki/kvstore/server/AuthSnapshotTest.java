@@ -28,7 +28,7 @@ import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.Permission;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.UserAddOptions;
-import kontiki.kvstore.server.snapshot.Restore;
+import kontiki.kvstore.server.snapshot.SnapshotRestorer;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,12 +38,12 @@ class AuthSnapshotTest {
   @TempDir Path directory;
 
   @Test
-  void usersMoveFromEtcdAndBack() throws IOException, InterruptedException {
+  void usersMigrateFromEtcdAndBack() throws IOException, InterruptedException {
     Assumptions.assumeTrue(
         RealEtcd.isInstalled() && Etcdctl.isInstalled(),
         "etcd and etcdctl are not installed (etcd-server, etcd-client)");
     try (TestCluster cluster = new TestCluster(directory, 1)) {
-      Bystander.certify(cluster.pki(), "nameless", "/O=nobody");
+      OpensslClientCertificates.issue(cluster.pki(), "nameless", "/O=nobody");
       try (RealEtcd etcd = RealEtcd.start(directory)) {
         users(etcd.channel());
         restore(cluster, etcd.snapshot(directory.resolve("a.db"), "--user", "root:toor"));
@@ -52,7 +52,7 @@ class AuthSnapshotTest {
       String file = directory.resolve("b.db").toString();
       try (KvClient nobody = cluster.client(1, "nameless");
           KvClient root = cluster.client(1)) {
-        moved(nobody.channel(), root.channel());
+        assertAuthPreserved(nobody.channel(), root.channel());
       }
       Etcdctl etcdctl = new Etcdctl(cluster.endpoints(), cluster.pki());
       assertThat(etcdctl.run("snapshot", "save", file)).contains("Snapshot saved at " + file);
@@ -64,7 +64,7 @@ class AuthSnapshotTest {
       assertThat(BackupUsers.read(back.resolve("etcd/member/snap/db")).getRevision())
           .isEqualTo(cluster.server(1).node().store().auth().revision());
       try (RealEtcd etcd = RealEtcd.start(back)) {
-        moved(etcd.channel(), etcd.channel());
+        assertAuthPreserved(etcd.channel(), etcd.channel());
       }
     }
   }
@@ -78,7 +78,8 @@ class AuthSnapshotTest {
             config.cluster().clusterId(),
             config.cluster().member(config.name()).getID())) {
       assertThat(
-              Restore.run(file, data.member().resolve("db"), new Restore.Options(0, true))
+              SnapshotRestorer.run(
+                      file, data.member().resolve("db"), new SnapshotRestorer.Options(0, true))
                   .revision())
           .isEqualTo(1);
     }
@@ -136,7 +137,7 @@ class AuthSnapshotTest {
   }
 
   /** Asserts that the same permissions are enforced and the same passwords work. */
-  private static void moved(Channel nobody, Channel root) {
+  private static void assertAuthPreserved(Channel nobody, Channel root) {
     assertThatThrownBy(() -> login(nobody, "ann", "wrong"))
         .hasMessageContaining(EtcdError.AUTH_FAILED.message());
     Metadata ann = login(nobody, "ann", "sécret");

@@ -28,7 +28,7 @@ class BadInputTest {
   @TempDir Path directory;
 
   @Test
-  void aDataDirectoryBelongsToOneMemberOfOneClusterAndOneProcess() throws IOException {
+  void dataDirectoryIsBoundToOneMemberClusterAndProcess() throws IOException {
     Path root = directory.resolve("data");
     DataDirectory first = DataDirectory.open(root, "m1", 1, 2);
     assertThatThrownBy(() -> DataDirectory.open(root, "m1", 1, 2))
@@ -43,7 +43,7 @@ class BadInputTest {
   }
 
   @Test
-  void aWrongOrExpiredCertificateIsNamed() throws IOException {
+  void reportsWrongOrExpiredCertificate() throws IOException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       EtcdConfig.Certificates good = cluster.config(1).client();
       InstantSource later = InstantSource.offset(InstantSource.system(), Duration.ofDays(40_000));
@@ -62,9 +62,9 @@ class BadInputTest {
   }
 
   @Test
-  void aPortInUseIsNamedAndTheDirectoryIsFreeAgain() throws IOException, InterruptedException {
+  void reportsPortInUseAndReleasesDirectory() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
-      int port = Endpoint.parse("peer", cluster.config(1).listenPeer()).port();
+      int port = EndpointUrl.parse("peer", cluster.config(1).listenPeer()).port();
       try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         assertThat(taken.isBound()).isTrue();
         assertThatThrownBy(() -> cluster.start(1))
@@ -91,23 +91,24 @@ class BadInputTest {
   }
 
   @Test
-  void flagsAreRefusedByName() {
-    assertThat(refusal("--discovery", "x"))
+  void rejectsInvalidFlagsByName() {
+    assertThat(startError("--discovery", "x"))
         .contains("etcd's flag --discovery is not supported with \"x\"");
-    assertThat(refusal("--no-such-flag")).contains("unknown flag --no-such-flag");
-    assertThat(refusal("--listen-client-urls", "ftp://127.0.0.1:1"))
+    assertThat(startError("--no-such-flag")).contains("unknown flag --no-such-flag");
+    assertThat(startError("--listen-client-urls", "ftp://127.0.0.1:1"))
         .contains("must begin with https://");
-    assertThat(refusal("--listen-client-urls", "http://127.0.0.1"))
+    assertThat(startError("--listen-client-urls", "http://127.0.0.1"))
         .contains("needs a host and a port");
-    assertThat(refusal("--listen-peer-urls", "unix://m1")).contains("a peer URL needs a host");
-    assertThat(refusal("--initial-cluster", "other=https://127.0.0.1:1"))
+    assertThat(startError("--listen-peer-urls", "unix://m1")).contains("a peer URL needs a host");
+    assertThat(startError("--initial-cluster", "other=https://127.0.0.1:1"))
         .contains("is not in --initial-cluster");
-    assertThat(refusal("--heartbeat-interval", "900")).contains("--election-timeout");
-    assertThat(refusal("--watch-progress-notify-interval", "soon")).contains("not a duration");
-    assertThat(ForeignFlags.variable("--listen-client-urls")).isEqualTo("ETCD_LISTEN_CLIENT_URLS");
+    assertThat(startError("--heartbeat-interval", "900")).contains("--election-timeout");
+    assertThat(startError("--watch-progress-notify-interval", "soon")).contains("not a duration");
+    assertThat(UnsupportedFlagChecker.environmentVariable("--listen-client-urls"))
+        .isEqualTo("ETCD_LISTEN_CLIENT_URLS");
   }
 
-  private static String refusal(String... arguments) {
+  private static String startError(String... arguments) {
     EtcdCommand command = new EtcdCommand();
     List<String> all =
         new ArrayList<>(

@@ -42,12 +42,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares server-side locks and elections with Debian's etcd and etcdctl. */
 class ConcurrencyTest {
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   @TempDir Path directory;
 
   @Test
-  void locksAndElectionsAreEtcds() throws Exception {
+  void locksAndElectionsMatchEtcd() throws Exception {
     Assumptions.assumeTrue(RealEtcd.isInstalled(), "etcd is not installed (etcd-server)");
     try (RealEtcd etcd = RealEtcd.start(directory);
         TestCluster cluster = TestCluster.started(directory, 1);
@@ -58,12 +58,12 @@ class ConcurrencyTest {
   }
 
   @Test
-  void aLostKeyEndsTheWaitAtOnce() throws Exception {
+  void deletedKeyFailsWaiterImmediately() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         var client = cluster.client(1)) {
       Script script = new Script(client.channel());
       script.grant(1, 2);
-      var unused = script.lock("a", 1).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      var unused = script.lock("a", 1).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       ListenableFuture<LockResponse> waiting = script.lock("a", 2);
       script.awaitKey("a/2", true);
       ListenableFuture<?> candidate =
@@ -77,7 +77,7 @@ class ConcurrencyTest {
   }
 
   @Test
-  void aLineSpansTheMembersAndEtcdctl() throws Exception {
+  void waitQueueIsSharedAcrossMembersAndEtcdctl() throws Exception {
     Assumptions.assumeTrue(Etcdctl.isInstalled(), "etcdctl is not installed (etcd-client)");
     try (TestCluster cluster = TestCluster.started(directory, 3);
         var second = cluster.client(2);
@@ -92,7 +92,7 @@ class ConcurrencyTest {
         script.awaitKey("a/1", true);
         assertThat(waiting.isDone()).isFalse();
         holder.destroy();
-        LockResponse held = waiting.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        LockResponse held = waiting.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(held.getKey()).isEqualTo(bytes("a/1"));
         Process next = etcdctl.start("", "lock", "a");
         try (var nextOut = reader(next)) {
@@ -131,7 +131,7 @@ class ConcurrencyTest {
   private static String failure(ListenableFuture<?> call)
       throws InterruptedException, TimeoutException {
     try {
-      return "answered: " + call.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return "answered: " + call.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       return String.valueOf(e.getCause());
     }
@@ -139,7 +139,7 @@ class ConcurrencyTest {
 
   private static ElectionBlockingStub elections(Channel channel) {
     return ElectionGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static LeaderRequest leaderOf(String name) {
@@ -190,7 +190,7 @@ class ConcurrencyTest {
     private void unlocks() throws Exception {
       transcript.add("unlock nothing", () -> unlock("nothing"));
       transcript.add("unlock no key", () -> unlock(""));
-      ByteString key = lock("own", 0).get(PATIENCE_SECONDS, TimeUnit.SECONDS).getKey();
+      ByteString key = lock("own", 0).get(TIMEOUT_SECONDS, TimeUnit.SECONDS).getKey();
       long lease = Long.parseLong(key.toStringUtf8().substring("own/".length()), 16);
       transcript.add(
           "lease of its own "
@@ -218,7 +218,7 @@ class ConcurrencyTest {
       transcript.add("waits " + next.isDone() + keys("e/"));
       transcript.add("wrong", () -> stub.resign(resign(leaderKey(1))));
       transcript.add("resign", () -> stub.resign(resign(leader)));
-      transcript.add("elected " + next.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getClass());
+      transcript.add("elected " + next.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).getClass());
       transcript.add("again", () -> stub.resign(resign(leader)));
       transcript.add("leader", () -> stub.leader(leaderOf("e")));
     }
@@ -258,23 +258,23 @@ class ConcurrencyTest {
           .lock(LockRequest.newBuilder().setName(bytes(name)).setLease(lease).build());
     }
 
-    private void add(String question, ListenableFuture<LockResponse> call) {
+    private void add(String request, ListenableFuture<LockResponse> call) {
       transcript.add(
-          question,
+          request,
           () -> {
             try {
-              return call.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+              return call.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException e) {
               throw (RuntimeException) e.getCause();
             } catch (InterruptedException | TimeoutException e) {
-              throw new AssertionError(question, e);
+              throw new AssertionError(request, e);
             }
           });
     }
 
     UnlockResponse unlock(String key) {
       return LockGrpc.newBlockingStub(channel)
-          .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+          .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .unlock(UnlockRequest.newBuilder().setKey(bytes(key)).build());
     }
 

@@ -25,7 +25,7 @@ import kontiki.kvstore.mvcc.Table;
 import kontiki.kvstore.mvcc.WriteSet;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
-import kontiki.kvstore.server.corruption.Comparison;
+import kontiki.kvstore.server.corruption.ChecksumComparison;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -42,15 +42,16 @@ class CorruptionTest {
   @TempDir Path directory;
 
   @Test
-  void theAlarmNamesTheMemberAndIsDisarmedWhenThatIsReplaced()
+  void alarmIdentifiesMemberAndIsDisarmedAfterReplacement()
       throws IOException, InterruptedException {
     Assumptions.assumeTrue(Etcdctl.isInstalled(), "etcdctl is not installed (etcd-client)");
-    try (TestCluster cluster = checking(new CorruptionCheck.Settings(false, often(), none()))) {
+    try (TestCluster cluster =
+        startCluster(new CorruptionCheck.Settings(false, shortInterval(), disabled()))) {
       agree(cluster);
       int bad = cluster.leader() % 3 + 1;
       long id = cluster.server(bad).role().self();
       cluster.stop(bad);
-      change(cluster, bad, Table.HISTORY, GOOD, BAD);
+      corruptValue(cluster, bad, Table.HISTORY, GOOD, BAD);
       cluster.start(bad);
       cluster.awaitReady(bad);
       int good = bad % 3 + 1;
@@ -74,12 +75,13 @@ class CorruptionTest {
   }
 
   @Test
-  void whatIsReadNowIsComparedBesideTheHistory() throws IOException, InterruptedException {
-    try (TestCluster cluster = checking(new CorruptionCheck.Settings(false, none(), often()))) {
+  void comparesLatestValuesAsWellAsHistory() throws IOException, InterruptedException {
+    try (TestCluster cluster =
+        startCluster(new CorruptionCheck.Settings(false, disabled(), shortInterval()))) {
       int bad = cluster.leader() % 3 + 1;
       long id = cluster.server(bad).role().self();
       cluster.stop(bad);
-      change(cluster, bad, Table.LATEST, GOOD, BAD);
+      corruptValue(cluster, bad, Table.LATEST, GOOD, BAD);
       cluster.start(bad);
       cluster.awaitReady(bad);
       try (KvClient client = cluster.client(bad)) {
@@ -94,30 +96,31 @@ class CorruptionTest {
   }
 
   @Test
-  void aMemberWithOtherDataDoesNotStart() throws IOException, InterruptedException {
-    try (TestCluster cluster = checking(new CorruptionCheck.Settings(true, none(), none()))) {
+  void memberWithDivergentDataDoesNotStart() throws IOException, InterruptedException {
+    try (TestCluster cluster =
+        startCluster(new CorruptionCheck.Settings(true, disabled(), disabled()))) {
       cluster.stop(2);
-      change(cluster, 2, Table.HISTORY, GOOD, BAD);
+      corruptValue(cluster, 2, Table.HISTORY, GOOD, BAD);
       assertThatThrownBy(() -> cluster.start(2))
           .isInstanceOf(StartException.class)
           .hasMessageContaining("this member's data differs from the other members'")
           .hasMessageContaining("kontiki kv member remove");
-      change(cluster, 2, Table.HISTORY, BAD, GOOD);
+      corruptValue(cluster, 2, Table.HISTORY, BAD, GOOD);
       cluster.start(2);
       cluster.awaitReady(2);
     }
   }
 
-  private static Duration often() {
+  private static Duration shortInterval() {
     return Duration.ofMillis(200);
   }
 
-  private static Duration none() {
+  private static Duration disabled() {
     return Duration.ZERO;
   }
 
   /** Starts three members that have all flushed the same keys to disk. */
-  private TestCluster checking(CorruptionCheck.Settings settings)
+  private TestCluster startCluster(CorruptionCheck.Settings settings)
       throws IOException, InterruptedException {
     TestCluster cluster = new TestCluster(directory, 3).with(settings);
     cluster.startAll();
@@ -136,13 +139,14 @@ class CorruptionTest {
   }
 
   private static void agree(TestCluster cluster) throws InterruptedException {
-    Comparison comparison = cluster.server(cluster.leader()).corruption().compare();
+    ChecksumComparison comparison = cluster.server(cluster.leader()).corruption().compare();
     assertThat(comparison.isComplete()).isTrue();
-    assertThat(comparison.corrupt()).isEmpty();
+    assertThat(comparison.corruptMembers()).isEmpty();
   }
 
   /** Changes a single value in one table of a stopped member. */
-  private static void change(TestCluster cluster, int member, Table table, String from, String to) {
+  private static void corruptValue(
+      TestCluster cluster, int member, Table table, String from, String to) {
     Path data = cluster.dataDirectory(member).resolve("member/db");
     try (RocksEngine engine = RocksEngine.open(data, RocksSettings.TINY)) {
       WriteSet writes = new WriteSet();
@@ -166,7 +170,7 @@ class CorruptionTest {
       throws IOException, InterruptedException {
     var removed = client.cluster().memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
     assertThat(removed.getMembersCount()).isEqualTo(2);
-    assertThat(cluster.fault(member)).hasMessageContaining("was removed from the cluster");
+    assertThat(cluster.awaitFault(member)).hasMessageContaining("was removed from the cluster");
     cluster.stop(member);
     cluster.wipe(member);
     var added =

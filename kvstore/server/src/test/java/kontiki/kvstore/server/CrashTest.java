@@ -20,14 +20,14 @@ class CrashTest {
   @TempDir Path directory;
 
   @Test
-  void noAcknowledgedWriteIsLostWhenTheLeaderAndThenEverybodyIsKilled()
+  void losesNoAcknowledgedWriteWhenLeaderThenAllMembersAreKilled()
       throws IOException, InterruptedException {
     try (ProcessCluster cluster = new ProcessCluster(directory, 3, "--election-timeout=5000")) {
       cluster.startAll();
       cluster.awaitServing();
       Set<String> acknowledged = new ConcurrentSkipListSet<>();
       int leader = cluster.leader();
-      Writers writers = new Writers(cluster, acknowledged);
+      BackgroundWriters writers = new BackgroundWriters(cluster, acknowledged);
       TestCluster.await("writes", () -> acknowledged.size() > 300);
 
       long killedAt = System.nanoTime();
@@ -39,12 +39,12 @@ class CrashTest {
       writers.stop();
       System.out.println("served again " + outage.toMillis() + " ms after kill -9 of the leader");
       assertThat(outage).isLessThan(FAILOVER);
-      Agreement.check(cluster, acknowledged);
+      ConsistencyChecker.check(cluster, acknowledged);
 
       cluster.killAll();
       cluster.startAll();
       cluster.awaitServing();
-      Agreement.check(cluster, acknowledged);
+      ConsistencyChecker.check(cluster, acknowledged);
     }
   }
 }

@@ -29,22 +29,22 @@ class DamageTest {
   @TempDir Path directory;
 
   @Test
-  void aFlippedBitInTheLogIsNamedWhereverItIs() throws IOException, InterruptedException {
-    try (TestCluster cluster = written()) {
+  void reportsFlippedBitAnywhereInLog() throws IOException, InterruptedException {
+    try (TestCluster cluster = stoppedStoreWithKeys()) {
       Path log = log(cluster);
       int length = length(log);
       for (int position : new int[] {2, HEADER_BYTES, length / 2, length - 1}) {
-        flip(log, position);
-        refused(cluster, log.toString(), "is damaged", "kontiki kv member remove");
-        flip(log, position);
+        flipBit(log, position);
+        startError(cluster, log.toString(), "is damaged", "kontiki kv member remove");
+        flipBit(log, position);
       }
-      servesAll(cluster);
+      assertServesAllKeys(cluster);
     }
   }
 
   @Test
-  void aTailThatWasNeverSyncedIsCutOff() throws IOException, InterruptedException {
-    try (TestCluster cluster = written()) {
+  void truncatesUnsyncedLogTail() throws IOException, InterruptedException {
+    try (TestCluster cluster = stoppedStoreWithKeys()) {
       Path log = log(cluster);
       int length = length(log);
       // The first and last sectors of a 2,000-byte entry reached the disk, but not those in
@@ -56,13 +56,13 @@ class DamageTest {
         file.write(new byte[] {4, 5, 6});
         file.setLength(length + 100L * SECTOR_BYTES);
       }
-      servesAll(cluster);
+      assertServesAllKeys(cluster);
     }
   }
 
   @Test
-  void aLogThatIsShorterThanItWasIsRefused() throws IOException, InterruptedException {
-    try (TestCluster cluster = written()) {
+  void rejectsTruncatedLog() throws IOException, InterruptedException {
+    try (TestCluster cluster = stoppedStoreWithKeys()) {
       Path log = log(cluster);
       byte[] whole = Files.readAllBytes(log);
       // Also delete the storage engine's files; with them, the log tail is not needed.
@@ -70,61 +70,62 @@ class DamageTest {
       try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
         file.setLength(length(log) - 20L);
       }
-      refused(cluster, log.toString(), "is damaged");
+      startError(cluster, log.toString(), "is damaged");
       Files.delete(log);
-      refused(cluster, log.getParent().toString(), "a file is missing or truncated");
+      startError(cluster, log.getParent().toString(), "a file is missing or truncated");
       Files.write(log, whole);
       // All data is in the log.
-      servesAll(cluster);
+      assertServesAllKeys(cluster);
     }
   }
 
   @Test
-  void aLostLogDirectoryIsRefused() throws IOException, InterruptedException {
-    try (TestCluster cluster = written()) {
+  void rejectsMissingLogDirectory() throws IOException, InterruptedException {
+    try (TestCluster cluster = stoppedStoreWithKeys()) {
       delete(member(cluster).resolve("raft"));
-      refused(cluster, member(cluster).resolve("raft").toString(), "votes are lost");
+      startError(cluster, member(cluster).resolve("raft").toString(), "votes are lost");
     }
   }
 
   @Test
-  void damagedDataFilesAreNamed() throws IOException, InterruptedException {
-    try (TestCluster cluster = written()) {
+  void reportsCorruptDataFiles() throws IOException, InterruptedException {
+    try (TestCluster cluster = stoppedStoreWithKeys()) {
       Path table = largest(member(cluster).resolve("db"), ".sst");
       byte[] whole = Files.readAllBytes(table);
       Files.write(table, Arrays.copyOf(whole, whole.length / 2));
-      refused(cluster, table.getFileName().toString(), "kontiki kv member remove");
+      startError(cluster, table.getFileName().toString(), "kontiki kv member remove");
       Files.delete(table);
-      refused(cluster, table.getFileName().toString(), "kontiki kv member remove");
+      startError(cluster, table.getFileName().toString(), "kontiki kv member remove");
       Files.write(table, whole);
 
       Path manifest = largest(member(cluster).resolve("db"), "MANIFEST-");
-      flip(manifest, 20);
-      refused(cluster, "db", "kontiki kv member remove");
-      flip(manifest, 20);
-      servesAll(cluster);
+      flipBit(manifest, 20);
+      startError(cluster, "db", "kontiki kv member remove");
+      flipBit(manifest, 20);
+      assertServesAllKeys(cluster);
     }
   }
 
   @Test
-  void aFlippedBitInTheDataEndsTheMemberAndIsNotServed() throws IOException, InterruptedException {
-    try (TestCluster cluster = written()) {
+  void flippedBitInDataStopsMemberAndIsNotServed() throws IOException, InterruptedException {
+    try (TestCluster cluster = stoppedStoreWithKeys()) {
       // The smallest file holds the metadata needed at startup.
       List<Path> tables = files(member(cluster).resolve("db"), ".sst");
       for (Path table : tables.subList(1, tables.size())) {
-        flip(table, 100);
+        flipBit(table, 100);
       }
       cluster.start(1);
       try (KvClient client = cluster.client(1)) {
         assertThatThrownBy(() -> client.range(KeyRange.prefix("w/")))
             .isInstanceOf(StatusRuntimeException.class);
       }
-      assertThat(Faults.describe(cluster.fault(1))).contains(".sst", "kontiki kv member remove");
+      assertThat(FatalErrorMessages.describe(cluster.awaitFault(1)))
+          .contains(".sst", "kontiki kv member remove");
     }
   }
 
   @Test
-  void aLeaderThatFindsDamageInItsOldLogEnds() throws IOException, InterruptedException {
+  void leaderStopsOnCorruptionInOldLogSegment() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3)) {
       int away = 3;
       cluster.stop(away);
@@ -152,16 +153,16 @@ class DamageTest {
               .filter(log -> first(log) > has)
               .min(Comparator.comparingInt(DamageTest::first))
               .orElseThrow();
-      flip(next, HEADER_BYTES + 6);
+      flipBit(next, HEADER_BYTES + 6);
       cluster.start(away);
-      assertThat(Faults.describe(cluster.fault(leader)))
+      assertThat(FatalErrorMessages.describe(cluster.awaitFault(leader)))
           .startsWith("the log file " + next + " is damaged");
     }
   }
 
   /** Each term starts a new segment file; make its creation fail. */
   @Test
-  void aMemberWhoseLogCannotGoOnEnds() throws IOException, InterruptedException {
+  void memberStopsWhenLogCannotBeWritten() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3)) {
       int leader = cluster.leader();
       int victim = leader % 3 + 1;
@@ -173,27 +174,27 @@ class DamageTest {
         }
       }
       cluster.stop(leader);
-      assertThat(cluster.fault(victim)).hasStackTraceContaining("NoSuchFileException");
+      assertThat(cluster.awaitFault(victim)).hasStackTraceContaining("NoSuchFileException");
     }
   }
 
   @Test
-  void theProcessEndsWithOneLine() throws IOException, InterruptedException {
+  void processExitsWithOneLineError() throws IOException, InterruptedException {
     try (ProcessCluster cluster = new ProcessCluster(directory, 1)) {
       cluster.startAll();
       cluster.awaitServing();
       cluster.killAll();
       Path log = largest(directory.resolve("m1"), "log_");
-      flip(log, HEADER_BYTES + 3);
+      flipBit(log, HEADER_BYTES + 3);
       cluster.start(1);
-      assertThat(cluster.awaitEnd(1)).isEqualTo(1);
+      assertThat(cluster.awaitExit(1)).isEqualTo(1);
       List<String> lines = Files.readAllLines(cluster.log(1));
       assertThat(lines.getLast()).startsWith("error: the log file " + log + " is damaged");
     }
   }
 
   /** Creates a stopped single-member store with some keys. */
-  private TestCluster written() throws IOException, InterruptedException {
+  private TestCluster stoppedStoreWithKeys() throws IOException, InterruptedException {
     TestCluster cluster = TestCluster.started(directory, 1);
     try (KvClient client = cluster.client(1)) {
       for (int i = 0; i < KEYS; i++) {
@@ -204,7 +205,7 @@ class DamageTest {
     return cluster;
   }
 
-  private static void servesAll(TestCluster cluster) throws InterruptedException {
+  private static void assertServesAllKeys(TestCluster cluster) throws InterruptedException {
     cluster.start(1);
     cluster.awaitReady(1);
     try (KvClient client = cluster.client(1)) {
@@ -213,11 +214,11 @@ class DamageTest {
     cluster.stop(1);
   }
 
-  private static void refused(TestCluster cluster, String... said) {
+  private static void startError(TestCluster cluster, String... output) {
     assertThatThrownBy(() -> cluster.start(1))
         .isInstanceOf(StartException.class)
         .message()
-        .contains(said)
+        .contains(output)
         .doesNotContain("\n");
   }
 
@@ -255,7 +256,7 @@ class DamageTest {
     return Math.toIntExact(Files.size(file));
   }
 
-  private static void flip(Path file, int position) throws IOException {
+  private static void flipBit(Path file, int position) throws IOException {
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
       bytes.seek(position);
       int before = bytes.read();

@@ -26,7 +26,7 @@ class EtcdctlTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void theEverydayCommandsWork(int members) throws IOException, InterruptedException {
+  void commonCommandsWork(int members) throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, members)) {
       Etcdctl etcdctl = new Etcdctl(cluster.endpoints(), cluster.pki());
       assertThat(etcdctl.run("put", "a/1", "one")).isEqualTo("OK");

@@ -34,10 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 class FailpointTest {
   private static final long SEED = Long.getLong("seed", 11);
   private static final int KILLED = 137;
-  private static final int MOST_PASSES = 50;
+  private static final int MAX_HITS = 50;
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
-  private static final List<Failpoint> OF_A_WRITE =
+  private static final List<Failpoint> WRITE_POINTS =
       List.of(
           Failpoint.RAFT_BEFORE_APPEND,
           Failpoint.RAFT_BEFORE_SAVE,
@@ -45,7 +45,7 @@ class FailpointTest {
           Failpoint.BEFORE_COMMIT,
           Failpoint.AFTER_COMMIT,
           Failpoint.AFTER_ACKNOWLEDGE);
-  private static final List<Failpoint> OF_UPKEEP =
+  private static final List<Failpoint> HOUSEKEEPING_POINTS =
       List.of(
           Failpoint.BEFORE_FLUSH,
           Failpoint.AFTER_FLUSH,
@@ -53,9 +53,9 @@ class FailpointTest {
           Failpoint.RAFT_AFTER_PURGE,
           Failpoint.COMPACT_BEFORE_COMMIT_BATCH,
           Failpoint.COMPACT_AFTER_COMMIT_BATCH);
-  private static final List<Failpoint> OF_THE_SENDER =
+  private static final List<Failpoint> SENDER_POINTS =
       List.of(Failpoint.SNAP_BEFORE_SEND, Failpoint.SNAP_DURING_SEND, Failpoint.SNAP_AFTER_SEND);
-  private static final List<Failpoint> OF_THE_RECEIVER =
+  private static final List<Failpoint> RECEIVER_POINTS =
       List.of(
           Failpoint.RAFT_BEFORE_SAVE_SNAP,
           Failpoint.RAFT_AFTER_SAVE_SNAP,
@@ -74,36 +74,36 @@ class FailpointTest {
   }
 
   @Test
-  void everyFailpointIsTried() {
+  void coversEveryFailpoint() {
     assertThat(
-            List.of(OF_A_WRITE, OF_UPKEEP, OF_THE_SENDER, OF_THE_RECEIVER).stream()
+            List.of(WRITE_POINTS, HOUSEKEEPING_POINTS, SENDER_POINTS, RECEIVER_POINTS).stream()
                 .flatMap(List::stream))
         .containsExactlyInAnyOrder(Failpoint.values());
   }
 
   @Test
-  void aWriteSurvivesADeathAtEachOfItsSteps() throws IOException, InterruptedException {
-    dieAt(OF_A_WRITE, MOST_PASSES);
+  void writesSurviveCrashAtEachStep() throws IOException, InterruptedException {
+    crashAt(WRITE_POINTS, MAX_HITS);
   }
 
   @Test
-  void upkeepMayDieAtEachOfItsSteps() throws IOException, InterruptedException {
-    dieAt(OF_UPKEEP, 2);
+  void survivesCrashAtEachHousekeepingStep() throws IOException, InterruptedException {
+    crashAt(HOUSEKEEPING_POINTS, 2);
   }
 
   @Test
-  void aMemberMayDieWhileItGivesOrTakesACheckpoint() throws IOException, InterruptedException {
+  void survivesCrashWhileSendingOrReceivingCheckpoint() throws IOException, InterruptedException {
     try (ProcessCluster cluster = cluster()) {
       cluster.startAll();
       cluster.awaitServing();
-      Writers writers = new Writers(cluster, acknowledged);
-      for (Failpoint point : OF_THE_RECEIVER) {
-        int behind = leaveBehind(cluster);
+      BackgroundWriters writers = new BackgroundWriters(cluster, acknowledged);
+      for (Failpoint point : RECEIVER_POINTS) {
+        int behind = makeMemberLag(cluster);
         cluster.start(behind, point.label() + "=kill");
-        comeBack(cluster, behind, point, 0);
+        restart(cluster, behind, point, 0);
       }
-      for (Failpoint point : OF_THE_SENDER) {
-        int behind = leaveBehind(cluster);
+      for (Failpoint point : SENDER_POINTS) {
+        int behind = makeMemberLag(cluster);
         List<Integer> others = cluster.runningMembers();
         // Either member may be the leader that sends the checkpoint.
         for (int other : others) {
@@ -114,15 +114,15 @@ class FailpointTest {
             "a crash at " + point.label(), () -> !others.stream().allMatch(cluster::isRunning));
         int sender = others.stream().filter(other -> !cluster.isRunning(other)).findFirst().get();
         cluster.failAt(others.get(0) + others.get(1) - sender, "");
-        comeBack(cluster, sender, point, 0);
+        restart(cluster, sender, point, 0);
       }
       writers.stop();
-      Agreement.check(cluster, acknowledged);
+      ConsistencyChecker.check(cluster, acknowledged);
     }
   }
 
   /** Kills a member and waits until the others have truncated their logs past its last entry. */
-  private int leaveBehind(ProcessCluster cluster) throws InterruptedException {
+  private int makeMemberLag(ProcessCluster cluster) throws InterruptedException {
     int behind = 1 + random.nextInt(3);
     cluster.kill(behind);
     List<Integer> others = cluster.runningMembers();
@@ -132,7 +132,7 @@ class FailpointTest {
         "the logs to be cut",
         () -> {
           for (int other : others) {
-            lead(cluster, other);
+            makeLeader(cluster, other);
           }
           return others.stream().allMatch(other -> oldestFile(cluster, other) > newest);
         });
@@ -165,12 +165,12 @@ class FailpointTest {
     }
   }
 
-  private void dieAt(List<Failpoint> points, int mostPasses)
+  private void crashAt(List<Failpoint> points, int mostPasses)
       throws IOException, InterruptedException {
     try (ProcessCluster cluster = cluster()) {
       cluster.startAll();
       cluster.awaitServing();
-      Writers writers = new Writers(cluster, acknowledged);
+      BackgroundWriters writers = new BackgroundWriters(cluster, acknowledged);
       for (Failpoint point : points) {
         int victim = 1 + random.nextInt(3);
         int passes = random.nextInt(mostPasses);
@@ -180,23 +180,23 @@ class FailpointTest {
             () -> {
               boolean alive = cluster.isRunning(victim);
               if (alive) {
-                provoke(cluster, point, victim);
+                trigger(cluster, point, victim);
               }
               return !alive;
             });
-        comeBack(cluster, victim, point, passes);
+        restart(cluster, victim, point, passes);
       }
       writers.stop();
-      Agreement.check(cluster, acknowledged);
+      ConsistencyChecker.check(cluster, acknowledged);
     }
   }
 
-  private void comeBack(ProcessCluster cluster, int victim, Failpoint point, int passes)
+  private void restart(ProcessCluster cluster, int victim, Failpoint point, int passes)
       throws InterruptedException {
-    assertThat(cluster.awaitEnd(victim)).as(() -> cluster.readLog(victim)).isEqualTo(KILLED);
+    assertThat(cluster.awaitExit(victim)).as(() -> cluster.readLog(victim)).isEqualTo(KILLED);
     cluster.start(victim);
     cluster.awaitServing();
-    Agreement.check(cluster, acknowledged);
+    ConsistencyChecker.check(cluster, acknowledged);
     System.out.println(
         "seed="
             + SEED
@@ -211,14 +211,14 @@ class FailpointTest {
   }
 
   /** Writes alone reach most failpoints. */
-  private static void provoke(ProcessCluster cluster, Failpoint point, int victim) {
+  private static void trigger(ProcessCluster cluster, Failpoint point, int victim) {
     switch (point) {
-      case RAFT_BEFORE_APPEND -> lead(cluster, victim);
-      case RAFT_BEFORE_FOLLOWER_SEND -> lead(cluster, 1 + victim % 3);
+      case RAFT_BEFORE_APPEND -> makeLeader(cluster, victim);
+      case RAFT_BEFORE_FOLLOWER_SEND -> makeLeader(cluster, 1 + victim % 3);
       // A new term starts a new file, and only whole files are deleted.
       case RAFT_BEFORE_PURGE, RAFT_AFTER_PURGE -> {
-        lead(cluster, 1 + victim % 3);
-        lead(cluster, 1 + (victim + 1) % 3);
+        makeLeader(cluster, 1 + victim % 3);
+        makeLeader(cluster, 1 + (victim + 1) % 3);
       }
       case COMPACT_BEFORE_COMMIT_BATCH, COMPACT_AFTER_COMMIT_BATCH -> compact(cluster, victim);
       default -> {}
@@ -226,7 +226,7 @@ class FailpointTest {
   }
 
   /** Transfers leadership to the member unless it is already the leader. */
-  private static void lead(ProcessCluster cluster, int member) {
+  private static void makeLeader(ProcessCluster cluster, int member) {
     try {
       long id = id(cluster, member);
       for (int other : cluster.runningMembers()) {

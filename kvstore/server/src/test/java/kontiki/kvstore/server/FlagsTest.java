@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * error.
  */
 class FlagsTest {
-  private static final List<String> OWN =
+  private static final List<String> NON_ETCD_FLAGS =
       List.of(
           "--auto-promote-learners",
           "--failpoints",
@@ -41,7 +41,7 @@ class FlagsTest {
   @TempDir Path directory;
 
   @Test
-  void theFlagsAreEtcds() throws IOException {
+  void flagListMatchesEtcd() throws IOException {
     Path facts = ROOT.resolve("../shared/reference/etcd/flags.txt");
     Assumptions.assumeTrue(Files.exists(facts), "the list of etcd's flags is not here");
     TreeSet<String> etcd =
@@ -53,22 +53,22 @@ class FlagsTest {
   }
 
   @Test
-  void whatIsHonouredIsAnOptionAndNothingElseIs() {
+  void supportedFlagsMatchCommandOptions() {
     TreeSet<String> options =
         new CommandLine(new EtcdCommand())
             .getCommandSpec().options().stream()
                 .map(OptionSpec::longestName)
-                .filter(name -> !OWN.contains(name))
+                .filter(name -> !NON_ETCD_FLAGS.contains(name))
                 .collect(Collectors.toCollection(TreeSet::new));
     assertThat(
             EtcdFlags.all().values().stream()
-                .filter(flag -> flag.treatment() == Treatment.HONOURED)
+                .filter(flag -> flag.treatment() == Treatment.SUPPORTED)
                 .map(EtcdFlags.Flag::name))
         .containsExactlyElementsOf(options);
   }
 
   @Test
-  void theTableInTheDocumentsIsTrue() throws IOException {
+  void documentedFlagTableIsUpToDate() throws IOException {
     Path document = ROOT.resolve("docs/etcd-flags.md");
     String intro = Files.readString(document).replaceFirst("(?s)\\| flag.*", "");
     String table =
@@ -85,45 +85,47 @@ class FlagsTest {
   private static String row(EtcdFlags.Flag flag) {
     String what =
         switch (flag.treatment()) {
-          case HONOURED -> "honoured";
+          case SUPPORTED -> "honoured";
           case FIXED ->
               "only "
                   + flag.values().stream()
                       .map(value -> value.isEmpty() ? "empty" : "`" + value + "`")
                       .collect(Collectors.joining(", "));
-          case WARNED -> "warning";
+          case IGNORED -> "warning";
         };
     return "| `" + flag.name() + "` | " + what + " | " + flag.reason() + " |";
   }
 
   @Test
-  void foreignFlagsAreReadAsGoReadsThem() {
+  void parsesUnsupportedFlagsLikeGo() {
     assertThat(
             warnings(
                 "--pre-vote", "--logger", "zap", "--discovery=", "--grpc-keepalive-timeout=1s"))
         .containsExactly(
             "--grpc-keepalive-timeout has no effect: idle connections are pinged" + " after 30 s");
     assertThat(warnings("--pre-vote=false", "--unsafe-no-fsync")).hasSize(2);
-    refused("etcd's flag --discovery is not supported with \"x\"", "--discovery=x");
-    refused("etcd's flag --wal-dir is not supported with \"/x\"", "--wal-dir", "/x");
-    refused("unknown flag --nonsense", "--logger", "zap", "--nonsense", "1");
-    refused("flag --logger needs a value", "--logger");
+    assertRejected("etcd's flag --discovery is not supported with \"x\"", "--discovery=x");
+    assertRejected("etcd's flag --wal-dir is not supported with \"/x\"", "--wal-dir", "/x");
+    assertRejected("unknown flag --nonsense", "--logger", "zap", "--nonsense", "1");
+    assertRejected("flag --logger needs a value", "--logger");
   }
 
   @Test
-  void variablesAreTreatedAsFlagsAre() {
-    assertThat(ForeignFlags.check(List.of(), Map.of("ETCD_MAX_WALS", "5", "ETCD_NO_SUCH", "1")))
+  void treatsEnvironmentVariablesLikeFlags() {
+    assertThat(
+            UnsupportedFlagChecker.check(
+                List.of(), Map.of("ETCD_MAX_WALS", "5", "ETCD_NO_SUCH", "1")))
         .hasSize(2)
         .anyMatch(warning -> warning.startsWith("ETCD_MAX_WALS has no effect"))
         .anyMatch(
             warning -> warning.startsWith("ETCD_NO_SUCH in the environment is not an etcd flag"));
-    assertThatThrownBy(() -> ForeignFlags.check(List.of(), Map.of("ETCD_WAL_DIR", "/x")))
+    assertThatThrownBy(() -> UnsupportedFlagChecker.check(List.of(), Map.of("ETCD_WAL_DIR", "/x")))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("ETCD_WAL_DIR is not supported with \"/x\"");
   }
 
   @Test
-  void theNamesThatFlagsHadAreTaken() throws IOException {
+  void acceptsDeprecatedFlagNames() throws IOException {
     EtcdConfig config =
         config(
             """
@@ -138,7 +140,7 @@ class FlagsTest {
     assertThat(config.corruption())
         .isEqualTo(new CorruptionCheck.Settings(true, Duration.ofHours(4), Duration.ofMinutes(1)));
     assertThat(
-            FormerFlags.today(
+            DeprecatedFlags.translate(
                 Map.of(
                     "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL", "5s",
                     "ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK", "true",
@@ -163,7 +165,7 @@ class FlagsTest {
   }
 
   @Test
-  void aFileSaysWhatFlagsSayAndNothingElseCounts() throws IOException {
+  void configFileMatchesFlagsAndOverridesEverything() throws IOException {
     EtcdConfig config =
         config(
             """
@@ -203,13 +205,13 @@ class FlagsTest {
     assertThat(config.limits().maxTxnOps()).isEqualTo(128);
     assertThat(config.watch().progressInterval()).isEqualTo(Duration.ofSeconds(5));
     assertThat(config.corruption().interval()).isEqualTo(Duration.ofHours(4));
-    assertThat(config.limits().retention()).isEqualTo(new Retention.Revisions(1000));
+    assertThat(config.limits().retention()).isEqualTo(new CompactionRetention.Revisions(1000));
     assertThat(config.peer().chain()).isEqualTo(Path.of("p.crt"));
     assertThat(Objects.requireNonNull(config.client()).trust()).isEqualTo(Path.of("ca.crt"));
   }
 
   @Test
-  void aFileThatCannotBeMeantIsRefusedByName() {
+  void rejectsInvalidConfigFileByKey() {
     assertThatThrownBy(() -> config("nam: m1\n")).hasMessageContaining("unknown key nam;");
     assertThatThrownBy(() -> config("client-transport-security: {nonsense: 1}\n"))
         .hasMessageContaining("unknown key client-transport-security.nonsense");
@@ -223,7 +225,7 @@ class FlagsTest {
   }
 
   @Test
-  void aFileMayBeWrittenAsEtcdAcceptsIt() throws IOException {
+  void acceptsEtcdConfigFileVariants() throws IOException {
     String yaml =
         """
         name: m7
@@ -238,7 +240,7 @@ class FlagsTest {
     Path file =
         Files.writeString(
             directory.resolve("saved.yaml"), yaml.replace("\n", "\r\n"), StandardCharsets.UTF_16);
-    assertThat(ConfigFile.arguments(file))
+    assertThat(EtcdConfigFile.arguments(file))
         .containsExactly(
             "--name=m7",
             "--discovery-fallback=proxy",
@@ -257,10 +259,10 @@ class FlagsTest {
   }
 
   private static List<String> warnings(String... arguments) {
-    return ForeignFlags.check(List.of(arguments), Map.of());
+    return UnsupportedFlagChecker.check(List.of(arguments), Map.of());
   }
 
-  private static void refused(String text, String... arguments) {
+  private static void assertRejected(String text, String... arguments) {
     assertThatThrownBy(() -> warnings(arguments))
         .isInstanceOf(StartException.class)
         .hasMessageContaining(text);

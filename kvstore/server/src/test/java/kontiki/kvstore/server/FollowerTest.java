@@ -28,20 +28,20 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class FollowerTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
-  private static final RaftSettings USUAL = RaftSettings.DEFAULT;
+  private static final RaftSettings DEFAULTS = RaftSettings.DEFAULT;
   private static final RaftSettings RARE_HEARTBEATS =
       new RaftSettings(
-          USUAL.heartbeat(),
+          DEFAULTS.heartbeat(),
           Duration.ofMinutes(4),
-          USUAL.firstElection(),
-          USUAL.maxEntryBytes(),
-          USUAL.flushEntries(),
-          USUAL.keptEntries());
+          DEFAULTS.firstElection(),
+          DEFAULTS.maxEntryBytes(),
+          DEFAULTS.flushEntries(),
+          DEFAULTS.retainedEntries());
 
   @TempDir Path directory;
 
   @Test
-  void writesAndReadsAtFollowersDoNotWaitForAHeartbeat() throws IOException, InterruptedException {
+  void followerRequestsDoNotWaitForHeartbeat() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 3).with(RARE_HEARTBEATS)) {
       cluster.startAll();
       int leader = cluster.leader();
@@ -59,7 +59,7 @@ class FollowerTest {
 
   /** An earlier client would block on the catch-up, although other members could serve it. */
   @Test
-  void aMemberThatReturnsTakesClientsOnceItHasCaughtUp() throws IOException, InterruptedException {
+  void restartedMemberAcceptsClientsAfterCatchingUp() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3)) {
       int away = 1 + cluster.leader() % 3;
       cluster.stop(away);
@@ -77,7 +77,7 @@ class FollowerTest {
   }
 
   @Test
-  void commitsAreToldWithFewMessages() throws Exception {
+  void propagatesCommitsWithFewMessages() throws Exception {
     AtomicLong appends = new AtomicLong();
     try (TestCluster cluster = TestCluster.started(directory, 3);
         ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {

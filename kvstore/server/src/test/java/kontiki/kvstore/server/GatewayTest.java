@@ -104,7 +104,7 @@ class GatewayTest {
   }
 
   @Test
-  void theGatewayIsEtcds() throws Exception {
+  void gatewayMatchesEtcd() throws Exception {
     Assumptions.assumeTrue(RealEtcd.isInstalled(), "etcd is not installed (etcd-server)");
     try (RealEtcd etcd = RealEtcd.start(directory);
         HttpClient plain = HttpClient.newHttpClient();
@@ -114,8 +114,8 @@ class GatewayTest {
       URI etcdUrl = URI.create("http://" + etcd.channel().authority());
       List<String> differences = new ArrayList<>();
       for (Step step : SCRIPT) {
-        List<String> expected = answer(theirs, etcdUrl, step);
-        List<String> ours = answer(secure::send, cluster.endpoint(1), step);
+        List<String> expected = normalizedResponse(theirs, etcdUrl, step);
+        List<String> ours = normalizedResponse(secure::send, cluster.endpoint(1), step);
         if (!ours.equals(expected)) {
           differences.add(step + ": etcd " + expected + ", ours " + ours);
         }
@@ -125,42 +125,47 @@ class GatewayTest {
   }
 
   @Test
-  void whatOnlyNewerGatewaysHave() throws Exception {
+  void supportsNewerGatewayEndpoints() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         HttpsClient client = HttpsClient.createHttp1(cluster.clientIdentity());
         KvClient grpc = cluster.client(1)) {
       URI url = cluster.endpoint(1);
-      assertThat(answer(client::send, url, step("kv/range", "{'key':")).getFirst())
+      assertThat(normalizedResponse(client::send, url, step("kv/range", "{'key':")).getFirst())
           .isEqualTo("400");
-      assertThat(answer(client::send, url, step("kv/range", "{'key':'x!'}")).getFirst())
+      assertThat(normalizedResponse(client::send, url, step("kv/range", "{'key':'x!'}")).getFirst())
           .isEqualTo("400");
       String large = "{'key':'" + "A".repeat(4 << 20) + "'}";
-      assertThat(answer(client::send, url, step("kv/range", large)).toString())
+      assertThat(normalizedResponse(client::send, url, step("kv/range", large)).toString())
           .contains("400", "larger than 3145728 bytes");
       assertThat(get(client, url.resolve("/v3/kv/range"))).isEqualTo("405 Method Not Allowed\n");
-      assertThat(answer(client::send, url, step("maintenance/status", "{}")).toString())
+      assertThat(normalizedResponse(client::send, url, step("maintenance/status", "{}")).toString())
           .contains("\"version\":\"" + EtcdVersion.SERVER, "\"dbSizeInUse\":\"");
       snapshot(client, url);
-      aWaiterThatLeavesTakesItsKey(client, url, grpc);
+      assertCanceledWaiterDeletesKey(client, url, grpc);
     }
   }
 
   private static void snapshot(HttpsClient client, URI url) throws Exception {
     long size = 0;
     for (String line :
-        answer(client::send, url, step("maintenance/snapshot", "{}")).stream().skip(1).toList()) {
+        normalizedResponse(client::send, url, step("maintenance/snapshot", "{}")).stream()
+            .skip(1)
+            .toList()) {
       JsonObject result = JsonParser.parseString(line).getAsJsonObject().getAsJsonObject("result");
       size += Base64.getDecoder().decode(result.get("blob").getAsString()).length;
     }
     assertThat(size % 512).isEqualTo(32);
   }
 
-  private static void aWaiterThatLeavesTakesItsKey(HttpsClient client, URI url, KvClient grpc)
+  private static void assertCanceledWaiterDeletesKey(HttpsClient client, URI url, KvClient grpc)
       throws Exception {
     for (String lease : List.of("1", "2")) {
-      var unused = answer(client::send, url, step("lease/grant", "{'TTL':600,'ID':" + lease + "}"));
+      var unused =
+          normalizedResponse(
+              client::send, url, step("lease/grant", "{'TTL':600,'ID':" + lease + "}"));
     }
-    var held = answer(client::send, url, step("lock/lock", "{'name':'bA==','lease':1}"));
+    var held =
+        normalizedResponse(client::send, url, step("lock/lock", "{'name':'bA==','lease':1}"));
     assertThat(held.getFirst()).isEqualTo("200");
     var waiting =
         client.sendAsync(
@@ -181,7 +186,7 @@ class GatewayTest {
   }
 
   @Test
-  void thePagesOfMonitoring() throws Exception {
+  void servesMonitoringEndpoints() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         HttpsClient client = HttpsClient.create(cluster.clientIdentity())) {
       URI url = cluster.endpoint(1);
@@ -222,7 +227,7 @@ class GatewayTest {
 
   private static void raiseCorruption(HttpsClient client, URI url) throws Exception {
     var raised =
-        answer(
+        normalizedResponse(
             client::send,
             url,
             step("maintenance/alarm", "{'action':'ACTIVATE','memberID':'5','alarm':'CORRUPT'}"));
@@ -242,21 +247,21 @@ class GatewayTest {
   }
 
   /** Returns the status and the body lines, with fields sorted and server IDs removed. */
-  private static List<String> answer(Sender sender, URI server, Step step)
+  private static List<String> normalizedResponse(Sender sender, URI server, Step step)
       throws IOException, InterruptedException {
     HttpResponse<InputStream> response = sender.send(request(server, step));
-    List<String> answer = new ArrayList<>();
+    List<String> result = new ArrayList<>();
     // For FailedPrecondition, etcd 3.4 returns 412 and later releases return 400.
-    answer.add(response.statusCode() == 412 ? "400" : Integer.toString(response.statusCode()));
+    result.add(response.statusCode() == 412 ? "400" : Integer.toString(response.statusCode()));
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
       String line = lines.readLine();
       while (line != null) {
-        answer.add(line.startsWith("{") ? withoutIds(JsonParser.parseString(line)) : line);
-        line = answer.size() - 1 == step.lines ? null : lines.readLine();
+        result.add(line.startsWith("{") ? withoutIds(JsonParser.parseString(line)) : line);
+        line = result.size() - 1 == step.lines ? null : lines.readLine();
       }
     }
-    return answer;
+    return result;
   }
 
   private static String withoutIds(JsonElement json) {

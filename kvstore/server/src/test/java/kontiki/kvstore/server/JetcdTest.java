@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the third-party jetcd client against three members over mutual TLS. */
 class JetcdTest {
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   @TempDir static Path directory;
   private static TestCluster cluster;
@@ -71,21 +71,21 @@ class JetcdTest {
     return ByteSequence.from(text, StandardCharsets.UTF_8);
   }
 
-  private static <T> T done(CompletableFuture<T> answer) throws Exception {
-    return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+  private static <T> T await(CompletableFuture<T> response) throws Exception {
+    return response.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Test
   void keysAndTransactions() throws Exception {
     KV kv = client.getKVClient();
-    done(kv.put(bytes("k/1"), bytes("a")));
-    var second = done(kv.put(bytes("k/1"), bytes("b"), PutOption.builder().withPrevKV().build()));
+    await(kv.put(bytes("k/1"), bytes("a")));
+    var second = await(kv.put(bytes("k/1"), bytes("b"), PutOption.builder().withPrevKV().build()));
     assertThat(second.getPrevKv().getValue()).isEqualTo(bytes("a"));
-    done(kv.put(bytes("k/2"), bytes("c")));
-    var got = done(kv.get(bytes("k/"), GetOption.builder().isPrefix(true).build()));
+    await(kv.put(bytes("k/2"), bytes("c")));
+    var got = await(kv.get(bytes("k/"), GetOption.builder().isPrefix(true).build()));
     assertThat(got.getKvs()).extracting(KeyValue::getValue).containsExactly(bytes("b"), bytes("c"));
     var txn =
-        done(
+        await(
             kv.txn()
                 .If(new Cmp(bytes("k/1"), Cmp.Op.EQUAL, CmpTarget.version(2)))
                 .Then(Op.put(bytes("k/3"), bytes("d"), PutOption.DEFAULT))
@@ -93,23 +93,23 @@ class JetcdTest {
                 .commit());
     assertThat(txn.isSucceeded()).isTrue();
     assertThat(txn.getPutResponses()).hasSize(1);
-    assertThat(done(kv.delete(bytes("k/3"))).getDeleted()).isEqualTo(1);
+    assertThat(await(kv.delete(bytes("k/3"))).getDeleted()).isEqualTo(1);
     GetOption future = GetOption.builder().withRevision(1_000_000).build();
-    assertThatThrownBy(() -> done(kv.get(bytes("k/1"), future)))
+    assertThatThrownBy(() -> await(kv.get(bytes("k/1"), future)))
         .hasMessageContaining("etcdserver: mvcc: required revision is a future revision");
   }
 
   @Test
   void watches() throws Exception {
     BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
-    long first = done(client.getKVClient().put(bytes("w"), bytes("1"))).getHeader().getRevision();
+    long first = await(client.getKVClient().put(bytes("w"), bytes("1"))).getHeader().getRevision();
     WatchOption option = WatchOption.builder().withRevision(first).withPrevKV(true).build();
     try (Watch.Watcher _ =
         client
             .getWatchClient()
             .watch(bytes("w"), option, response -> events.addAll(response.getEvents()))) {
-      done(client.getKVClient().put(bytes("w"), bytes("2")));
-      done(client.getKVClient().delete(bytes("w")));
+      await(client.getKVClient().put(bytes("w"), bytes("2")));
+      await(client.getKVClient().delete(bytes("w")));
       assertThat(next(events).getKeyValue().getModRevision()).isEqualTo(first);
       assertThat(next(events).getPrevKV().getValue()).isEqualTo(bytes("1"));
       assertThat(next(events).getEventType()).isEqualTo(WatchEvent.EventType.DELETE);
@@ -117,7 +117,7 @@ class JetcdTest {
   }
 
   private static WatchEvent next(BlockingQueue<WatchEvent> events) throws InterruptedException {
-    WatchEvent event = events.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    WatchEvent event = events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(event).isNotNull();
     return event;
   }
@@ -125,41 +125,41 @@ class JetcdTest {
   @Test
   void leasesLocksAndElections() throws Exception {
     Lease leases = client.getLeaseClient();
-    long lease = done(leases.grant(600)).getID();
-    assertThat(done(leases.keepAliveOnce(lease)).getTTL()).isEqualTo(600);
+    long lease = await(leases.grant(600)).getID();
+    assertThat(await(leases.keepAliveOnce(lease)).getTTL()).isEqualTo(600);
     Lock locks = client.getLockClient();
-    ByteSequence held = done(locks.lock(bytes("lock"), lease)).getKey();
-    long other = done(leases.grant(600)).getID();
+    ByteSequence held = await(locks.lock(bytes("lock"), lease)).getKey();
+    long other = await(leases.grant(600)).getID();
     CompletableFuture<?> waits = locks.lock(bytes("lock"), other);
-    assertThat(done(leases.timeToLive(lease, LeaseOption.builder().withAttachedKeys().build())))
+    assertThat(await(leases.timeToLive(lease, LeaseOption.builder().withAttachedKeys().build())))
         .satisfies(status -> assertThat(status.getKeys()).contains(held));
     assertThat(waits).isNotDone();
-    done(locks.unlock(held));
-    done(waits);
+    await(locks.unlock(held));
+    await(waits);
 
     Election elections = client.getElectionClient();
-    CampaignResponse won = done(elections.campaign(bytes("e"), lease, bytes("one")));
-    assertThat(done(elections.leader(bytes("e"))).getKv().getValue()).isEqualTo(bytes("one"));
-    done(elections.proclaim(won.getLeader(), bytes("two")));
-    assertThat(done(elections.leader(bytes("e"))).getKv().getValue()).isEqualTo(bytes("two"));
-    done(elections.resign(won.getLeader()));
-    done(leases.revoke(other));
-    done(leases.revoke(lease));
+    CampaignResponse won = await(elections.campaign(bytes("e"), lease, bytes("one")));
+    assertThat(await(elections.leader(bytes("e"))).getKv().getValue()).isEqualTo(bytes("one"));
+    await(elections.proclaim(won.getLeader(), bytes("two")));
+    assertThat(await(elections.leader(bytes("e"))).getKv().getValue()).isEqualTo(bytes("two"));
+    await(elections.resign(won.getLeader()));
+    await(leases.revoke(other));
+    await(leases.revoke(lease));
   }
 
   @Test
   void maintenance() throws Exception {
-    assertThat(done(client.getClusterClient().listMember()).getMembers()).hasSize(3);
+    assertThat(await(client.getClusterClient().listMember()).getMembers()).hasSize(3);
     var maintenance = client.getMaintenanceClient();
     for (int member = 1; member <= 3; member++) {
       String endpoint = cluster.endpoint(member).toString();
-      assertThat(done(maintenance.statusMember(endpoint)).getVersion())
+      assertThat(await(maintenance.statusMember(endpoint)).getVersion())
           .isEqualTo(EtcdVersion.SERVER);
-      done(maintenance.defragmentMember(endpoint));
+      await(maintenance.defragmentMember(endpoint));
     }
-    assertThat(done(maintenance.listAlarms()).getAlarms()).isEmpty();
+    assertThat(await(maintenance.listAlarms()).getAlarms()).isEmpty();
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    assertThat(done(maintenance.snapshot(file)) % 512).isEqualTo(32);
+    assertThat(await(maintenance.snapshot(file)) % 512).isEqualTo(32);
     assertThat(file.size() % 512).isEqualTo(32);
   }
 }

@@ -36,9 +36,10 @@ class KeepAliveTest {
    * election. A renewal confirmed by the old leader could give a lock two holders.
    */
   @Test
-  void aLeaderThatWasReplacedPromisesNothing() throws IOException, InterruptedException {
-    try (TestCluster cluster = new TestCluster(directory, 3).with(Partition.SLOW_TO_NOTICE);
-        Partition partition = new Partition()) {
+  void deposedLeaderDoesNotRenewLeases() throws IOException, InterruptedException {
+    try (TestCluster cluster =
+            new TestCluster(directory, 3).with(NetworkPartition.SLOW_FAILURE_DETECTION);
+        NetworkPartition partition = new NetworkPartition()) {
       cluster.startAll();
       boolean unaware = false;
       for (int round = 0; !unaware && round < ROUNDS; round++) {
@@ -50,14 +51,14 @@ class KeepAliveTest {
           others.leaseGrant(600, LEASE + round);
           KeepAlive stream = new KeepAlive(client.leases());
           assertThat(stream.renew(LEASE + round)).isPositive();
-          partition.cutOff(Long.toHexString(server.role().self()));
+          partition.isolate(Long.toHexString(server.role().self()));
           TestCluster.await(
               "another leader",
               () -> cluster.running().stream().anyMatch(m -> m != old && leads(cluster, m)));
-          unaware = server.role().leads();
-          stream.ask(LEASE + round);
-          TestCluster.await("the old leader to notice", () -> !server.role().leads());
-          assertThat(stream.heard).as("promised by a leader that was replaced").isEmpty();
+          unaware = server.role().isLeader();
+          stream.send(LEASE + round);
+          TestCluster.await("the old leader to notice", () -> !server.role().isLeader());
+          assertThat(stream.responses).as("promised by a leader that was replaced").isEmpty();
           partition.heal();
         }
       }
@@ -66,12 +67,12 @@ class KeepAliveTest {
   }
 
   private static boolean leads(TestCluster cluster, int member) {
-    return cluster.server(member).role().leads();
+    return cluster.server(member).role().isLeader();
   }
 
   /** Clients compare the header with the revision at which the lease expired. */
   @Test
-  void theHeaderIsOlderThanTheRenewal() throws IOException, InterruptedException {
+  void headerRevisionPrecedesRenewal() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1)) {
       client.leaseGrant(600, LEASE);
@@ -85,7 +86,7 @@ class KeepAliveTest {
         after = CompletableFuture.supplyAsync(() -> client.put(KEY, KEY).getHeader().getRevision());
         TestCluster.await("the commit", () -> node.commitIndex() > node.appliedIndex());
         // Renew an unknown lease, whose grant could be among the unapplied entries.
-        stream.ask(404);
+        stream.send(404);
         assertThat(stream.next().getHeader().getRevision()).isEqualTo(before);
       } finally {
         Failpoints.arm("beforeCommit=off");
@@ -95,15 +96,17 @@ class KeepAliveTest {
   }
 
   @Test
-  void whoWantsALeaderIsToldThatThereIsNone() throws IOException, InterruptedException {
+  void requireLeaderStreamFailsWithoutLeader() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 2)) {
-      Metadata wish = new Metadata();
-      wish.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+      Metadata desired = new Metadata();
+      desired.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
       try (KvClient client = cluster.client(1)) {
         client.leaseGrant(600, LEASE);
         KeepAlive stream =
             new KeepAlive(
-                client.leases().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(wish)));
+                client
+                    .leases()
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(desired)));
         assertThat(stream.renew(LEASE)).isPositive();
         cluster.stop(2);
         assertThat(stream.end.orTimeout(60, TimeUnit.SECONDS).join())
@@ -114,7 +117,7 @@ class KeepAliveTest {
 
   /** A keep-alive stream that queues its responses. */
   private static final class KeepAlive implements StreamObserver<LeaseKeepAliveResponse> {
-    private final BlockingQueue<LeaseKeepAliveResponse> heard = new LinkedBlockingQueue<>();
+    private final BlockingQueue<LeaseKeepAliveResponse> responses = new LinkedBlockingQueue<>();
     private final CompletableFuture<String> end = new CompletableFuture<>();
     private final StreamObserver<LeaseKeepAliveRequest> requests;
 
@@ -122,25 +125,25 @@ class KeepAliveTest {
       requests = leases.leaseKeepAlive(this);
     }
 
-    void ask(long lease) {
+    void send(long lease) {
       requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
     }
 
     LeaseKeepAliveResponse next() throws InterruptedException {
-      LeaseKeepAliveResponse next = heard.poll(60, TimeUnit.SECONDS);
+      LeaseKeepAliveResponse next = responses.poll(60, TimeUnit.SECONDS);
       assertThat(next).isNotNull();
       return next;
     }
 
     /** Renews the lease and returns its new TTL in seconds. */
     long renew(long lease) throws InterruptedException {
-      ask(lease);
+      send(lease);
       return next().getTTL();
     }
 
     @Override
-    public void onNext(LeaseKeepAliveResponse answer) {
-      heard.add(answer);
+    public void onNext(LeaseKeepAliveResponse response) {
+      responses.add(response);
     }
 
     @Override

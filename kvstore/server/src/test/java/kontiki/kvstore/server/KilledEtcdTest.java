@@ -79,9 +79,9 @@ class KilledEtcdTest {
             + " --snapshot-count=250",
         "--bcrypt-cost=4 --backend-batch-interval=1h --backend-batch-limit=1000000"
       })
-  void whatWasAcknowledgedIsThere(String flags) throws Exception {
+  void migrationKeepsAcknowledgedWrites(String flags) throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
-      Bystander.certify(cluster.pki(), "nameless", "/O=nobody");
+      OpensslClientCertificates.issue(cluster.pki(), "nameless", "/O=nobody");
       try (RealEtcd etcd = RealEtcd.start(directory, flags.split(" "))) {
         load(etcd);
       }
@@ -95,18 +95,18 @@ class KilledEtcdTest {
 
       try (RealEtcd etcd = RealEtcd.start(copy);
           KvClient nobody = cluster.client(1, "nameless")) {
-        Channel ours = StorePicture.login(nobody.channel(), "root", "toor");
+        Channel ours = StoreDump.login(nobody.channel(), "root", "toor");
         List<String> expected =
-            StorePicture.of(StorePicture.login(etcd.channel(), "root", "toor"), COMPACTED);
-        assertThat(StorePicture.of(ours, COMPACTED))
+            StoreDump.of(StoreDump.login(etcd.channel(), "root", "toor"), COMPACTED);
+        assertThat(StoreDump.of(ours, COMPACTED))
             .zipSatisfy(expected, (line, theirLine) -> assertThat(line).isEqualTo(theirLine));
         Map<String, Long> stored = new TreeMap<>();
-        for (KeyValue kv : KVGrpc.newBlockingStub(ours).range(StorePicture.ALL).getKvsList()) {
+        for (KeyValue kv : KVGrpc.newBlockingStub(ours).range(StoreDump.ALL).getKvsList()) {
           stored.put(kv.getKey().toStringUtf8(), kv.getModRevision());
         }
         assertThat(acknowledged).hasSizeGreaterThan(WRITES);
         assertThat(stored).containsAllEntriesOf(acknowledged);
-        assertThat(StorePicture.login(nobody.channel(), "late", "sécret")).isNotNull();
+        assertThat(StoreDump.login(nobody.channel(), "late", "sécret")).isNotNull();
         etcd.kill();
         assertThat(
                 AuthGrpc.newBlockingStub(ours)
@@ -125,7 +125,7 @@ class KilledEtcdTest {
                 .authEnable(AuthEnableRequest.getDefaultInstance())
                 .hasHeader())
         .isTrue();
-    Channel root = StorePicture.login(etcd.channel(), "root", "toor");
+    Channel root = StoreDump.login(etcd.channel(), "root", "toor");
     leases(root);
     List<Thread> writers =
         IntStream.range(0, WRITERS)
@@ -236,8 +236,8 @@ class KilledEtcdTest {
   /** Returns the hash of each of etcd's files. */
   private static Map<String, String> hashes(Path root) throws Exception {
     Map<String, String> hashes = new TreeMap<>();
-    for (String folder : List.of("member/snap", "member/wal")) {
-      try (Stream<Path> files = Files.list(root.resolve(folder))) {
+    for (String directory : List.of("member/snap", "member/wal")) {
+      try (Stream<Path> files = Files.list(root.resolve(directory))) {
         for (Path file : files.toList()) {
           byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file));
           hashes.put(root.relativize(file).toString(), HexFormat.of().formatHex(hash));

@@ -29,7 +29,7 @@ class LargeRangeTest {
   @TempDir Path directory;
 
   @Test
-  void aMemberStreamsAndDeletesWhatItCouldNeverHold() throws IOException, InterruptedException {
+  void streamsAndDeletesRangeLargerThanMemory() throws IOException, InterruptedException {
     try (ProcessCluster cluster =
         new ProcessCluster(directory, 1, "--quota-backend-bytes=8589934592")) {
       cluster.startAll();

@@ -18,7 +18,7 @@ class LimitOptionsTest {
   @TempDir Path directory;
 
   @Test
-  void fragmentsAreAsLargeAsRequestsWithTheirOverhead() {
+  void fragmentSizeIsRequestLimitPlusOverhead() {
     LimitOptions options = new LimitOptions();
     assertThat(options.watch().fragmentBytes()).isEqualTo(2 << 20);
     options.maxRequestBytes = Integer.MAX_VALUE;
@@ -28,7 +28,7 @@ class LimitOptionsTest {
   }
 
   @Test
-  void theLargestLimitIsOne() throws IOException, InterruptedException {
+  void worksWithMaximumRequestLimit() throws IOException, InterruptedException {
     LimitOptions options = new LimitOptions();
     options.maxRequestBytes = Integer.MAX_VALUE;
     try (TestCluster cluster = new TestCluster(directory, 1).with(options.limits())) {

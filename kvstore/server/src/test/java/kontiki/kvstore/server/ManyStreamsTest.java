@@ -24,14 +24,14 @@ class ManyStreamsTest {
   @TempDir Path directory;
 
   @Test
-  void aConnectionTakesAnyNumberOfStreams() throws IOException, InterruptedException {
+  void connectionAcceptsUnlimitedStreams() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1)) {
       CountDownLatch created = new CountDownLatch(STREAMS);
-      CountDownLatch told = new CountDownLatch(STREAMS);
+      CountDownLatch notified = new CountDownLatch(STREAMS);
       for (int i = 0; i < STREAMS; i++) {
         WatchGrpc.newStub(client.channel())
-            .watch(new Counting(created, told))
+            .watch(new CountingObserver(created, notified))
             .onNext(
                 WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY))
@@ -39,15 +39,15 @@ class ManyStreamsTest {
       }
       assertThat(created.await(60, TimeUnit.SECONDS)).as("%s", created).isTrue();
       client.put(KEY, KEY);
-      assertThat(told.await(60, TimeUnit.SECONDS)).as("%s", told).isTrue();
+      assertThat(notified.await(60, TimeUnit.SECONDS)).as("%s", notified).isTrue();
     }
   }
 
-  private record Counting(CountDownLatch created, CountDownLatch told)
+  private record CountingObserver(CountDownLatch created, CountDownLatch notified)
       implements StreamObserver<WatchResponse> {
     @Override
     public void onNext(WatchResponse response) {
-      (response.getCreated() ? created : told).countDown();
+      (response.getCreated() ? created : notified).countDown();
     }
 
     @Override

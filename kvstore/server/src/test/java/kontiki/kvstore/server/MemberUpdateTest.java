@@ -31,10 +31,10 @@ class MemberUpdateTest {
   }
 
   @Test
-  void everyMemberMovesTheLeaderToo() throws IOException, InterruptedException {
+  void updatesPeerUrlOfEveryMemberIncludingLeader() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3)) {
       Etcdctl etcdctl = new Etcdctl(cluster.endpoints(), cluster.pki());
-      try (Freshness freshness = new Freshness()) {
+      try (StaleReadDetector freshness = new StaleReadDetector()) {
         int leader = cluster.leader();
         freshness.write(cluster, 1, 2, 3);
         for (int member = 1; member <= 3; member++) {
@@ -67,7 +67,7 @@ class MemberUpdateTest {
   private static void move(TestCluster cluster, Etcdctl etcdctl, int member)
       throws IOException, InterruptedException {
     String id = Long.toHexString(cluster.server(member).role().self());
-    String url = cluster.move(member);
+    String url = cluster.changePeerPort(member);
     update(etcdctl, id, url);
     // etcdctl 3.4 lists one member's local view.
     TestCluster.await("the member list", () -> lists(etcdctl, url));
@@ -106,14 +106,14 @@ class MemberUpdateTest {
   }
 
   @Test
-  void aLeaderThatIsToMoveIsNotTakenForGone() throws IOException, InterruptedException {
+  void leaderWithUpdatedUrlIsNotConsideredDown() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3)) {
       int leader = cluster.leader();
       RaftNode follower = cluster.server(leader % 3 + 1).node();
       RaftNode other = cluster.server((leader + 1) % 3 + 1).node();
       long id = cluster.server(leader).role().self();
-      assertThat(follower.ask(id, new PeerMessage.Term()).join().getLong()).isPositive();
-      follower.members().know(List.of(new RaftMember(id, "127.0.0.1:1")));
+      assertThat(follower.request(id, new PeerMessage.GetTerm()).join().getLong()).isPositive();
+      follower.members().updateAddresses(List.of(new RaftMember(id, "127.0.0.1:1")));
       assertThat(isRefused(other, follower, id)).isFalse();
       cluster.stop(leader);
       TestCluster.await("the loss to be seen", () -> isRefused(other, follower, id));
@@ -122,25 +122,28 @@ class MemberUpdateTest {
 
   /** Returns a follower's response when a peer asks whether the leader's process has exited. */
   private static boolean isRefused(RaftNode asker, RaftNode follower, long leader) {
-    return asker.ask(follower.role().self(), new PeerMessage.Refused(leader)).join().get() == 1;
+    return asker.request(follower.role().self(), new PeerMessage.ProbeMember(leader)).join().get()
+        == 1;
   }
 
   @Test
-  void whoeverListensAtAnothersAddressDoesNotAnswerForIt()
-      throws IOException, InterruptedException {
+  void memberAtAnotherMembersAddressDoesNotRespondForIt() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 2)) {
       RaftNode node = cluster.server(1).node();
       String address = cluster.peerUrl(2).replace("https://", "");
-      node.members().know(List.of(new RaftMember(0x77, address)));
-      assertThat(node.ask(cluster.server(2).role().self(), new PeerMessage.Term()).join().getLong())
+      node.members().updateAddresses(List.of(new RaftMember(0x77, address)));
+      assertThat(
+              node.request(cluster.server(2).role().self(), new PeerMessage.GetTerm())
+                  .join()
+                  .getLong())
           .isPositive();
-      assertThatThrownBy(() -> node.ask(0x77, new PeerMessage.Term()).join())
+      assertThatThrownBy(() -> node.request(0x77, new PeerMessage.GetTerm()).join())
           .hasStackTraceContaining("addressed to another member");
     }
   }
 
   @Test
-  void aWrongAddressIsHealedByTheRightOne() throws IOException, InterruptedException {
+  void recoversFromWrongPeerUrl() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3);
         KvClient client = cluster.client(1)) {
       Etcdctl etcdctl =

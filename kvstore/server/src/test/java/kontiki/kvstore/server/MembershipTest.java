@@ -36,10 +36,10 @@ class MembershipTest {
   @TempDir Path directory;
 
   @Test
-  void aMemberJoinsAndTheLeaderLeaves() throws IOException, InterruptedException {
+  void addsMemberAndRemovesLeader() throws IOException, InterruptedException {
     Assumptions.assumeTrue(Etcdctl.isInstalled(), "etcdctl is not installed (etcd-client)");
     try (TestCluster cluster = TestCluster.started(directory, 3);
-        Freshness freshness = new Freshness()) {
+        StaleReadDetector freshness = new StaleReadDetector()) {
       Etcdctl etcdctl = new Etcdctl(cluster.endpoints(), cluster.pki());
       etcdctl.run("put", "k", "before");
       freshness.write(cluster, 1, 2, 3);
@@ -70,7 +70,7 @@ class MembershipTest {
       int leader = cluster.leader();
       String id = Long.toHexString(cluster.server(leader).role().self());
       assertThat(etcdctl.run("member", "remove", id)).contains("removed from cluster");
-      assertThat(cluster.fault(leader)).hasMessageContaining("was removed from the cluster");
+      assertThat(cluster.awaitFault(leader)).hasMessageContaining("was removed from the cluster");
       cluster.stop(leader);
       int other = leader == 4 ? 1 : 4;
       TestCluster.await(
@@ -89,14 +89,13 @@ class MembershipTest {
           () -> freshness.reads() > read + 100 && freshness.acknowledged() > written + 10);
       assertThat(freshness.stop()).isEmpty();
       cluster.start(leader);
-      assertThat(cluster.fault(leader)).hasMessageContaining("was removed from the cluster");
+      assertThat(cluster.awaitFault(leader)).hasMessageContaining("was removed from the cluster");
       cluster.stop(leader);
     }
   }
 
   @Test
-  void aMemberThatLostItsDiskSaysWhatToDoAndComesBackAnew()
-      throws IOException, InterruptedException {
+  void memberWithLostDiskExplainsRecoveryAndRejoins() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3);
         KvClient client = cluster.client(1)) {
       client.put(KEY, KEY);
@@ -131,7 +130,7 @@ class MembershipTest {
    * A new leader may be elected immediately, and it does not know yet which members are reachable.
    */
   @Test
-  void aLeaderThatHasJustBegunLetsNobodyGoWhoRuns() throws IOException, InterruptedException {
+  void newLeaderRejectsRemovalOfRunningMember() throws IOException, InterruptedException {
     RaftSettings usual = RaftSettings.DEFAULT;
     RaftSettings strict =
         new RaftSettings(
@@ -140,7 +139,7 @@ class MembershipTest {
             usual.firstElection(),
             usual.maxEntryBytes(),
             usual.flushEntries(),
-            usual.keptEntries(),
+            usual.retainedEntries(),
             Duration.ofHours(1));
     try (TestCluster cluster = new TestCluster(directory, 3).with(strict)) {
       cluster.startAll();
@@ -164,7 +163,7 @@ class MembershipTest {
   }
 
   @Test
-  void aLearnerFollowsAndIsPromoted() throws IOException, InterruptedException {
+  void learnerReplicatesAndIsPromoted() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1)) {
       client.put(KEY, KEY);
@@ -207,13 +206,13 @@ class MembershipTest {
           .noneMatch(Member::getIsLearner);
       // When one of two members is removed, the other must not wait for it forever.
       var unused = client.cluster().memberRemove(remove(id));
-      assertThat(cluster.fault(2)).hasMessageContaining("was removed from the cluster");
+      assertThat(cluster.awaitFault(2)).hasMessageContaining("was removed from the cluster");
       client.put(KEY, KEY);
     }
   }
 
   @Test
-  void aMemberJoinsByWhatEtcdctlPrintsWhileAnotherIsExpected()
+  void joinsWithEtcdctlOutputWhileAnotherMemberIsUnstarted()
       throws IOException, InterruptedException {
     Assumptions.assumeTrue(Etcdctl.isInstalled(), "etcdctl is not installed (etcd-client)");
     try (TestCluster cluster = TestCluster.started(directory, 1)) {
@@ -230,7 +229,7 @@ class MembershipTest {
   }
 
   @Test
-  void aLearnerIsHealthyAndNotReady() throws IOException, InterruptedException {
+  void learnerIsHealthyButNotReady() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1);
         HttpsClient http = HttpsClient.create(cluster.clientIdentity())) {
@@ -269,8 +268,8 @@ class MembershipTest {
   }
 
   @Test
-  void aLearnerThatKeepsUpIsPromotedWhereThatIsWished() throws IOException, InterruptedException {
-    try (TestCluster cluster = new TestCluster(directory, 1).promotingLearners()) {
+  void autoPromotesCaughtUpLearnerWhenEnabled() throws IOException, InterruptedException {
+    try (TestCluster cluster = new TestCluster(directory, 1).withLearnerPromotion()) {
       cluster.startAll();
       try (KvClient client = cluster.client(1)) {
         client.put(KEY, KEY);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compares the Prometheus metrics with those of Debian's etcd. */
 class MetricsTest {
   /** Names or prefixes of etcd metrics that this store does not export, with the reason. */
-  private static final Map<String, String> LEFT_OUT =
+  private static final Map<String, String> OMITTED =
       Map.ofEntries(
           Map.entry("go_", "the runtime is Java's: jvm_*"),
           Map.entry("etcd_server_go_version", "the same"),
@@ -75,7 +75,7 @@ class MetricsTest {
   @TempDir Path directory;
 
   @Test
-  void namesTypesLabelsAndBucketsAreEtcds() throws Exception {
+  void namesTypesLabelsAndBucketsMatchEtcd() throws Exception {
     Assumptions.assumeTrue(RealEtcd.isInstalled(), "Debian's etcd is not installed");
     List<RealEtcd> etcd = RealEtcd.startTwo(directory);
     try (RealEtcd first = etcd.getFirst();
@@ -93,9 +93,9 @@ class MetricsTest {
       awaitLabel(theirs, "etcd_network_peer_sent_failures_total");
       awaitLabel(theirs, "etcd_network_disconnected_peers_total");
 
-      Map<String, Exposition.Family> have = ours.read().families();
+      Map<String, ParsedMetrics.Family> have = ours.read().families();
       Map<String, String> different = new TreeMap<>();
-      TreeSet<String> unused = new TreeSet<>(LEFT_OUT.keySet());
+      TreeSet<String> unused = new TreeSet<>(OMITTED.keySet());
       theirs
           .read()
           .families()
@@ -114,7 +114,7 @@ class MetricsTest {
   }
 
   @Test
-  void theSameRequestsCountTheSame() throws Exception {
+  void countersMatchEtcdForSameRequests() throws Exception {
     Assumptions.assumeTrue(RealEtcd.isInstalled(), "Debian's etcd is not installed");
     try (RealEtcd etcd = RealEtcd.start(directory);
         TestCluster cluster = TestCluster.started(directory, 1);
@@ -129,15 +129,15 @@ class MetricsTest {
    * Disk and storage engine metrics are measured, not estimated: every put is synced and written.
    */
   @Test
-  void aPutIsSyncedAndWritten() throws Exception {
+  void putUpdatesSyncAndWriteMetrics() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1);
         HttpsClient https = HttpsClient.create(cluster.clientIdentity())) {
-      Exposition before = secure(https, cluster.endpoint(1));
+      ParsedMetrics before = secure(https, cluster.endpoint(1));
       for (int i = 0; i < 10; i++) {
         var unused = KVGrpc.newBlockingStub(client.channel()).put(put("k"));
       }
-      Exposition after = secure(https, cluster.endpoint(1));
+      ParsedMetrics after = secure(https, cluster.endpoint(1));
       for (String disk :
           List.of(
               "etcd_disk_wal_fsync_duration_seconds",
@@ -156,11 +156,11 @@ class MetricsTest {
 
   @FunctionalInterface
   private interface Page {
-    Exposition read() throws IOException, InterruptedException;
+    ParsedMetrics read() throws IOException, InterruptedException;
   }
 
   private static String reason(String name) {
-    return LEFT_OUT.keySet().stream()
+    return OMITTED.keySet().stream()
         .filter(left -> left.endsWith("_") ? name.startsWith(left) : name.equals(left))
         .findFirst()
         .orElse(null);
@@ -171,7 +171,7 @@ class MetricsTest {
         name,
         () -> {
           try {
-            Exposition.Family family = page.read().families().get(name);
+            ParsedMetrics.Family family = page.read().families().get(name);
             return family != null && !family.labels().isEmpty();
           } catch (IOException | InterruptedException e) {
             throw new AssertionError(e);
@@ -180,9 +180,9 @@ class MetricsTest {
   }
 
   private static Map<String, Double> counted(Channel channel, Page page) throws Exception {
-    Exposition before = page.read();
+    ParsedMetrics before = page.read();
     requests(channel);
-    Exposition after = page.read();
+    ParsedMetrics after = page.read();
     Map<String, Double> counted = new TreeMap<>();
     for (String name : COUNTED) {
       counted.put(name, after.value(name) - before.value(name));
@@ -230,15 +230,15 @@ class MetricsTest {
         .build();
   }
 
-  private static Exposition plain(String endpoint) throws IOException, InterruptedException {
+  private static ParsedMetrics plain(String endpoint) throws IOException, InterruptedException {
     try (HttpClient http = HttpClient.newHttpClient()) {
-      return Exposition.parse(http.send(request(endpoint), BodyHandlers.ofString()).body());
+      return ParsedMetrics.parse(http.send(request(endpoint), BodyHandlers.ofString()).body());
     }
   }
 
-  private static Exposition secure(HttpsClient https, URI endpoint)
+  private static ParsedMetrics secure(HttpsClient https, URI endpoint)
       throws IOException, InterruptedException {
-    return Exposition.parse(
+    return ParsedMetrics.parse(
         https.send(request(endpoint.toString()), BodyHandlers.ofString()).body());
   }
 

@@ -26,7 +26,7 @@ class NegativeRevisionTest {
   @TempDir Path directory;
 
   @Test
-  void inATransactionItIsCompacted() throws IOException, InterruptedException {
+  void negativeRevisionInTxnIsCompacted() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1)) {
       client.put(KEY, KEY);

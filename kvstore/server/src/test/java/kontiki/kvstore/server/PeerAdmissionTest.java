@@ -17,9 +17,9 @@ class PeerAdmissionTest {
   @TempDir Path directory;
 
   @Test
-  void aMemberJoinsOnlyUnderACertainName() throws IOException, InterruptedException {
+  void memberJoinsOnlyWithAllowedCommonName() throws IOException, InterruptedException {
     Admission some = new Admission(Optional.empty(), List.of("m1", "m3"), List.of());
-    try (TestCluster cluster = new TestCluster(directory, 1).admitting(some)) {
+    try (TestCluster cluster = new TestCluster(directory, 1).withPeerAdmission(some)) {
       cluster.startAll();
       try (KvClient client = cluster.client(1)) {
         add(client, cluster.peerUrl(2), true);

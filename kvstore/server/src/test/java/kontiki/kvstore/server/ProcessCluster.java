@@ -30,7 +30,7 @@ import kontiki.pki.transport.TlsIdentity;
  * tests can kill them.
  */
 final class ProcessCluster implements AutoCloseable {
-  private static final int LAST_LINES = 12;
+  private static final int LOG_TAIL_LINES = 12;
 
   private final Path root;
   private final Path data;
@@ -53,7 +53,7 @@ final class ProcessCluster implements AutoCloseable {
    */
   ProcessCluster(Path root, Path data, int size, String... flags)
       throws IOException, InterruptedException {
-    this(root, data, size, always(MemberProgram.java()), List.of(flags));
+    this(root, data, size, always(MemberProcessImage.java()), List.of(flags));
   }
 
   private static IntFunction<List<String>> always(List<String> java) {
@@ -70,7 +70,7 @@ final class ProcessCluster implements AutoCloseable {
     this.java = java;
     this.flags = flags;
     this.size = size;
-    this.ports = FreePorts.take(2 * size);
+    this.ports = TestPortAllocator.take(2 * size);
     List<ClusterPlan.Member> members =
         IntStream.rangeClosed(1, size)
             .mapToObj(i -> new ClusterPlan.Member("m" + i, List.of("127.0.0.1")))
@@ -188,9 +188,9 @@ final class ProcessCluster implements AutoCloseable {
   }
 
   /** Waits for the member to exit by itself and returns its exit code. */
-  int awaitEnd(int member) throws InterruptedException {
+  int awaitExit(int member) throws InterruptedException {
     Process process = running.remove(member);
-    if (!process.waitFor(TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+    if (!process.waitFor(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       process.destroyForcibly();
       throw new AssertionError("member m" + member + " goes on; its log:\n" + readLog(member));
     }
@@ -210,32 +210,32 @@ final class ProcessCluster implements AutoCloseable {
     for (int member : List.copyOf(running.keySet())) {
       try (KvClient client = client(List.of(member), Duration.ofSeconds(2))) {
         TestCluster.await(
-            "member m" + member + " to serve", () -> !isRunning(member) || serves(client));
+            "member m" + member + " to serve", () -> !isRunning(member) || isServing(client));
       } catch (AssertionError e) {
-        throw new AssertionError(e.getMessage() + lastWords() + threads(), e);
+        throw new AssertionError(e.getMessage() + logTails() + threadDumps(), e);
       }
       if (!isRunning(member)) {
-        throw new AssertionError("member m" + member + " has ended" + lastWords());
+        throw new AssertionError("member m" + member + " has ended" + logTails());
       }
     }
   }
 
   /** Returns the last lines of each member's log. */
-  private String lastWords() {
+  private String logTails() {
     StringBuilder all = new StringBuilder();
     for (int member : running.keySet()) {
       List<String> lines = readLog(member).lines().toList();
       all.append(
           "\nm" + member + (isRunning(member) ? " runs" : " has ended") + "; it wrote last:");
       lines
-          .subList(Math.max(0, lines.size() - LAST_LINES), lines.size())
+          .subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size())
           .forEach(line -> all.append("\n  ").append(line));
     }
     return all.toString();
   }
 
   /** Returns a thread dump of each member, including virtual threads. */
-  private String threads() throws InterruptedException {
+  private String threadDumps() throws InterruptedException {
     StringBuilder all = new StringBuilder();
     for (int member : running.keySet()) {
       Path dump = root.resolve("m" + member + ".threads");
@@ -257,7 +257,7 @@ final class ProcessCluster implements AutoCloseable {
     return all.toString();
   }
 
-  private static boolean serves(KvClient client) {
+  private static boolean isServing(KvClient client) {
     try {
       client.range(KeyRange.single("ready"));
       return true;

@@ -40,7 +40,7 @@ class RangeStreamTest {
   @TempDir Path directory;
 
   @Test
-  void aLargeRangeComesAsAStreamOfOneRevision() throws Exception {
+  void streamsLargeRangeAtOneRevision() throws Exception {
     EtcdConfig.Limits small = EtcdConfig.Limits.DEFAULT.withMaxRange(KEYS * VALUE_BYTES / 2);
     try (TestCluster cluster = new TestCluster(directory, 1).with(small)) {
       cluster.startAll();
@@ -97,24 +97,24 @@ class RangeStreamTest {
   }
 
   @Test
-  void aStreamSaysWhatItCannot() throws Exception {
+  void rejectsUnsupportedStreamOptions() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1)) {
       KVBlockingStub stub = KVGrpc.newBlockingStub(client.channel());
-      assertThat(refusal(stub, all().setSortOrder(RangeRequest.SortOrder.DESCEND)))
+      assertThat(rejection(stub, all().setSortOrder(RangeRequest.SortOrder.DESCEND)))
           .isEqualTo("UNIMPLEMENTED: RangeStream does not support custom sort orders");
       assertThat(
-              refusal(
+              rejection(
                   stub,
                   all()
                       .setSortTarget(RangeRequest.SortTarget.VERSION)
                       .setSortOrder(RangeRequest.SortOrder.ASCEND)))
           .isEqualTo("UNIMPLEMENTED: RangeStream does not support custom sort orders");
-      assertThat(refusal(stub, all().setMinModRevision(1)))
+      assertThat(rejection(stub, all().setMinModRevision(1)))
           .isEqualTo("UNIMPLEMENTED: RangeStream does not support revision filters");
-      assertThat(refusal(stub, all().setRevision(9)))
+      assertThat(rejection(stub, all().setRevision(9)))
           .isEqualTo("OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision");
-      assertThat(refusal(stub, RangeRequest.newBuilder()))
+      assertThat(rejection(stub, RangeRequest.newBuilder()))
           .isEqualTo("INVALID_ARGUMENT: etcdserver: key is not provided");
       downgrades(client);
       health(client);
@@ -123,7 +123,7 @@ class RangeStreamTest {
 
   /** A sort order that equals key order is not a custom order. */
   @Test
-  void aStreamTakesTheOrderThatItHas() throws Exception {
+  void acceptsSortOrderEqualToKeyOrder() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1)) {
       KVBlockingStub stub = KVGrpc.newBlockingStub(client.channel());
@@ -143,7 +143,7 @@ class RangeStreamTest {
     }
   }
 
-  private static String refusal(KVBlockingStub stub, RangeRequest.Builder request) {
+  private static String rejection(KVBlockingStub stub, RangeRequest.Builder request) {
     try {
       return "answered: " + stub.rangeStream(request.build()).next();
     } catch (StatusRuntimeException e) {

@@ -36,7 +36,7 @@ final class RealEtcd implements AutoCloseable {
   }
 
   static RealEtcd start(Path directory, String... flags) throws IOException, InterruptedException {
-    List<Integer> ports = FreePorts.take(2);
+    List<Integer> ports = TestPortAllocator.take(2);
     String client = "http://127.0.0.1:" + ports.get(0);
     return start(
         directory,
@@ -49,7 +49,7 @@ final class RealEtcd implements AutoCloseable {
   /** Starts etcd with client certificate authentication, like the cluster's first member. */
   static RealEtcd startSecure(Path directory, TestCluster cluster)
       throws IOException, InterruptedException {
-    List<Integer> ports = FreePorts.take(2);
+    List<Integer> ports = TestPortAllocator.take(2);
     String client = "https://127.0.0.1:" + ports.get(0);
     EtcdConfig.Certificates files = cluster.config(1).client();
     return start(
@@ -67,7 +67,7 @@ final class RealEtcd implements AutoCloseable {
 
   /** Starts a two-member cluster that exports all of its metrics. */
   static List<RealEtcd> startTwo(Path directory) throws IOException, InterruptedException {
-    List<Integer> ports = FreePorts.take(4);
+    List<Integer> ports = TestPortAllocator.take(4);
     String peer = "=http://127.0.0.1:";
     String members = "e0" + peer + ports.get(2) + ",e1" + peer + ports.get(3);
     List<RealEtcd> both = new ArrayList<>();
@@ -81,7 +81,8 @@ final class RealEtcd implements AutoCloseable {
               NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build(),
               List.of("--name=e" + i, "--initial-cluster=" + members, "--metrics=extensive")));
     }
-    TestCluster.await("both to serve", () -> both.stream().allMatch(etcd -> serves(etcd.channel)));
+    TestCluster.await(
+        "both to serve", () -> both.stream().allMatch(etcd -> isServing(etcd.channel)));
     return both;
   }
 
@@ -89,7 +90,7 @@ final class RealEtcd implements AutoCloseable {
       Path directory, String client, int peerPort, ManagedChannel channel, List<String> more)
       throws IOException, InterruptedException {
     RealEtcd etcd = begin(directory, client, peerPort, channel, more);
-    TestCluster.await("etcd to serve", () -> serves(channel));
+    TestCluster.await("etcd to serve", () -> isServing(channel));
     return etcd;
   }
 
@@ -122,7 +123,7 @@ final class RealEtcd implements AutoCloseable {
     return new RealEtcd(process, channel, client);
   }
 
-  static boolean serves(ManagedChannel channel) {
+  static boolean isServing(ManagedChannel channel) {
     try {
       var unused =
           KVGrpc.newBlockingStub(channel)
@@ -150,9 +151,9 @@ final class RealEtcd implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("ETCDCTL_API", "3");
     Process save = builder.start();
-    String said = new String(save.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(save.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (save.waitFor() != 0) {
-      throw new AssertionError("no snapshot: " + said);
+      throw new AssertionError("no snapshot: " + output);
     }
     return file;
   }

@@ -51,8 +51,7 @@ class RequestLogTest {
   }
 
   @Test
-  void aRequestIsNamedAtLevelDebugAndNothingIsWrittenAbove()
-      throws IOException, InterruptedException {
+  void logsRequestIdOnlyAtDebugLevel() throws IOException, InterruptedException {
     try (TestCluster cluster = started(Duration.ofMinutes(1));
         KvClient client = cluster.client(1)) {
       assertThat(LOG.isDebugEnabled()).as("debug is not the default").isFalse();
@@ -79,7 +78,7 @@ class RequestLogTest {
   }
 
   @Test
-  void aSlowRequestIsWarnedOf() throws IOException, InterruptedException {
+  void warnsAboutSlowRequest() throws IOException, InterruptedException {
     try (TestCluster cluster = started(Duration.ZERO);
         KvClient client = cluster.client(1)) {
       put(client, "id-slow", PUT);
@@ -98,7 +97,7 @@ class RequestLogTest {
   }
 
   @Test
-  void aSlowReadSaysWhetherItWaitedForTheLeader() throws IOException, InterruptedException {
+  void slowReadLogShowsReadIndexWait() throws IOException, InterruptedException {
     RangeRequest range = RangeRequest.newBuilder().setKey(PUT.getKey()).build();
     try (TestCluster cluster = started(Duration.ZERO);
         KvClient client = cluster.client(1)) {

@@ -55,7 +55,7 @@ class RestoreTest {
   }
 
   @Test
-  void threeMembersGoOnWhereEtcdStopped() throws IOException, InterruptedException {
+  void restoresEtcdSnapshotToThreeMembers() throws IOException, InterruptedException {
     try (RealEtcd etcd = RealEtcd.start(directory);
         TestCluster cluster = new TestCluster(directory, 3)) {
       history(etcd.channel());
@@ -94,7 +94,7 @@ class RestoreTest {
   }
 
   @Test
-  void aMemberThatWasNotRestoredGetsWhatTheOthersWere() throws IOException, InterruptedException {
+  void unrestoredMemberReceivesRestoredData() throws IOException, InterruptedException {
     try (RealEtcd etcd = RealEtcd.start(directory);
         TestCluster cluster = new TestCluster(directory, 3)) {
       history(etcd.channel());
@@ -112,7 +112,7 @@ class RestoreTest {
   }
 
   @Test
-  void revisionsGoOnAboveThoseThatWereSeen() throws IOException, InterruptedException {
+  void bumpsRevisionAboveObservedRevisions() throws IOException, InterruptedException {
     try (RealEtcd etcd = RealEtcd.start(directory);
         TestCluster cluster = new TestCluster(directory, 1)) {
       history(etcd.channel());
@@ -131,7 +131,7 @@ class RestoreTest {
   }
 
   @Test
-  void aDamagedFileLeavesNothing() throws IOException, InterruptedException {
+  void corruptSnapshotLeavesNoDataDirectory() throws IOException, InterruptedException {
     try (RealEtcd etcd = RealEtcd.start(directory);
         TestCluster cluster = new TestCluster(directory, 1)) {
       history(etcd.channel());

@@ -54,8 +54,8 @@ final class SmallDisk implements AutoCloseable {
     } catch (IOException e) {
       return e.toString();
     }
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return process.waitFor() == 0 ? "" : said.strip() + " ";
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return process.waitFor() == 0 ? "" : output.strip() + " ";
   }
 
   @Override

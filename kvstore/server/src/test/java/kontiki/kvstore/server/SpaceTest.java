@@ -38,7 +38,8 @@ class SpaceTest {
   @TempDir Path directory;
 
   @Test
-  void aUsedUpQuotaStopsPutsEverywhereUntilSpaceIsMade() throws IOException, InterruptedException {
+  void exceededQuotaBlocksPutsOnAllMembersUntilSpaceIsFreed()
+      throws IOException, InterruptedException {
     try (TestCluster cluster =
         new TestCluster(directory, 3).with(EtcdConfig.Limits.DEFAULT.withQuota(4 << 20))) {
       cluster.startAll();
@@ -85,7 +86,7 @@ class SpaceTest {
 
   /** etcd's own alarm test uses a quota of thirteen pages. */
   @Test
-  void aQuotaOfAFewPagesHoldsAFewPages() throws IOException, InterruptedException {
+  void tinyQuotaStillAcceptsSmallWrites() throws IOException, InterruptedException {
     ByteString page = ByteString.copyFrom(LARGE.toByteArray(), 0, 4096);
     try (TestCluster cluster =
         new TestCluster(directory, 1).with(EtcdConfig.Limits.DEFAULT.withQuota(13 * 4096))) {
@@ -107,7 +108,7 @@ class SpaceTest {
   }
 
   @Test
-  void anAlmostFullDiskRaisesTheAlarmAndRecovers() throws Exception {
+  void nearlyFullDiskRaisesAlarmAndRecovers() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 64);
         TestCluster cluster = TestCluster.started(disk.path(), 1);
         KvClient client = cluster.client(1)) {
@@ -129,7 +130,7 @@ class SpaceTest {
 
   @Tag("long")
   @Test
-  void aDiskWithoutAnyRoomEndsTheMemberAndLosesNothing() throws Exception {
+  void fullDiskStopsMemberWithoutDataLoss() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 64);
         ProcessCluster cluster = new ProcessCluster(directory, disk.path(), 1)) {
       cluster.startAll();
@@ -145,7 +146,7 @@ class SpaceTest {
         }
       }
       assertThat(acknowledged).isPositive();
-      cluster.awaitEnd(1);
+      cluster.awaitExit(1);
       assertThat(Files.readString(cluster.log(1)))
           .contains("error: the store cannot continue")
           .contains("No space left on device")
@@ -167,7 +168,7 @@ class SpaceTest {
 
   @Tag("long")
   @Test
-  void putsAreAnsweredWhileADefragmentationRuns() throws Exception {
+  void servesPutsDuringDefragmentation() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1)) {
       for (int i = 0; i < 4; i++) {
@@ -198,11 +199,11 @@ class SpaceTest {
   private static String health(TestCluster cluster, int member)
       throws IOException, InterruptedException {
     try (HttpsClient https = HttpsClient.create(cluster.clientIdentity())) {
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           https.send(
               HttpRequest.newBuilder(cluster.endpoint(member).resolve("/health")).build(),
               HttpResponse.BodyHandlers.ofString());
-      return answer.statusCode() + " " + answer.body();
+      return response.statusCode() + " " + response.body();
     }
   }
 

@@ -18,11 +18,11 @@ class StaleReadTest {
   @TempDir Path directory;
 
   @Test
-  void aLeaderThatIsCutOffNeverAnswersWithAnOldValue() throws IOException, InterruptedException {
-    try (Register store = new StoreRegister(directory);
-        Partition partition = new Partition()) {
+  void partitionedLeaderNeverReturnsStaleValue() throws IOException, InterruptedException {
+    try (ReplicatedRegister store = new StoreRegister(directory);
+        NetworkPartition partition = new NetworkPartition()) {
       for (int round = 0; round < ROUNDS; round++) {
-        assertThat(CutOffLeader.play(store, partition, 2L * round).stale()).isEmpty();
+        assertThat(PartitionedLeaderScenario.run(store, partition, 2L * round).stale()).isEmpty();
       }
     }
   }
@@ -32,12 +32,12 @@ class StaleReadTest {
    * reads.
    */
   @Test
-  void theSameHistoryFindsRatisOwnReadsStale() throws IOException, InterruptedException {
-    try (Register ratis = new RatisRegister(directory, FreePorts.take(3));
-        Partition partition = new Partition()) {
+  void scenarioDetectsStaleRatisReads() throws IOException, InterruptedException {
+    try (ReplicatedRegister ratis = new RatisRegister(directory, TestPortAllocator.take(3));
+        NetworkPartition partition = new NetworkPartition()) {
       boolean stale = false;
       for (int round = 0; !stale && round < ROUNDS_UNTIL_RATIS_IS_STALE; round++) {
-        stale = !CutOffLeader.play(ratis, partition, 2L * round).stale().isEmpty();
+        stale = !PartitionedLeaderScenario.run(ratis, partition, 2L * round).stale().isEmpty();
       }
       assertThat(stale)
           .as("Ratis' own linearizable reads are stale: else look for others that are")

@@ -14,7 +14,7 @@ import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 
 /** A register backed by one key in a real three-member store. */
-final class StoreRegister implements Register {
+final class StoreRegister implements ReplicatedRegister {
   private static final long READ_MILLIS = 100;
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final RangeRequest READ = RangeRequest.newBuilder().setKey(KEY).build();
@@ -39,7 +39,7 @@ final class StoreRegister implements Register {
   }
 
   @Override
-  public void writeNotAt(String member, long value) {
+  public void writeAvoiding(String member, long value) {
     String other =
         clients.keySet().stream().filter(name -> !name.equals(member)).findFirst().orElseThrow();
     clients.get(other).put(KEY, ByteString.copyFromUtf8(Long.toString(value)));
@@ -59,7 +59,7 @@ final class StoreRegister implements Register {
   }
 
   @Override
-  public long local(String member) {
+  public long readLocal(String member) {
     return range(member, READ.toBuilder().setSerializable(true).build());
   }
 

@@ -52,8 +52,8 @@ class TakeoverTest {
   }
 
   @Test
-  void itHappensOnceAndNotWhereEtcdHasRunSince() throws IOException, InterruptedException {
-    List<KeyValue> theirs = left(20);
+  void migratesOnceAndRejectsIfEtcdRanSince() throws IOException, InterruptedException {
+    List<KeyValue> theirs = populateAndKillEtcd(20);
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Files.move(directory.resolve("etcd"), cluster.dataDirectory(1));
       for (int start = 0; start < 2; start++) {
@@ -80,8 +80,8 @@ class TakeoverTest {
   }
 
   @Test
-  void aLastRecordThatWasHalfWrittenIsCut() throws IOException, InterruptedException {
-    List<KeyValue> theirs = left(20);
+  void dropsTornLastRecord() throws IOException, InterruptedException {
+    List<KeyValue> theirs = populateAndKillEtcd(20);
     List<Path> files = WalDirectory.files(directory.resolve("etcd/member/wal"));
     long end = EtcdLog.read(files).end();
     try (FileChannel log =
@@ -90,7 +90,7 @@ class TakeoverTest {
       log.truncate(end + 20);
       assertThat(log.transferTo(16, 20, log.position(end))).isEqualTo(20);
     }
-    assertTakenOver(theirs);
+    assertMigrated(theirs);
   }
 
   /**
@@ -98,9 +98,9 @@ class TakeoverTest {
    * both together, so this test removes the commit record.
    */
   @Test
-  void whoeverIsAloneHasCommittedAllThatItsLogHas() throws IOException, InterruptedException {
+  void soleMemberTreatsAllLogEntriesAsCommitted() throws IOException, InterruptedException {
     List<KeyValue> theirs =
-        left(20, "--backend-batch-interval=1h", "--backend-batch-limit=1000000");
+        populateAndKillEtcd(20, "--backend-batch-interval=1h", "--backend-batch-limit=1000000");
     Path file = WalDirectory.files(directory.resolve("etcd/member/wal")).getLast();
     ByteBuffer log = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
     int last = 0;
@@ -113,22 +113,22 @@ class TakeoverTest {
         .as("raft's state is the last record")
         .isEqualTo((byte) 3);
     Files.write(file, Arrays.copyOf(log.array(), last));
-    assertTakenOver(theirs);
+    assertMigrated(theirs);
   }
 
   @Test
-  void aDamagedLogIsNamedAndNothingIsServed() throws IOException, InterruptedException {
-    var unused = left(200);
+  void reportsCorruptLogAndServesNothing() throws IOException, InterruptedException {
+    var unused = populateAndKillEtcd(200);
     Path file = WalDirectory.files(directory.resolve("etcd/member/wal")).getLast();
     byte[] bytes = Files.readAllBytes(file);
     int value = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("of k0100");
     bytes[value]++;
     Files.write(file, bytes);
-    assertRefused(file.getFileName() + " is damaged at byte ", "kontiki kv snapshot restore");
+    assertRejected(file.getFileName() + " is damaged at byte ", "kontiki kv snapshot restore");
   }
 
   @Test
-  void aRunningEtcdIsLeftAlone() throws IOException, InterruptedException {
+  void rejectsDirectoryOfRunningEtcd() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1);
         RealEtcd etcd = RealEtcd.start(directory)) {
       Files.createSymbolicLink(cluster.dataDirectory(1), directory.resolve("etcd"));
@@ -141,18 +141,17 @@ class TakeoverTest {
 
   /** The migration may be killed at any step; its partial output is discarded. */
   @Test
-  void aTakeoverThatWasKilledBeginsAnew() throws IOException, InterruptedException {
-    List<KeyValue> theirs = left(20);
+  void interruptedMigrationRestarts() throws IOException, InterruptedException {
+    List<KeyValue> theirs = populateAndKillEtcd(20);
     Path member = directory.resolve("etcd/member");
     Files.createDirectories(member.resolve("db.taken/half"));
     Files.writeString(member.resolve("taken-over"), "half");
     Files.writeString(member.resolve("etcd"), "half");
-    assertTakenOver(theirs);
+    assertMigrated(theirs);
   }
 
   @Test
-  void aRestoredSnapshotIsTakenOverByEachMemberOfItsCluster()
-      throws IOException, InterruptedException {
+  void migratesEachMemberOfRestoredCluster() throws IOException, InterruptedException {
     List<KeyValue> theirs;
     Path file;
     try (RealEtcd etcd = RealEtcd.start(directory)) {
@@ -164,7 +163,7 @@ class TakeoverTest {
     }
     try (TestCluster cluster = new TestCluster(directory, 3)) {
       for (int member = 1; member <= 3; member++) {
-        String said =
+        String output =
             new Etcdctl("", cluster.pki())
                 .run(
                     "snapshot",
@@ -175,7 +174,7 @@ class TakeoverTest {
                     "--initial-cluster=" + cluster.initialCluster(),
                     "--initial-cluster-token=another",
                     "--initial-advertise-peer-urls=" + cluster.peerUrl(member));
-        assertThat(said).doesNotContain("Error");
+        assertThat(output).doesNotContain("Error");
       }
       cluster.startAll();
       for (int member = 1; member <= 3; member++) {
@@ -194,7 +193,7 @@ class TakeoverTest {
 
   /** No single member is guaranteed to have every write. */
   @Test
-  void aMemberOfSeveralIsRefused() throws IOException, InterruptedException {
+  void rejectsMemberOfMultiMemberCluster() throws IOException, InterruptedException {
     List<RealEtcd> both = RealEtcd.startTwo(directory);
     try (RealEtcd first = both.get(0);
         RealEtcd second = both.get(1)) {
@@ -203,11 +202,11 @@ class TakeoverTest {
       second.kill();
     }
     Files.move(directory.resolve("e0/etcd"), directory.resolve("etcd"));
-    assertRefused("its cluster has 2 members", "etcdctl member remove");
+    assertRejected("its cluster has 2 members", "etcdctl member remove");
   }
 
   @Test
-  void theLastOfSeveralIsTakenOverAndOthersJoinIt() throws IOException, InterruptedException {
+  void migratesLastRemainingMemberAndOthersJoin() throws IOException, InterruptedException {
     List<KeyValue> theirs;
     List<RealEtcd> both = RealEtcd.startTwo(directory);
     try (RealEtcd first = both.get(0);
@@ -217,7 +216,7 @@ class TakeoverTest {
       MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(id).build();
       // etcd allows the removal once both members have been connected for a few seconds.
       TestCluster.await("the removal", () -> isDone(first.channel(), remove));
-      TestCluster.await("a leader", () -> RealEtcd.serves(first.channel()));
+      TestCluster.await("a leader", () -> RealEtcd.isServing(first.channel()));
       put(first.channel(), "b");
       theirs = all(first.channel());
       first.kill();
@@ -246,7 +245,7 @@ class TakeoverTest {
   }
 
   @Test
-  void whatIsNoDataDirectoryIsLeftAsItIs() throws IOException, InterruptedException {
+  void leavesNonDataDirectoryUntouched() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Path data = cluster.dataDirectory(1);
       Files.createDirectories(data.resolve("default.etcd/member"));
@@ -281,7 +280,8 @@ class TakeoverTest {
   }
 
   /** Sends that many puts, kills etcd with SIGKILL, and returns its keys. */
-  private List<KeyValue> left(int keys, String... flags) throws IOException, InterruptedException {
+  private List<KeyValue> populateAndKillEtcd(int keys, String... flags)
+      throws IOException, InterruptedException {
     try (RealEtcd etcd = RealEtcd.start(directory, flags)) {
       for (int i = 0; i < keys; i++) {
         put(etcd.channel(), "k%04d".formatted(i));
@@ -292,7 +292,7 @@ class TakeoverTest {
     }
   }
 
-  private void assertTakenOver(List<KeyValue> theirs) throws IOException, InterruptedException {
+  private void assertMigrated(List<KeyValue> theirs) throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Files.move(directory.resolve("etcd"), cluster.dataDirectory(1));
       cluster.startAll();
@@ -303,7 +303,7 @@ class TakeoverTest {
   }
 
   /** Asserts that every start fails with this message and leaves no data of this store. */
-  private void assertRefused(String why, String advice) throws IOException {
+  private void assertRejected(String why, String advice) throws IOException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Files.move(directory.resolve("etcd"), cluster.dataDirectory(1));
       for (int start = 0; start < 2; start++) {

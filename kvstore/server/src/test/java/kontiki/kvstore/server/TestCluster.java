@@ -23,8 +23,8 @@ import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
-import kontiki.kvstore.server.raft.ProposerLimits;
 import kontiki.kvstore.server.raft.RaftSettings;
+import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
@@ -36,10 +36,10 @@ import kontiki.pki.transport.TlsIdentity;
 /** An in-process cluster on free loopback ports, with its own certificates. */
 public final class TestCluster implements AutoCloseable {
   /** Generous, for busy hosts. Waits return as soon as their condition holds. */
-  public static final Duration PATIENCE = Duration.ofMinutes(3);
+  public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** The number of members that can join later. */
-  private static final int SPARE = 2;
+  private static final int SPARE_MEMBERS = 2;
 
   private static final CountDownLatch NEVER = new CountDownLatch(1);
 
@@ -60,7 +60,7 @@ public final class TestCluster implements AutoCloseable {
   private Admission peers = Admission.EVERYBODY;
 
   public TestCluster(Path root, int size) throws IOException {
-    this(root, size, FreePorts.take(size + SPARE), UnaryOperator.identity());
+    this(root, size, TestPortAllocator.take(size + SPARE_MEMBERS), UnaryOperator.identity());
   }
 
   private TestCluster(
@@ -70,7 +70,7 @@ public final class TestCluster implements AutoCloseable {
     this.peerPorts = new ArrayList<>(peerPorts);
     this.initialUrls = initialUrls;
     List<ClusterPlan.Member> members = new ArrayList<>();
-    for (int i = 1; i <= size + SPARE; i++) {
+    for (int i = 1; i <= size + SPARE_MEMBERS; i++) {
       members.add(new ClusterPlan.Member("m" + i, List.of("127.0.0.1", "localhost")));
     }
     this.pki =
@@ -113,12 +113,12 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Restricts which peers the members accept. */
-  TestCluster admitting(Admission members) {
+  TestCluster withPeerAdmission(Admission members) {
     peers = members;
     return this;
   }
 
-  TestCluster promotingLearners() {
+  TestCluster withLearnerPromotion() {
     promoteLearners = true;
     return this;
   }
@@ -166,8 +166,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Assigns the member a new free peer port, effective at its next start. */
-  String move(int member) throws IOException {
-    peerPorts.set(member - 1, FreePorts.take(1).getFirst());
+  String changePeerPort(int member) throws IOException {
+    peerPorts.set(member - 1, TestPortAllocator.take(1).getFirst());
     return peerUrl(member);
   }
 
@@ -191,13 +191,13 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Waits for the member's fatal error and returns it. */
-  Throwable fault(int member) throws InterruptedException {
+  Throwable awaitFault(int member) throws InterruptedException {
     await("a fatal error in m" + member, () -> faults.containsKey(member));
     return faults.get(member);
   }
 
   void awaitReady(int member) throws InterruptedException {
-    if (!running.get(member).awaitReady(PATIENCE)) {
+    if (!running.get(member).awaitReady(TIMEOUT)) {
       throw new AssertionError("member m" + member + " is not ready");
     }
   }
@@ -221,7 +221,8 @@ public final class TestCluster implements AutoCloseable {
     await(
         "a leader",
         () -> {
-          running.forEach((number, server) -> found[0] = server.role().leads() ? number : found[0]);
+          running.forEach(
+              (number, server) -> found[0] = server.role().isLeader() ? number : found[0]);
           return found[0] != 0;
         });
     return found[0];
@@ -254,7 +255,7 @@ public final class TestCluster implements AutoCloseable {
                 Duration.ofMillis(20),
                 raft.maxEntryBytes(),
                 raft.flushEntries(),
-                raft.keptEntries());
+                raft.retainedEntries());
     String client = "https://127.0.0.1:" + clientPorts.getOrDefault(member, 0);
     String name = "m" + member;
     return new EtcdConfig(
@@ -331,7 +332,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   static void await(String what, BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - end > 0) {
         throw new AssertionError("waited in vain for " + what);

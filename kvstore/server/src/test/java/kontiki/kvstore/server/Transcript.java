@@ -15,15 +15,15 @@ final class Transcript {
   private final List<String> lines = new ArrayList<>();
 
   /** Records a response or an error. */
-  void add(String question, Supplier<? extends Message> call) {
-    String answer;
+  void add(String request, Supplier<? extends Message> call) {
+    String response;
     try {
-      answer = without(IDS, call.get()).toString();
+      response = without(IDS, call.get()).toString();
     } catch (RuntimeException e) {
       Status status = Status.fromThrowable(e);
-      answer = status.getCode() + ": " + status.getDescription();
+      response = status.getCode() + ": " + status.getDescription();
     }
-    lines.add(question + " -> " + answer);
+    lines.add(request + " -> " + response);
   }
 
   void add(String note) {

@@ -80,8 +80,8 @@ class WatchTest {
   }
 
   @Test
-  void theFormsOfRefusalAreEtcds() throws InterruptedException {
-    Stream stream = new Stream(true);
+  void rejectsInvalidWatchesLikeEtcd() throws InterruptedException {
+    WatchClient stream = new WatchClient(true);
     stream.create(create().setStartRevision(-1));
     assertThat(stream.next().getCancelReason()).isEqualTo(EtcdError.COMPACTED.message());
     stream.create(WatchCreateRequest.newBuilder().setKey(bytes("b")).setRangeEnd(bytes("a")));
@@ -104,11 +104,11 @@ class WatchTest {
   }
 
   @Test
-  void aWatchTellsHistoryAndThenTheFutureWithoutGapOrDuplicate() throws InterruptedException {
+  void deliversHistoryThenLiveEventsWithoutGapsOrDuplicates() throws InterruptedException {
     long first = put("a", "1");
     put("b", "2");
     delete("a");
-    Stream stream = new Stream(true);
+    WatchClient stream = new WatchClient(true);
     stream.create(create().setStartRevision(first).setPrevKv(true));
     assertThat(stream.next().getCreated()).isTrue();
     put("c", "3");
@@ -122,7 +122,7 @@ class WatchTest {
 
   /** There are no watchers between rounds, while the writes continue. */
   @Test
-  void whoeverComesFirstMissesNothing() throws Exception {
+  void firstWatcherMissesNoEvents() throws Exception {
     AtomicLong written = new AtomicLong(put("n", "first"));
     AtomicBoolean enough = new AtomicBoolean();
     try (ExecutorService writer = Executors.newSingleThreadExecutor()) {
@@ -135,7 +135,7 @@ class WatchTest {
       try {
         for (int round = 0; round < 100; round++) {
           long from = written.get() + round % 3;
-          Stream stream = new Stream(true);
+          WatchClient stream = new WatchClient(true);
           stream.create(create().setStartRevision(from));
           assertThat(stream.next().getCreated()).isTrue();
           assertThat(stream.events(3))
@@ -151,12 +151,12 @@ class WatchTest {
   }
 
   @Test
-  void filtersAndFutureRevisionsAreKept() throws InterruptedException {
+  void honorsFiltersAndFutureStartRevision() throws InterruptedException {
     long now = put("a", "1");
-    Stream stream = new Stream(true);
+    WatchClient stream = new WatchClient(true);
     stream.create(create().addFilters(WatchCreateRequest.FilterType.NOPUT));
     stream.next();
-    Stream later = new Stream(true);
+    WatchClient later = new WatchClient(true);
     later.create(create().setStartRevision(now + 3));
     later.next();
     put("b", "2");
@@ -168,12 +168,12 @@ class WatchTest {
 
   /** The deletion is larger than the member's in-memory event buffer. */
   @Test
-  void aLargeDeletionIsToldWithAllPreviousValues() throws InterruptedException {
+  void largeDeleteIncludesAllPreviousValues() throws InterruptedException {
     int values = 20;
     for (int i = 0; i < values; i++) {
       put("large/" + i, "x".repeat(1 << 20));
     }
-    Stream stream = new Stream(true);
+    WatchClient stream = new WatchClient(true);
     stream.create(create().setPrevKv(true));
     assertThat(stream.next().getCreated()).isTrue();
     KeyRange large = KeyRange.prefix(prefix + "large/");
@@ -185,12 +185,12 @@ class WatchTest {
   }
 
   @Test
-  void aCompactedStartIsToldAfterTheCreation() throws InterruptedException {
+  void reportsCompactedStartRevisionAfterCreated() throws InterruptedException {
     long first = put("a", "1");
     long second = put("a", "2");
     put("a", "3");
     client.compact(CompactionRequest.newBuilder().setRevision(second).setPhysical(true).build());
-    Stream stream = new Stream(true);
+    WatchClient stream = new WatchClient(true);
     stream.create(create().setStartRevision(first));
     assertThat(stream.next().getCreated()).isTrue();
     WatchResponse compacted = stream.next();
@@ -205,11 +205,11 @@ class WatchTest {
   }
 
   @Test
-  void aTransactionIsOneResponseOrFragments() throws InterruptedException {
-    Stream whole = new Stream(true);
+  void sendsTransactionAsOneResponseOrFragments() throws InterruptedException {
+    WatchClient whole = new WatchClient(true);
     whole.create(create());
     whole.next();
-    Stream pieces = new Stream(true);
+    WatchClient pieces = new WatchClient(true);
     pieces.create(create().setFragment(true));
     pieces.next();
     TxnRequest.Builder txn = TxnRequest.newBuilder();
@@ -229,9 +229,9 @@ class WatchTest {
   }
 
   @Test
-  void progressIsAnsweredWhenEverythingWasTold() throws InterruptedException {
+  void respondsToProgressRequestAfterAllEvents() throws InterruptedException {
     long revision = put("a", "1");
-    Stream stream = new Stream(true);
+    WatchClient stream = new WatchClient(true);
     stream.create(create().setStartRevision(revision));
     stream.next();
     stream.progress();
@@ -244,9 +244,9 @@ class WatchTest {
 
   /** A client that trusted such a notification would resume before the revision it asked for. */
   @Test
-  void progressSaysNothingOfARevisionThatIsToCome() throws InterruptedException {
+  void sendsNoProgressForFutureRevision() throws InterruptedException {
     long now = put("a", "1");
-    Stream stream = new Stream(true);
+    WatchClient stream = new WatchClient(true);
     stream.create(create().setStartRevision(now + 100));
     assertThat(stream.next().getCreated()).isTrue();
     stream.progress();
@@ -256,30 +256,30 @@ class WatchTest {
 
   @Test
   @Timeout(60)
-  void aWatchGoesOnWhenItsClientHasNothingMoreToAsk() throws Exception {
-    Stream stream = new Stream(true);
+  void watchContinuesAfterClientHalfCloses() throws Exception {
+    WatchClient stream = new WatchClient(true);
     stream.create(create());
-    stream.askNoMore();
+    stream.halfClose();
     assertThat(stream.next().getCreated()).isTrue();
     long revision = put("a", "1");
     assertThat(stream.events(1).getFirst().getKv().getModRevision()).isEqualTo(revision);
     stream.end();
     try (HttpsClient http = HttpsClient.createHttp1(cluster.clientIdentity())) {
       HttpRequest metrics = HttpRequest.newBuilder(cluster.endpoint(1).resolve("/metrics")).build();
-      String said = "";
-      while (!said.contains("\netcd_debugging_mvcc_watch_stream_total 0\n")) {
-        said = http.send(metrics, BodyHandlers.ofString()).body();
+      String output = "";
+      while (!output.contains("\netcd_debugging_mvcc_watch_stream_total 0\n")) {
+        output = http.send(metrics, BodyHandlers.ofString()).body();
       }
     }
   }
 
   @Test
-  void aSlowWatcherLosesNothingAndHoldsNobodyBack() throws InterruptedException {
-    Stream slow = new Stream(false);
+  void slowWatcherLosesNoEventsAndBlocksNoOthers() throws InterruptedException {
+    WatchClient slow = new WatchClient(false);
     slow.create(create());
     slow.request(1);
     assertThat(slow.next().getCreated()).isTrue();
-    Stream fast = new Stream(true);
+    WatchClient fast = new WatchClient(true);
     fast.create(create());
     fast.next();
     List<Long> revisions = new ArrayList<>();
@@ -313,13 +313,13 @@ class WatchTest {
   }
 
   /** A watch stream whose responses are queued. */
-  private final class Stream implements ClientResponseObserver<WatchRequest, WatchResponse> {
+  private final class WatchClient implements ClientResponseObserver<WatchRequest, WatchResponse> {
     private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
     private final boolean eager;
     private final StreamObserver<WatchRequest> requests;
     private ClientCallStreamObserver<WatchRequest> control;
 
-    Stream(boolean eager) {
+    WatchClient(boolean eager) {
       this.eager = eager;
       this.requests = WatchGrpc.newStub(client.channel()).watch(this);
     }
@@ -354,7 +354,7 @@ class WatchTest {
               .build());
     }
 
-    void askNoMore() {
+    void halfClose() {
       requests.onCompleted();
     }
 

@@ -21,7 +21,7 @@ class WipedMemberTest {
   @TempDir Path directory;
 
   @Test
-  void itMakesNoMajorityWithOneThatLacksAWrite() throws IOException, InterruptedException {
+  void formsNoQuorumWithMemberThatLacksWrite() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3)) {
       cluster.stop(1);
       try (KvClient client = cluster.client(2)) {
@@ -43,7 +43,7 @@ class WipedMemberTest {
             .isInstanceOf(StatusRuntimeException.class);
       }
       cluster.start(2);
-      assertThat(cluster.fault(3)).hasMessageContaining("has run in this cluster before");
+      assertThat(cluster.awaitFault(3)).hasMessageContaining("has run in this cluster before");
       cluster.awaitReady(1);
       try (KvClient client = cluster.client(1)) {
         assertThat(client.range(KeyRange.single("k")).getCount()).isOne();

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import kontiki.kvstore.cli.HistoryHash;
 import kontiki.kvstore.cli.StoppedStore;
 import kontiki.kvstore.mvcc.Checksum;
-import kontiki.kvstore.server.StoppedMember;
+import kontiki.kvstore.server.OfflineMaintenance;
 
 /**
  * Gives the kv commands access to the data directory of a stopped member, using the server's
@@ -14,17 +14,17 @@ import kontiki.kvstore.server.StoppedMember;
 final class StoppedMembers implements StoppedStore {
   @Override
   public boolean isDataDirectory(Path directory) {
-    return StoppedMember.isDataDirectory(directory);
+    return OfflineMaintenance.isDataDirectory(directory);
   }
 
   @Override
   public HistoryHash hash(Path dataDirectory, long revision) throws IOException {
-    Checksum checksum = StoppedMember.checksum(dataDirectory, revision);
+    Checksum checksum = OfflineMaintenance.checksum(dataDirectory, revision);
     return new HistoryHash(checksum.history(), checksum.revision(), checksum.compactRevision());
   }
 
   @Override
   public void defragment(Path dataDirectory) throws IOException {
-    StoppedMember.defragment(dataDirectory);
+    OfflineMaintenance.defragment(dataDirectory);
   }
 }

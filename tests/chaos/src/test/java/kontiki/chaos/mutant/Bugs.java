@@ -23,9 +23,9 @@ import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.lease.Lessor;
-import kontiki.kvstore.server.raft.Proposer;
-import kontiki.kvstore.server.raft.ReadIndex;
-import kontiki.kvstore.server.raft.StateFolders;
+import kontiki.kvstore.server.raft.proposal.Proposer;
+import kontiki.kvstore.server.raft.read.ReadIndex;
+import kontiki.kvstore.server.raft.storage.StateDirectories;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +106,7 @@ public final class Bugs {
 
   /** Installs a snapshot into the existing state directory while a reader is still using it. */
   public static void replaceInPlace(Path whole, Path member) throws IOException {
-    Path only = StateFolders.newest(member);
+    Path only = StateDirectories.newest(member);
     try (Stream<Path> files = Files.list(only)) {
       for (Path file : files.toList()) {
         Files.delete(file);

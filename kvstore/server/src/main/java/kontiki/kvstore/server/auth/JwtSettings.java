@@ -33,9 +33,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The algorithm and keys that sign and verify JWTs.
  *
- * @param signing null if this member only verifies tokens
+ * @param signingKey null if this member only verifies tokens
  */
-record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Duration ttl) {
+record JwtSettings(
+    JwtSigningMethod method, @Nullable Key signingKey, Key verificationKey, Duration ttl) {
   private static final byte[] ED25519_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
   private static final byte[] PROBE = {1, 2, 3, 4};
 
@@ -46,56 +47,59 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
   static JwtSettings parse(String flag) {
     TreeMap<String, String> options = options(flag);
     String name = options.remove("sign-method");
-    JwtMethod method = JwtMethod.named(name == null ? "" : name);
+    JwtSigningMethod method = JwtSigningMethod.forName(name == null ? "" : name);
     if (method == null) {
-      throw bad(
-          "sign-method must be one of " + Arrays.toString(JwtMethod.values()) + ", not " + name);
+      throw invalidFlag(
+          "sign-method must be one of "
+              + Arrays.toString(JwtSigningMethod.values())
+              + ", not "
+              + name);
     }
     String ttl = options.remove("ttl");
     String privateFile = options.remove("priv-key");
     String publicFile = options.remove("pub-key");
     if (!options.isEmpty()) {
-      throw bad("unknown option " + options.firstKey());
+      throw invalidFlag("unknown option " + options.firstKey());
     }
     if (privateFile == null && publicFile == null) {
-      throw bad("priv-key=FILE or pub-key=FILE is required");
+      throw invalidFlag("priv-key=FILE or pub-key=FILE is required");
     }
-    Duration life =
+    Duration lifetime =
         ttl == null ? Duration.ofMinutes(5) : GoDuration.parse("--auth-token: ttl", ttl);
     if (method.isSymmetric()) {
-      return symmetric(method, privateFile, publicFile, life);
+      return symmetric(method, privateFile, publicFile, lifetime);
     }
     try {
-      PrivateKey signing =
+      PrivateKey signingKey =
           privateFile == null ? null : Pem.privateKey(read(privateFile), privateFile);
-      PublicKey checking =
+      PublicKey verificationKey =
           publicFile != null
               ? publicKey(read(publicFile), publicFile)
-              : publicOf(signing, privateFile);
-      JwtSettings settings = new JwtSettings(method, signing, checking, life);
-      settings.rehearse();
+              : derivePublicKey(signingKey, privateFile);
+      JwtSettings settings = new JwtSettings(method, signingKey, verificationKey, lifetime);
+      settings.validateKeys();
       return settings;
     } catch (PkiException e) {
-      throw bad(String.valueOf(e.getMessage()));
+      throw invalidFlag(String.valueOf(e.getMessage()));
     } catch (GeneralSecurityException e) {
-      throw bad("the key cannot be used with " + method + ": " + e.getMessage());
+      throw invalidFlag("the key cannot be used with " + method + ": " + e.getMessage());
     }
   }
 
   /** As in etcd, the key is the whole file, including any trailing newline. */
   private static JwtSettings symmetric(
-      JwtMethod method, @Nullable String file, @Nullable String publicFile, Duration ttl) {
+      JwtSigningMethod method, @Nullable String file, @Nullable String publicFile, Duration ttl) {
     if (file == null || publicFile != null) {
-      throw bad(method + " uses a single secret key: set priv-key=FILE and no pub-key");
+      throw invalidFlag(method + " uses a single secret key: set priv-key=FILE and no pub-key");
     }
     byte[] bytes;
     try {
       bytes = Files.readAllBytes(Path.of(file));
     } catch (IOException e) {
-      throw bad("cannot read " + file + ": " + e.getMessage());
+      throw invalidFlag("cannot read " + file + ": " + e.getMessage());
     }
     if (bytes.length == 0) {
-      throw bad(file + " is empty");
+      throw invalidFlag(file + " is empty");
     }
     Key key = method.secret(bytes);
     return new JwtSettings(method, key, key, ttl);
@@ -114,7 +118,7 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
       int equals = option.indexOf('=');
       if (equals < 0
           || options.put(option.substring(0, equals), option.substring(equals + 1)) != null) {
-        throw bad("option " + option + " is not NAME=VALUE, or is given twice");
+        throw invalidFlag("option " + option + " is not NAME=VALUE, or is given twice");
       }
     }
     return options;
@@ -124,7 +128,7 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
     try {
       return TextFiles.readPem(Path.of(file));
     } catch (IOException e) {
-      throw bad("cannot read " + file + ": " + e.getMessage());
+      throw invalidFlag("cannot read " + file + ": " + e.getMessage());
     }
   }
 
@@ -132,28 +136,30 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
    * Fails at startup rather than at the first login if the keys do not match each other or the
    * method.
    */
-  private void rehearse() throws GeneralSecurityException {
-    if (!method.takes(checking)) {
-      throw bad(method + " needs a key of the matching type, not " + checking.getAlgorithm());
+  private void validateKeys() throws GeneralSecurityException {
+    if (!method.accepts(verificationKey)) {
+      throw invalidFlag(
+          method + " needs a key of the matching type, not " + verificationKey.getAlgorithm());
     }
-    if (signing != null && !method.verify(checking, PROBE, method.sign(signing, PROBE))) {
-      throw bad("priv-key and pub-key are not a pair");
+    if (signingKey != null
+        && !method.verify(verificationKey, PROBE, method.sign(signingKey, PROBE))) {
+      throw invalidFlag("priv-key and pub-key are not a pair");
     }
   }
 
-  private static PublicKey publicOf(@Nullable PrivateKey key, @Nullable String origin)
+  private static PublicKey derivePublicKey(@Nullable PrivateKey key, @Nullable String origin)
       throws GeneralSecurityException {
     return switch (key) {
       case RSAPrivateCrtKey rsa ->
           KeyFactory.getInstance("RSA")
               .generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent()));
-      case ECPrivateKey ec -> publicOf(ec);
-      case EdECPrivateKey ed -> publicOf(ed);
-      case null, default -> throw bad(origin + " contains an unsupported key type");
+      case ECPrivateKey ec -> derivePublicKey(ec);
+      case EdECPrivateKey ed -> derivePublicKey(ed);
+      case null, default -> throw invalidFlag(origin + " contains an unsupported key type");
     };
   }
 
-  private static PublicKey publicOf(ECPrivateKey key) throws GeneralSecurityException {
+  private static PublicKey derivePublicKey(ECPrivateKey key) throws GeneralSecurityException {
     int bits = key.getParams().getCurve().getField().getFieldSize();
     var point = CustomNamedCurves.getByName("P-" + bits).getG().multiply(key.getS()).normalize();
     BigInteger x = point.getAffineXCoord().toBigInteger();
@@ -162,7 +168,7 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
         .generatePublic(new ECPublicKeySpec(new ECPoint(x, y), key.getParams()));
   }
 
-  private static PublicKey publicOf(EdECPrivateKey key) throws GeneralSecurityException {
+  private static PublicKey derivePublicKey(EdECPrivateKey key) throws GeneralSecurityException {
     byte[] secret = key.getBytes().orElseThrow();
     byte[] point = new Ed25519PrivateKeyParameters(secret).generatePublicKey().getEncoded();
     byte[] encoded =
@@ -173,7 +179,7 @@ record JwtSettings(JwtMethod method, @Nullable Key signing, Key checking, Durati
     return KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
   }
 
-  private static StartException bad(String why) {
-    return new StartException("--auth-token: " + why);
+  private static StartException invalidFlag(String reason) {
+    return new StartException("--auth-token: " + reason);
   }
 }

@@ -22,7 +22,7 @@ import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchResponse;
-import kontiki.kvstore.server.concurrency.WaitingLine.Place;
+import kontiki.kvstore.server.concurrency.LockWaitQueue.Waiter;
 import kontiki.kvstore.server.watch.WatchHub;
 
 /**
@@ -32,14 +32,15 @@ import kontiki.kvstore.server.watch.WatchHub;
 public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private static final String NOT_LEADER = "election: not leader";
 
-  private final LocalStore store;
-  private final WaitingLine line;
-  private final WaitingCalls calls;
+  private final LocalKvClient store;
+  private final LockWaitQueue waitQueue;
+  private final BlockingCallRunner calls;
   private final WatchHub hub;
 
-  ElectionService(LocalStore store, WaitingLine line, WaitingCalls calls, WatchHub hub) {
+  ElectionService(
+      LocalKvClient store, LockWaitQueue waitQueue, BlockingCallRunner calls, WatchHub hub) {
     this.store = store;
-    this.line = line;
+    this.waitQueue = waitQueue;
     this.calls = calls;
     this.hub = hub;
   }
@@ -49,25 +50,25 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     calls.start(
         client,
         call -> {
-          ByteString prefix = WaitingLine.prefix(request.getName());
-          long lease = store.leaseOr(request.getLease());
-          ByteString key = WaitingLine.key(prefix, lease);
-          TxnResponse entered =
+          ByteString prefix = LockWaitQueue.prefix(request.getName());
+          long lease = store.leaseOrGrant(request.getLease());
+          ByteString key = LockWaitQueue.key(prefix, lease);
+          TxnResponse enqueued =
               store.txn(
                   TxnRequest.newBuilder()
-                      .addCompare(LocalStore.created(key, 0))
-                      .addSuccess(LocalStore.put(key, request.getValue(), lease))
-                      .addFailure(LocalStore.get(WaitingLine.one(key))));
-          ResponseHeader header = entered.getHeader();
+                      .addCompare(LocalKvClient.createdAt(key, 0))
+                      .addSuccess(LocalKvClient.put(key, request.getValue(), lease))
+                      .addFailure(LocalKvClient.get(LockWaitQueue.singleKey(key))));
+          ResponseHeader header = enqueued.getHeader();
           long created = header.getRevision();
-          if (!entered.getSucceeded()) {
-            KeyValue mine = entered.getResponses(0).getResponseRange().getKvs(0);
-            created = mine.getCreateRevision();
-            if (!mine.getValue().equals(request.getValue())) {
-              var unused = announce(key, created, request.getValue(), lease);
+          if (!enqueued.getSucceeded()) {
+            KeyValue own = enqueued.getResponses(0).getResponseRange().getKvs(0);
+            created = own.getCreateRevision();
+            if (!own.getValue().equals(request.getValue())) {
+              var unused = putLeaderValue(key, created, request.getValue(), lease);
             }
           }
-          awaitLeadership(new Place(prefix, key, created), call);
+          awaitLeadership(new Waiter(prefix, key, created), call);
           client.onNext(
               CampaignResponse.newBuilder()
                   .setHeader(header)
@@ -83,15 +84,15 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   /** Waits to be elected, and withdraws the candidate if its client disconnects. */
-  private void awaitLeadership(Place mine, WaitingCall call) {
+  private void awaitLeadership(Waiter own, BlockingCall call) {
     try {
-      if (line.awaitTurn(mine, call) == null) {
-        throw WaitingCalls.refusal(NOT_LEADER);
+      if (waitQueue.awaitTurn(own, call) == null) {
+        throw BlockingCallRunner.recipeError(NOT_LEADER);
       }
-      call.requireClient();
+      call.throwIfCanceled();
     } catch (StatusRuntimeException e) {
-      if (call.isGone()) {
-        line.leave(mine);
+      if (call.isCanceled()) {
+        waitQueue.leave(own);
       }
       throw e;
     }
@@ -99,33 +100,35 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   @Override
   public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> client) {
-    WaitingCalls.now(
+    BlockingCallRunner.respond(
         client,
         () -> {
           requireLeader(request.hasLeader());
           LeaderKey leader = request.getLeader();
-          long lease = store.leaseOr(leader.getLease());
+          long lease = store.leaseOrGrant(leader.getLease());
           return ProclaimResponse.newBuilder()
-              .setHeader(announce(leader.getKey(), leader.getRev(), request.getValue(), lease))
+              .setHeader(
+                  putLeaderValue(leader.getKey(), leader.getRev(), request.getValue(), lease))
               .build();
         });
   }
 
-  private ResponseHeader announce(ByteString key, long created, ByteString value, long lease) {
-    TxnResponse said =
+  private ResponseHeader putLeaderValue(
+      ByteString key, long created, ByteString value, long lease) {
+    TxnResponse result =
         store.txn(
             TxnRequest.newBuilder()
-                .addCompare(LocalStore.created(key, created))
-                .addSuccess(LocalStore.put(key, value, lease)));
-    if (!said.getSucceeded()) {
-      throw WaitingCalls.refusal(NOT_LEADER);
+                .addCompare(LocalKvClient.createdAt(key, created))
+                .addSuccess(LocalKvClient.put(key, value, lease)));
+    if (!result.getSucceeded()) {
+      throw BlockingCallRunner.recipeError(NOT_LEADER);
     }
-    return said.getHeader();
+    return result.getHeader();
   }
 
   @Override
   public void resign(ResignRequest request, StreamObserver<ResignResponse> client) {
-    WaitingCalls.now(
+    BlockingCallRunner.respond(
         client,
         () -> {
           requireLeader(request.hasLeader());
@@ -136,21 +139,21 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         });
   }
 
-  private static void requireLeader(boolean given) {
-    if (!given) {
-      throw WaitingCalls.refusal("\"leader\" field must be provided");
+  private static void requireLeader(boolean hasLeader) {
+    if (!hasLeader) {
+      throw BlockingCallRunner.recipeError("\"leader\" field must be provided");
     }
   }
 
   @Override
   public void leader(LeaderRequest request, StreamObserver<LeaderResponse> client) {
-    WaitingCalls.now(
+    BlockingCallRunner.respond(
         client,
         () -> {
           RangeResponse found =
-              store.range(LocalStore.first(WaitingLine.prefix(request.getName())));
+              store.range(LocalKvClient.first(LockWaitQueue.prefix(request.getName())));
           if (found.getKvsCount() == 0) {
-            throw WaitingCalls.refusal("election: no leader");
+            throw BlockingCallRunner.recipeError("election: no leader");
           }
           return response(found.getHeader(), found.getKvs(0));
         });
@@ -161,49 +164,49 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     calls.start(
         client,
         call -> {
-          BiConsumer<ResponseHeader, KeyValue> tell =
+          BiConsumer<ResponseHeader, KeyValue> send =
               (header, leader) -> {
-                call.awaitRoom();
+                call.awaitWritable();
                 client.onNext(response(header, leader));
               };
-          ByteString prefix = WaitingLine.prefix(request.getName());
+          ByteString prefix = LockWaitQueue.prefix(request.getName());
           while (true) {
-            RangeResponse found = store.range(LocalStore.first(prefix));
+            RangeResponse found = store.range(LocalKvClient.first(prefix));
             long next = found.getHeader().getRevision() + 1;
             if (found.getKvsCount() == 0) {
               awaitCandidate(prefix, next, call);
             } else {
-              tell.accept(found.getHeader(), found.getKvs(0));
-              followLeader(found.getKvs(0).getKey(), next, call, tell);
+              send.accept(found.getHeader(), found.getKvs(0));
+              followLeader(found.getKvs(0).getKey(), next, call, send);
             }
           }
         });
   }
 
   /** Blocks until there may be a leader. */
-  private void awaitCandidate(ByteString prefix, long from, WaitingCall call) {
+  private void awaitCandidate(ByteString prefix, long from, BlockingCall call) {
     KeyRange range = KeyRange.prefix(prefix);
-    try (WatchFeed feed = new WatchFeed(hub).with(range.key(), range.end(), from)) {
-      WatchResponse news = feed.next(call);
-      while (!news.getCanceled() && news.getEventsCount() == 0) {
-        news = feed.next(call);
+    try (LocalWatch feed = new LocalWatch(hub).watch(range.key(), range.end(), from)) {
+      WatchResponse update = feed.next(call);
+      while (!update.getCanceled() && update.getEventsCount() == 0) {
+        update = feed.next(call);
       }
     }
   }
 
   /** Sends each value that the leader proclaims until its key is deleted. */
   private void followLeader(
-      ByteString key, long from, WaitingCall call, BiConsumer<ResponseHeader, KeyValue> tell) {
-    try (WatchFeed feed = new WatchFeed(hub).with(key, ByteString.EMPTY, from)) {
+      ByteString key, long from, BlockingCall call, BiConsumer<ResponseHeader, KeyValue> send) {
+    try (LocalWatch feed = new LocalWatch(hub).watch(key, ByteString.EMPTY, from)) {
       while (true) {
-        WatchResponse news = feed.next(call);
-        for (Event event : news.getEventsList()) {
+        WatchResponse update = feed.next(call);
+        for (Event event : update.getEventsList()) {
           if (event.getType() == Event.EventType.DELETE) {
             return;
           }
-          tell.accept(news.getHeader(), event.getKv());
+          send.accept(update.getHeader(), event.getKv());
         }
-        if (news.getCanceled()) {
+        if (update.getCanceled()) {
           return;
         }
       }

@@ -12,7 +12,7 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.UnlockRequest;
 import kontiki.kvstore.api.pb.UnlockResponse;
-import kontiki.kvstore.server.concurrency.WaitingLine.Place;
+import kontiki.kvstore.server.concurrency.LockWaitQueue.Waiter;
 
 /**
  * Implements locks. {@code Lock} returns once the caller's key is the oldest under the prefix, and
@@ -20,13 +20,13 @@ import kontiki.kvstore.server.concurrency.WaitingLine.Place;
  * the key's create revision as a fencing token. Thread-safe.
  */
 public final class LockService extends LockGrpc.LockImplBase {
-  private final LocalStore store;
-  private final WaitingLine line;
-  private final WaitingCalls calls;
+  private final LocalKvClient store;
+  private final LockWaitQueue waitQueue;
+  private final BlockingCallRunner calls;
 
-  LockService(LocalStore store, WaitingLine line, WaitingCalls calls) {
+  LockService(LocalKvClient store, LockWaitQueue waitQueue, BlockingCallRunner calls) {
     this.store = store;
-    this.line = line;
+    this.waitQueue = waitQueue;
     this.calls = calls;
   }
 
@@ -35,50 +35,50 @@ public final class LockService extends LockGrpc.LockImplBase {
     calls.start(
         client,
         call -> {
-          ByteString prefix = WaitingLine.prefix(request.getName());
-          long lease = store.leaseOr(request.getLease());
-          ByteString key = WaitingLine.key(prefix, lease);
-          TxnResponse entered =
+          ByteString prefix = LockWaitQueue.prefix(request.getName());
+          long lease = store.leaseOrGrant(request.getLease());
+          ByteString key = LockWaitQueue.key(prefix, lease);
+          TxnResponse enqueued =
               store.txn(
                   TxnRequest.newBuilder()
-                      .addCompare(LocalStore.created(key, 0))
-                      .addSuccess(LocalStore.put(key, ByteString.EMPTY, lease))
-                      .addSuccess(LocalStore.get(LocalStore.first(prefix)))
-                      .addFailure(LocalStore.get(WaitingLine.one(key)))
-                      .addFailure(LocalStore.get(LocalStore.first(prefix))));
+                      .addCompare(LocalKvClient.createdAt(key, 0))
+                      .addSuccess(LocalKvClient.put(key, ByteString.EMPTY, lease))
+                      .addSuccess(LocalKvClient.get(LocalKvClient.first(prefix)))
+                      .addFailure(LocalKvClient.get(LockWaitQueue.singleKey(key)))
+                      .addFailure(LocalKvClient.get(LocalKvClient.first(prefix))));
           long created =
-              entered.getSucceeded()
-                  ? entered.getHeader().getRevision()
-                  : entered.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
-          KeyValue first = entered.getResponses(1).getResponseRange().getKvs(0);
+              enqueued.getSucceeded()
+                  ? enqueued.getHeader().getRevision()
+                  : enqueued.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
+          KeyValue first = enqueued.getResponses(1).getResponseRange().getKvs(0);
           ResponseHeader header =
-              first.getCreateRevision() == created && !call.isGone()
-                  ? entered.getHeader()
-                  : wait(new Place(prefix, key, created), call);
+              first.getCreateRevision() == created && !call.isCanceled()
+                  ? enqueued.getHeader()
+                  : awaitLock(new Waiter(prefix, key, created), call);
           client.onNext(LockResponse.newBuilder().setHeader(header).setKey(key).build());
           client.onCompleted();
         });
   }
 
   /** Waits for the lock, and deletes the caller's key if the wait fails. */
-  private ResponseHeader wait(Place mine, WaitingCall call) {
-    ResponseHeader turn;
+  private ResponseHeader awaitLock(Waiter own, BlockingCall call) {
+    ResponseHeader acquired;
     try {
-      turn = line.awaitTurn(mine, call);
-      call.requireClient();
+      acquired = waitQueue.awaitTurn(own, call);
+      call.throwIfCanceled();
     } catch (StatusRuntimeException e) {
-      line.leave(mine);
+      waitQueue.leave(own);
       throw e;
     }
-    if (turn == null) {
-      throw WaitingCalls.refusal("mutex: session is expired");
+    if (acquired == null) {
+      throw BlockingCallRunner.recipeError("mutex: session is expired");
     }
-    return turn;
+    return acquired;
   }
 
   @Override
   public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> client) {
-    WaitingCalls.now(
+    BlockingCallRunner.respond(
         client,
         () ->
             UnlockResponse.newBuilder()

@@ -19,11 +19,11 @@ import kontiki.kvstore.mvcc.Checksum;
 import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.mvcc.StoreView;
-import kontiki.kvstore.server.membership.Membership;
-import kontiki.kvstore.server.raft.Damage;
+import kontiki.kvstore.server.membership.MembershipReconciler;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftNode;
-import kontiki.kvstore.server.raft.Role;
+import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.raft.storage.CorruptionErrors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,15 +37,15 @@ public final class CorruptionCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
 
   /** How long another member may take to read all of its data. */
-  private static final Duration ANSWER = Duration.ofMinutes(10);
+  private static final Duration CHECKSUM_TIMEOUT = Duration.ofMinutes(10);
 
   /** The timeout at startup, when this member is not serving clients yet. */
-  private static final Duration START_ANSWER = Duration.ofSeconds(30);
+  private static final Duration STARTUP_CHECKSUM_TIMEOUT = Duration.ofSeconds(30);
 
   /** Maximum number of queued checksum requests; further ones are rejected. */
-  private static final int MAX_WAITING = 4;
+  private static final int MAX_QUEUED = 4;
 
-  private static final int ANSWER_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
+  private static final int RESPONSE_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
 
   /**
    * @param atStart whether to fail startup if this member's data differs
@@ -58,10 +58,10 @@ public final class CorruptionCheck implements AutoCloseable {
   }
 
   private final RaftNode node;
-  private final Membership membership;
+  private final MembershipReconciler membership;
   private final Settings settings;
   private final LongSupplier nanoTime;
-  private final ThreadPoolExecutor reading;
+  private final ThreadPoolExecutor checksumExecutor;
   private CompletableFuture<Void> comparing = CompletableFuture.completedFuture(null);
   private long lastNanos;
   private long lastCompactionNanos;
@@ -71,33 +71,33 @@ public final class CorruptionCheck implements AutoCloseable {
    * @param nanoTime a clock like {@link System#nanoTime}
    */
   public CorruptionCheck(
-      RaftNode node, Membership membership, Settings settings, LongSupplier nanoTime) {
+      RaftNode node, MembershipReconciler membership, Settings settings, LongSupplier nanoTime) {
     this.node = node;
     this.membership = membership;
     this.settings = settings;
     this.nanoTime = nanoTime;
     this.lastNanos = nanoTime.getAsLong();
     this.lastCompactionNanos = lastNanos;
-    this.reading =
+    this.checksumExecutor =
         new ThreadPoolExecutor(
             1,
             1,
             1,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING),
+            new ArrayBlockingQueue<>(MAX_QUEUED),
             Thread.ofPlatform().name("checksum").daemon().factory());
-    reading.allowCoreThreadTimeOut(true);
+    checksumExecutor.allowCoreThreadTimeOut(true);
   }
 
   /** Starts a comparison if one is due and this member is the leader. */
   public void tick() {
-    if (!comparing.isDone() || !node.role().leads()) {
+    if (!comparing.isDone() || !node.role().isLeader()) {
       return;
     }
     long now = nanoTime.getAsLong();
     if (isDue(settings.interval, now - lastNanos)) {
       lastNanos = now;
-      comparing = inBackground(() -> raise(compare()));
+      comparing = inBackground(() -> raiseAlarms(compare()));
     } else if (isDue(settings.compactionInterval, now - lastCompactionNanos)) {
       lastCompactionNanos = now;
       long compacted = node.store().state().compactRevision();
@@ -107,13 +107,13 @@ public final class CorruptionCheck implements AutoCloseable {
     }
   }
 
-  private static boolean isDue(Duration interval, long passedNanos) {
-    return !interval.isZero() && passedNanos >= interval.toNanos();
+  private static boolean isDue(Duration interval, long elapsedNanos) {
+    return !interval.isZero() && elapsedNanos >= interval.toNanos();
   }
 
   private void compareCompaction(long compacted) {
-    Comparison comparison = compare(StoreState::compactRevision, ANSWER);
-    raise(comparison);
+    ChecksumComparison comparison = compare(StoreState::compactRevision, CHECKSUM_TIMEOUT);
+    raiseAlarms(comparison);
     if (comparison.isComplete()) {
       comparedCompaction = compacted;
     }
@@ -128,19 +128,20 @@ public final class CorruptionCheck implements AutoCloseable {
     if (!settings.atStart || node.store().state().revision() <= StoreState.INITIAL.revision()) {
       return;
     }
-    Comparison comparison = compare(StoreState::revision, START_ANSWER);
-    List<Long> corrupt = comparison.corrupt();
-    if (corrupt.contains(node.role().self()) || corrupt.contains(Comparison.SOMEBODY)) {
-      throw Damage.of(
+    ChecksumComparison comparison = compare(StoreState::revision, STARTUP_CHECKSUM_TIMEOUT);
+    List<Long> corrupt = comparison.corruptMembers();
+    if (corrupt.contains(node.role().self())
+        || corrupt.contains(ChecksumComparison.UNKNOWN_MEMBER)) {
+      throw CorruptionErrors.of(
           "this member's data differs from the other members': " + describe(comparison));
     }
     LOG.info("initial corruption check passed members={}", comparison.checksums().size());
   }
 
   /** Handles a checksum request from a peer. Blocks. */
-  public byte[] answer(PeerMessage.DataChecksum question) {
-    Checksum checksum = reached(question.revision()).join();
-    return ByteBuffer.allocate(ANSWER_BYTES)
+  public byte[] handle(PeerMessage.DataChecksum request) {
+    Checksum checksum = checksumAfterCatchUp(request.revision()).join();
+    return ByteBuffer.allocate(RESPONSE_BYTES)
         .putLong(checksum.revision())
         .putLong(checksum.compactRevision())
         .putInt(checksum.history())
@@ -148,25 +149,26 @@ public final class CorruptionCheck implements AutoCloseable {
         .array();
   }
 
-  private static Checksum decode(ByteBuffer answer) {
-    return new Checksum(answer.getLong(), answer.getLong(), answer.getInt(), answer.getInt());
+  private static Checksum decode(ByteBuffer response) {
+    return new Checksum(
+        response.getLong(), response.getLong(), response.getInt(), response.getInt());
   }
 
   /**
    * A follower may lag slightly behind the requester. The requested revision is committed, so it is
    * available after a read barrier. If the barrier fails, the current data is used.
    */
-  private CompletableFuture<Checksum> reached(long revision) {
+  private CompletableFuture<Checksum> checksumAfterCatchUp(long revision) {
     if (node.store().state().revision() < revision) {
       var unused = node.reads().barrier().join();
     }
-    return read(node.store().view(), revision);
+    return computeChecksum(node.store().view(), revision);
   }
 
   /** Computes the checksum asynchronously and closes the view. */
-  private CompletableFuture<Checksum> read(StoreView view, long revision) {
+  private CompletableFuture<Checksum> computeChecksum(StoreView view, long revision) {
     try {
-      return CompletableFuture.supplyAsync(() -> view.checksum(revision), reading)
+      return CompletableFuture.supplyAsync(() -> view.checksum(revision), checksumExecutor)
           .whenComplete((_, _) -> view.close());
     } catch (RuntimeException e) {
       view.close();
@@ -175,33 +177,33 @@ public final class CorruptionCheck implements AutoCloseable {
   }
 
   /** Compares all data up to this member's latest revision. Blocks. */
-  public Comparison compare() {
-    return compare(StoreState::revision, ANSWER);
+  public ChecksumComparison compare() {
+    return compare(StoreState::revision, CHECKSUM_TIMEOUT);
   }
 
-  private Comparison compare(ToLongFunction<StoreState> which, Duration patience) {
+  private ChecksumComparison compare(ToLongFunction<StoreState> revisionOf, Duration timeout) {
     StoreView view = node.store().view();
-    long revision = which.applyAsLong(view.state());
-    CompletableFuture<Checksum> own = read(view, revision);
-    Map<Long, CompletableFuture<Checksum>> asked = new TreeMap<>();
+    long revision = revisionOf.applyAsLong(view.state());
+    CompletableFuture<Checksum> own = computeChecksum(view, revision);
+    Map<Long, CompletableFuture<Checksum>> pending = new TreeMap<>();
     long self = node.role().self();
     List<Member> members = membership.members();
     for (Member member : members) {
       if (member.getID() != self) {
-        asked.put(
+        pending.put(
             member.getID(),
-            node.ask(member.getID(), new PeerMessage.DataChecksum(revision))
+            node.request(member.getID(), new PeerMessage.DataChecksum(revision))
                 .thenApply(CorruptionCheck::decode)
-                .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS));
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
       }
     }
     TreeMap<Long, Checksum> checksums = new TreeMap<>();
-    Checksum mine = own.join();
-    checksums.put(self, mine);
-    asked.forEach((member, answer) -> {
+    Checksum local = own.join();
+    checksums.put(self, local);
+    pending.forEach((member, response) -> {
       try {
-        Checksum other = answer.join();
-        if (other.isComparable(mine)) {
+        Checksum other = response.join();
+        if (other.isComparable(local)) {
           checksums.put(member, other);
         } else {
           LOG.info(
@@ -215,17 +217,17 @@ public final class CorruptionCheck implements AutoCloseable {
             String.valueOf(e.getCause()));
       }
     });
-    return new Comparison(checksums, members.size());
+    return new ChecksumComparison(checksums, members.size());
   }
 
-  private void raise(Comparison comparison) {
-    List<Long> corrupt = comparison.corrupt();
+  private void raiseAlarms(ChecksumComparison comparison) {
+    List<Long> corrupt = comparison.corruptMembers();
     if (corrupt.isEmpty()) {
       LOG.info("corruption check passed members={}", comparison.checksums().size());
       return;
     }
     LOG.error("members have different data: {}", describe(comparison));
-    Role role = node.role();
+    RaftStatus role = node.role();
     for (long member : corrupt) {
       AlarmMember alarm =
           AlarmMember.newBuilder().setMemberID(member).setAlarm(AlarmType.CORRUPT).build();
@@ -242,7 +244,7 @@ public final class CorruptionCheck implements AutoCloseable {
     }
   }
 
-  private static String describe(Comparison comparison) {
+  private static String describe(ChecksumComparison comparison) {
     StringBuilder text = new StringBuilder();
     comparison
         .checksums()
@@ -264,6 +266,6 @@ public final class CorruptionCheck implements AutoCloseable {
 
   @Override
   public void close() {
-    reading.shutdownNow();
+    checksumExecutor.shutdownNow();
   }
 }

@@ -18,7 +18,7 @@ public final class Failpoints {
 
   private static final long POLL_MILLIS = 50;
 
-  private static volatile @Nullable Map<Failpoint, Terms> armed;
+  private static volatile @Nullable Map<Failpoint, FailpointTerms> armed;
 
   private Failpoints() {}
 
@@ -26,30 +26,31 @@ public final class Failpoints {
    * Arms the given failpoints, replacing any that were armed before.
    *
    * @param text semicolon-separated {@code NAME=TERMS} pairs, as in {@code GOFAIL_FAILPOINTS} of
-   *     etcd's test builds; see {@link Terms}
+   *     etcd's test builds; see {@link FailpointTerms}
    * @throws IllegalArgumentException if the text is invalid
    */
   public static void arm(String text) {
-    Map<Failpoint, Terms> points = new EnumMap<>(Failpoint.class);
+    Map<Failpoint, FailpointTerms> points = new EnumMap<>(Failpoint.class);
     for (String part : text.split(";", -1)) {
       int equals = part.indexOf('=');
       if (equals < 0) {
         throw new IllegalArgumentException("'" + part + "' is not of the form NAME=ACTION");
       }
       points.put(
-          Failpoint.of(part.substring(0, equals).strip()), Terms.parse(part.substring(equals + 1)));
+          Failpoint.of(part.substring(0, equals).strip()),
+          FailpointTerms.parse(part.substring(equals + 1)));
     }
     armed = points;
     LOG.warn("failpoints are armed, this member will fail on purpose: {}", text);
   }
 
   /** Runs the action armed for this point, if any. May throw or kill the process. */
-  public static void pass(Failpoint point) {
-    Map<Failpoint, Terms> points = armed;
+  public static void hit(Failpoint point) {
+    Map<Failpoint, FailpointTerms> points = armed;
     if (points != null) {
-      Terms terms = points.get(point);
+      FailpointTerms terms = points.get(point);
       if (terms != null) {
-        terms.pass(point);
+        terms.execute(point);
       }
     }
   }
@@ -59,7 +60,7 @@ public final class Failpoints {
    *
    * @throws IllegalArgumentException if the initial content is invalid
    */
-  public static void follow(Path file) throws IOException {
+  public static void watchFile(Path file) throws IOException {
     String first = Files.readString(file).strip();
     rearm(first);
     Thread.ofPlatform()
@@ -70,10 +71,10 @@ public final class Failpoints {
           while (true) {
             try {
               Thread.sleep(POLL_MILLIS);
-              String now = Files.readString(file).strip();
-              if (!now.equals(last)) {
-                last = now;
-                rearm(now);
+              String current = Files.readString(file).strip();
+              if (!current.equals(last)) {
+                last = current;
+                rearm(current);
               }
             } catch (IOException | IllegalArgumentException e) {
               LOG.warn("failed to reload failpoints, keeping the previous ones: {}", e.toString());

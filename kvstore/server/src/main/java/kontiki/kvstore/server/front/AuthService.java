@@ -51,11 +51,11 @@ import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.StoreView;
-import kontiki.kvstore.server.auth.AuthGate;
-import kontiki.kvstore.server.auth.JwtTokens;
-import kontiki.kvstore.server.auth.Passwords;
-import kontiki.kvstore.server.auth.SimpleTokens;
-import kontiki.kvstore.server.auth.Tokens;
+import kontiki.kvstore.server.auth.AuthInterceptor;
+import kontiki.kvstore.server.auth.JwtTokenProvider;
+import kontiki.kvstore.server.auth.PasswordHasher;
+import kontiki.kvstore.server.auth.SimpleTokenProvider;
+import kontiki.kvstore.server.auth.TokenProvider;
 import kontiki.kvstore.server.raft.RaftNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,32 +69,36 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AuthService.class);
 
   /** The permission that etcd reports for the root role. */
-  private static final Permission EVERYTHING =
+  private static final Permission ROOT_PERMISSION =
       Permission.newBuilder()
           .setPermType(Permission.Type.READWRITE)
           .setRangeEnd(KeyRange.ZERO)
           .build();
 
   private final RaftNode node;
-  private final AuthGate gate;
-  private final Tokens tokens;
-  private final Passwords passwords;
+  private final AuthInterceptor authInterceptor;
+  private final TokenProvider tokens;
+  private final PasswordHasher passwords;
 
-  public AuthService(RaftNode node, AuthGate gate, Tokens tokens, Passwords passwords) {
+  public AuthService(
+      RaftNode node,
+      AuthInterceptor authInterceptor,
+      TokenProvider tokens,
+      PasswordHasher passwords) {
     this.node = node;
-    this.gate = gate;
+    this.authInterceptor = authInterceptor;
     this.tokens = tokens;
     this.passwords = passwords;
   }
 
   @Override
   public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> client) {
-    change(AuthCommand.Enable::new, AuthEnableResponse.class, client);
+    propose(AuthCommand.Enable::new, AuthEnableResponse.class, client);
   }
 
   @Override
   public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> client) {
-    change(AuthCommand.Disable::new, AuthDisableResponse.class, client);
+    propose(AuthCommand.Disable::new, AuthDisableResponse.class, client);
   }
 
   @Override
@@ -112,17 +116,17 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   @Override
   public void authenticate(
       AuthenticateRequest request, StreamObserver<AuthenticateResponse> client) {
-    Replies.now(() -> login(request), client);
+    GrpcResponses.respond(() -> login(request), client);
   }
 
   private AuthenticateResponse login(AuthenticateRequest request) {
-    Replies.await(node.reads().barrier());
+    GrpcResponses.awaitBarrier(node.reads().barrier());
     while (true) {
       long revision = checkPassword(request);
       AuthenticateResponse response =
           switch (tokens) {
-            case JwtTokens jwt -> signed(jwt, request.getName(), revision);
-            case SimpleTokens simple -> given(simple, request.getName());
+            case JwtTokenProvider jwt -> issueJwt(jwt, request.getName(), revision);
+            case SimpleTokenProvider simple -> issueSimpleToken(simple, request.getName());
           };
       if (node.store().auth().revision() == revision) {
         return response;
@@ -148,7 +152,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     return auth.revision();
   }
 
-  private AuthenticateResponse signed(JwtTokens jwt, String user, long revision) {
+  private AuthenticateResponse issueJwt(JwtTokenProvider jwt, String user, long revision) {
     try (StoreView view = node.store().view()) {
       return AuthenticateResponse.newBuilder()
           .setHeader(header(view))
@@ -157,7 +161,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     }
   }
 
-  private AuthenticateResponse given(SimpleTokens simple, String user) {
+  private AuthenticateResponse issueSimpleToken(SimpleTokenProvider simple, String user) {
     Command command = new Command.Auth(new AuthCommand.Authenticate(user, simple.newPrefix()));
     return switch (node.proposer().propose(command).join()) {
       case Outcome.Done done -> (AuthenticateResponse) done.response();
@@ -168,7 +172,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
   @Override
   public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> client) {
-    change(
+    propose(
         () -> {
           AuthUserAddRequest.Builder hashed = request.toBuilder().clearPassword();
           if (!request.getOptions().getNoPassword()) {
@@ -184,7 +188,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> client) {
     read(
         view -> {
-          gate.access(view).self(request.getName());
+          authInterceptor.access(view).self(request.getName());
           User user = view.auth().user(request.getName());
           if (user == null) {
             throw new RefusedException(EtcdError.USER_NOT_FOUND);
@@ -201,7 +205,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> client) {
     read(
         view -> {
-          gate.access(view).admin();
+          authInterceptor.access(view).admin();
           AuthUserListResponse.Builder response =
               AuthUserListResponse.newBuilder().setHeader(header(view));
           view.auth().users().forEach(user -> response.addUsersBytes(user.getName()));
@@ -213,14 +217,14 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   @Override
   public void userDelete(
       AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> client) {
-    change(() -> new AuthCommand.UserDelete(request), AuthUserDeleteResponse.class, client);
+    propose(() -> new AuthCommand.UserDelete(request), AuthUserDeleteResponse.class, client);
   }
 
   @Override
   public void userChangePassword(
       AuthUserChangePasswordRequest request,
       StreamObserver<AuthUserChangePasswordResponse> client) {
-    change(
+    propose(
         () -> {
           AuthUserChangePasswordRequest.Builder hashed = request.toBuilder().clearPassword();
           if (!request.getPassword().isEmpty()) {
@@ -235,25 +239,26 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   @Override
   public void userGrantRole(
       AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> client) {
-    change(() -> new AuthCommand.UserGrantRole(request), AuthUserGrantRoleResponse.class, client);
+    propose(() -> new AuthCommand.UserGrantRole(request), AuthUserGrantRoleResponse.class, client);
   }
 
   @Override
   public void userRevokeRole(
       AuthUserRevokeRoleRequest request, StreamObserver<AuthUserRevokeRoleResponse> client) {
-    change(() -> new AuthCommand.UserRevokeRole(request), AuthUserRevokeRoleResponse.class, client);
+    propose(
+        () -> new AuthCommand.UserRevokeRole(request), AuthUserRevokeRoleResponse.class, client);
   }
 
   @Override
   public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> client) {
-    change(() -> new AuthCommand.RoleAdd(request), AuthRoleAddResponse.class, client);
+    propose(() -> new AuthCommand.RoleAdd(request), AuthRoleAddResponse.class, client);
   }
 
   @Override
   public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> client) {
     read(
         view -> {
-          gate.access(view).hasRole(request.getRole());
+          authInterceptor.access(view).hasRole(request.getRole());
           Role role = view.auth().role(request.getRole());
           if (role == null) {
             throw new RefusedException(EtcdError.ROLE_NOT_FOUND);
@@ -261,7 +266,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
           AuthRoleGetResponse.Builder response =
               AuthRoleGetResponse.newBuilder().setHeader(header(view));
           return request.getRole().equals(AuthState.ROOT)
-              ? response.addPerm(EVERYTHING).build()
+              ? response.addPerm(ROOT_PERMISSION).build()
               : response.addAllPerm(role.getKeyPermissionList()).build();
         },
         client);
@@ -271,7 +276,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> client) {
     read(
         view -> {
-          gate.access(view).admin();
+          authInterceptor.access(view).admin();
           AuthRoleListResponse.Builder response =
               AuthRoleListResponse.newBuilder().setHeader(header(view));
           view.auth().roles().forEach(role -> response.addRolesBytes(role.getName()));
@@ -283,14 +288,14 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   @Override
   public void roleDelete(
       AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> client) {
-    change(() -> new AuthCommand.RoleDelete(request), AuthRoleDeleteResponse.class, client);
+    propose(() -> new AuthCommand.RoleDelete(request), AuthRoleDeleteResponse.class, client);
   }
 
   @Override
   public void roleGrantPermission(
       AuthRoleGrantPermissionRequest request,
       StreamObserver<AuthRoleGrantPermissionResponse> client) {
-    change(
+    propose(
         () -> new AuthCommand.RoleGrantPermission(request),
         AuthRoleGrantPermissionResponse.class,
         client);
@@ -300,31 +305,32 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   public void roleRevokePermission(
       AuthRoleRevokePermissionRequest request,
       StreamObserver<AuthRoleRevokePermissionResponse> client) {
-    change(
+    propose(
         () -> new AuthCommand.RoleRevokePermission(request),
         AuthRoleRevokePermissionResponse.class,
         client);
   }
 
-  private <T extends MessageLite> void change(
+  private <T extends MessageLite> void propose(
       Supplier<AuthCommand> command, Class<T> type, StreamObserver<T> client) {
-    AuthCommand wanted;
+    AuthCommand authCommand;
     try {
-      wanted = command.get();
+      authCommand = command.get();
     } catch (RuntimeException e) {
-      Replies.fail(e, client);
+      GrpcResponses.fail(e, client);
       return;
     }
-    Replies.whenDone(gate.propose(new Command.Auth(wanted)), type, client);
+    GrpcResponses.respondWhenDone(
+        authInterceptor.propose(new Command.Auth(authCommand)), type, client);
   }
 
   /** Responds from a linearizable view of the store. */
-  private <T> void read(Function<StoreView, T> answer, StreamObserver<T> client) {
-    Replies.now(
+  private <T> void read(Function<StoreView, T> reader, StreamObserver<T> client) {
+    GrpcResponses.respond(
         () -> {
-          Replies.await(node.reads().barrier());
+          GrpcResponses.awaitBarrier(node.reads().barrier());
           try (StoreView view = node.store().view()) {
-            return answer.apply(view);
+            return reader.apply(view);
           }
         },
         client);

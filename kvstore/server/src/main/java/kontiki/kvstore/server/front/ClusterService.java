@@ -25,7 +25,7 @@ import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.mvcc.Command.ChangeMembers;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.membership.MemberIds;
-import kontiki.kvstore.server.membership.Membership;
+import kontiki.kvstore.server.membership.MembershipReconciler;
 import kontiki.kvstore.server.raft.RaftNode;
 
 /**
@@ -37,10 +37,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private static final Set<String> SCHEMES = Set.of("https", "http");
 
   private final RaftNode node;
-  private final Membership membership;
+  private final MembershipReconciler membership;
   private final InstantSource clock;
 
-  public ClusterService(RaftNode node, Membership membership, InstantSource clock) {
+  public ClusterService(RaftNode node, MembershipReconciler membership, InstantSource clock) {
     this.node = node;
     this.membership = membership;
     this.clock = clock;
@@ -48,10 +48,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
   @Override
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> client) {
-    Replies.now(
+    GrpcResponses.respond(
         () -> {
           if (request.getLinearizable()) {
-            Replies.await(node.reads().barrier());
+            GrpcResponses.awaitBarrier(node.reads().barrier());
           }
           return MemberListResponse.newBuilder()
               .setHeader(header())
@@ -64,7 +64,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> client) {
     List<String> urls = request.getPeerURLsList();
-    if (!usable(urls)) {
+    if (!areValidPeerUrls(urls)) {
       client.onError(EtcdError.MEMBER_BAD_URLS.asException());
       return;
     }
@@ -74,7 +74,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             .addAllPeerURLs(urls.stream().sorted().toList())
             .setIsLearner(request.getIsLearner())
             .build();
-    change(
+    changeMembers(
         ChangeMembers.Kind.ADD,
         added,
         members ->
@@ -89,7 +89,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void memberRemove(
       MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> client) {
-    change(
+    changeMembers(
         ChangeMembers.Kind.REMOVE,
         Member.newBuilder().setID(request.getID()).build(),
         members ->
@@ -101,11 +101,11 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   public void memberUpdate(
       MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> client) {
     List<String> urls = request.getPeerURLsList();
-    if (!usable(urls)) {
+    if (!areValidPeerUrls(urls)) {
       client.onError(EtcdError.MEMBER_BAD_URLS.asException());
       return;
     }
-    change(
+    changeMembers(
         ChangeMembers.Kind.UPDATE,
         Member.newBuilder()
             .setID(request.getID())
@@ -119,7 +119,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void memberPromote(
       MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> client) {
-    change(
+    changeMembers(
         ChangeMembers.Kind.PROMOTE,
         Member.newBuilder().setID(request.getID()).build(),
         members ->
@@ -127,7 +127,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         client);
   }
 
-  private <T extends MessageLite> void change(
+  private <T extends MessageLite> void changeMembers(
       ChangeMembers.Kind kind,
       Member subject,
       Function<List<Member>, T> response,
@@ -137,7 +137,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             .change(new ChangeMembers(kind, List.of(subject)))
             .whenComplete((outcome, failure) -> {
               if (failure != null) {
-                Replies.fail(failure, client);
+                GrpcResponses.fail(failure, client);
                 return;
               }
               switch (outcome) {
@@ -156,7 +156,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     return node.store().ids().header(0, node.store().state().appliedTerm());
   }
 
-  private static boolean usable(List<String> urls) {
+  private static boolean areValidPeerUrls(List<String> urls) {
     for (String url : urls) {
       try {
         URI uri = new URI(url);

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 /** The checks behind /health, /livez and /readyz, named as in etcd. Blocking and thread-safe. */
 final class HealthChecks {
   /** The result of a check. The reason is empty if it passed. */
-  record Result(String name, String why) {
+  record Result(String name, String reason) {
     boolean ok() {
-      return why.isEmpty();
+      return reason.isEmpty();
     }
 
     String line() {
-      return ok() ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + why + "\n";
+      return ok() ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + reason + "\n";
     }
   }
 
@@ -36,11 +36,11 @@ final class HealthChecks {
   HealthChecks(RaftNode node, BooleanSupplier learner) {
     this.node = node;
     Map<String, Supplier<String>> live = new LinkedHashMap<>();
-    live.put("serializable_read", () -> readable(true));
+    live.put("serializable_read", () -> checkRead(true));
     Map<String, Supplier<String>> ready = new LinkedHashMap<>();
-    ready.put("data_corruption", this::corruption);
-    ready.put("serializable_read", () -> readable(true));
-    ready.put("linearizable_read", () -> readable(false));
+    ready.put("data_corruption", this::checkCorruption);
+    ready.put("serializable_read", () -> checkRead(true));
+    ready.put("linearizable_read", () -> checkRead(false));
     ready.put("non_learner", () -> learner.getAsBoolean() ? "not supported for learner" : "");
     checks.put("/livez", live);
     checks.put("/readyz", ready);
@@ -64,9 +64,9 @@ final class HealthChecks {
       return results;
     }
     int slash = path.lastIndexOf('/');
-    Map<String, Supplier<String>> some = checks.get(path.substring(0, Math.max(0, slash)));
+    Map<String, Supplier<String>> group = checks.get(path.substring(0, Math.max(0, slash)));
     String name = path.substring(slash + 1);
-    Supplier<String> check = some == null ? null : some.get(name);
+    Supplier<String> check = group == null ? null : group.get(name);
     return check == null ? null : List.of(new Result(name, check.get()));
   }
 
@@ -80,11 +80,11 @@ final class HealthChecks {
     if (!serializable && !node.role().hasLeader()) {
       return "RAFT NO LEADER";
     }
-    String unreadable = readable(serializable);
-    return unreadable.isEmpty() ? "" : "RANGE ERROR:" + unreadable;
+    String readError = checkRead(serializable);
+    return readError.isEmpty() ? "" : "RANGE ERROR:" + readError;
   }
 
-  private String corruption() {
+  private String checkCorruption() {
     return alarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
         ? "alarm activated: CORRUPT"
         : "";
@@ -96,7 +96,7 @@ final class HealthChecks {
     }
   }
 
-  private String readable(boolean serializable) {
+  private String checkRead(boolean serializable) {
     if (!serializable && node.reads().barrier().join() instanceof Outcome.Refused refused) {
       return refused.error().message();
     }

@@ -18,7 +18,7 @@ import kontiki.kvstore.api.pb.HealthGrpc;
  */
 public final class HealthService extends HealthGrpc.HealthImplBase {
   /** Per member. */
-  static final int WATCHERS = 1024;
+  static final int MAX_WATCHERS = 1024;
 
   private final BooleanSupplier serving;
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
@@ -33,13 +33,13 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
       client.onError(Status.NOT_FOUND.withDescription("unknown service").asRuntimeException());
       return;
     }
-    client.onNext(response(now()));
+    client.onNext(response(currentStatus()));
     client.onCompleted();
   }
 
   @Override
   public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> client) {
-    if (watchers.size() >= WATCHERS) {
+    if (watchers.size() >= MAX_WATCHERS) {
       client.onError(EtcdError.REQUEST_TOO_MANY_REQUESTS.asException());
       return;
     }
@@ -47,15 +47,15 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
     Watcher watcher = new Watcher(out, request.getService().isEmpty());
     out.setOnCancelHandler(() -> watchers.remove(watcher));
     watchers.add(watcher);
-    watcher.tell();
+    watcher.sendIfChanged();
   }
 
   /** Notifies watchers of status changes. */
   public void tick() {
-    watchers.forEach(Watcher::tell);
+    watchers.forEach(Watcher::sendIfChanged);
   }
 
-  private ServingStatus now() {
+  private ServingStatus currentStatus() {
     return serving.getAsBoolean() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
   }
 
@@ -65,20 +65,20 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
 
   private final class Watcher {
     private final ServerCallStreamObserver<HealthCheckResponse> client;
-    private final boolean known;
-    private ServingStatus told = ServingStatus.UNKNOWN;
+    private final boolean knownService;
+    private ServingStatus lastSent = ServingStatus.UNKNOWN;
 
-    Watcher(ServerCallStreamObserver<HealthCheckResponse> client, boolean known) {
+    Watcher(ServerCallStreamObserver<HealthCheckResponse> client, boolean knownService) {
       this.client = client;
-      this.known = known;
+      this.knownService = knownService;
     }
 
     /** A client that is not reading gets the update once it is ready again. */
-    synchronized void tell() {
-      ServingStatus status = known ? now() : ServingStatus.SERVICE_UNKNOWN;
-      boolean first = told == ServingStatus.UNKNOWN;
-      if (status != told && !client.isCancelled() && (first || client.isReady())) {
-        told = status;
+    synchronized void sendIfChanged() {
+      ServingStatus status = knownService ? currentStatus() : ServingStatus.SERVICE_UNKNOWN;
+      boolean first = lastSent == ServingStatus.UNKNOWN;
+      if (status != lastSent && !client.isCancelled() && (first || client.isReady())) {
+        lastSent = status;
         client.onNext(response(status));
       }
     }

@@ -30,10 +30,10 @@ import kontiki.kvstore.mvcc.RangeAnswer;
 import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.RequestChecks;
 import kontiki.kvstore.mvcc.StoreView;
-import kontiki.kvstore.server.auth.AuthGate;
-import kontiki.kvstore.server.metrics.StoreMeters;
+import kontiki.kvstore.server.auth.AuthInterceptor;
+import kontiki.kvstore.server.metrics.StoreMetrics;
 import kontiki.kvstore.server.raft.RaftNode;
-import kontiki.kvstore.server.telemetry.Trace;
+import kontiki.kvstore.server.telemetry.RequestTrace;
 
 /**
  * Implements the KV API. Writes are proposed to raft and completed on the apply thread. Reads run
@@ -41,7 +41,7 @@ import kontiki.kvstore.server.telemetry.Trace;
  */
 public final class KvService extends KVGrpc.KVImplBase {
   /** Methods that hand off their work to another thread. All others may block. */
-  private static final Set<String> ONLY_HAND_ON =
+  private static final Set<String> NON_BLOCKING_METHODS =
       Set.of(
           KVGrpc.getRangeMethod().getFullMethodName(),
           KVGrpc.getPutMethod().getFullMethodName(),
@@ -52,22 +52,22 @@ public final class KvService extends KVGrpc.KVImplBase {
   private static final int ENVELOPE_BYTES = 18;
 
   private final RaftNode node;
-  private final AuthGate gate;
-  private final FrontLimits limits;
+  private final AuthInterceptor authInterceptor;
+  private final RequestLimits limits;
   private final SpaceQuota quota;
-  private final Compaction compaction;
-  private final StoreMeters meters;
+  private final CompactionWorker compaction;
+  private final StoreMetrics meters;
 
   public KvService(
       RaftNode node,
-      AuthGate gate,
-      FrontLimits limits,
+      AuthInterceptor authInterceptor,
+      RequestLimits limits,
       SpaceQuota quota,
-      Compaction compaction,
-      StoreMeters meters) {
+      CompactionWorker compaction,
+      StoreMetrics meters) {
     this.meters = meters;
     this.node = node;
-    this.gate = gate;
+    this.authInterceptor = authInterceptor;
     this.limits = limits;
     this.quota = quota;
     this.compaction = compaction;
@@ -78,14 +78,14 @@ public final class KvService extends KVGrpc.KVImplBase {
    * because authenticating the caller may block.
    */
   public boolean neverBlocks(String method) {
-    return ONLY_HAND_ON.contains(method) && !node.store().auth().enabled();
+    return NON_BLOCKING_METHODS.contains(method) && !node.store().auth().enabled();
   }
 
   /** Returns the service definition that sends ranges in their stored encoding. */
-  ServerServiceDefinition onWire() {
-    return new WireAnswers(bindService())
-        .with(KVGrpc.getRangeMethod(), ServerCalls.asyncUnaryCall(this::encodedRange))
-        .with(
+  ServerServiceDefinition bindEncodedService() {
+    return new EncodedServiceBuilder(bindService())
+        .replaceMethod(KVGrpc.getRangeMethod(), ServerCalls.asyncUnaryCall(this::encodedRange))
+        .replaceMethod(
             KVGrpc.getRangeStreamMethod(),
             ServerCalls.asyncServerStreamingCall(this::encodedStream))
         .build();
@@ -106,20 +106,20 @@ public final class KvService extends KVGrpc.KVImplBase {
         : view.encodedRange(request, maxBytes);
   }
 
-  private interface Reading<T> {
+  private interface RangeReader<T> {
     T read(StoreView view, RangeRequest request, long maxBytes);
   }
 
-  private <T> void range(RangeRequest request, Reading<T> reading, StreamObserver<T> client) {
-    if (refused(() -> RequestChecks.check(request), client)) {
+  private <T> void range(RangeRequest request, RangeReader<T> reader, StreamObserver<T> client) {
+    if (rejectIfInvalid(() -> RequestChecks.check(request), client)) {
       return;
     }
     read(
         request.getSerializable(),
         view -> {
-          gate.access(view).check(request);
-          meters.read(1);
-          return reading.read(view, request, limits.maxRangeBytes());
+          authInterceptor.access(view).check(request);
+          meters.recordRead(1);
+          return reader.read(view, request, limits.maxRangeBytes());
         },
         client);
   }
@@ -129,34 +129,37 @@ public final class KvService extends KVGrpc.KVImplBase {
    * block the calling thread.
    */
   private <T> void read(
-      boolean serializable, Function<StoreView, T> reading, StreamObserver<T> client) {
-    Runnable answer =
-        Context.current().wrap(Trace.carry(() -> Replies.now(() -> fromView(reading), client)));
+      boolean serializable, Function<StoreView, T> reader, StreamObserver<T> client) {
+    Runnable response =
+        Context.current()
+            .wrap(
+                RequestTrace.propagate(
+                    () -> GrpcResponses.respond(() -> fromView(reader), client)));
     if (serializable) {
-      node.background().execute(answer);
+      node.background().execute(response);
       return;
     }
-    Trace.enter(Trace.Step.INDEX);
+    RequestTrace.enter(RequestTrace.Step.INDEX);
     var unused =
         node.reads()
             .barrier()
             .whenComplete((outcome, failure) -> {
               if (failure != null) {
-                Replies.fail(failure, client);
+                GrpcResponses.fail(failure, client);
               } else if (outcome instanceof Outcome.Refused refused) {
                 client.onError(refused.error().asException());
               } else {
-                node.background().execute(answer);
+                node.background().execute(response);
               }
             });
   }
 
-  private <T> T fromView(Function<StoreView, T> reading) {
-    Trace.enter(Trace.Step.RANGE);
+  private <T> T fromView(Function<StoreView, T> reader) {
+    RequestTrace.enter(RequestTrace.Step.RANGE);
     try (StoreView view = node.store().view()) {
-      T answer = reading.apply(view);
-      Trace.enter(Trace.Step.ANSWER);
-      return answer;
+      T response = reader.apply(view);
+      RequestTrace.enter(RequestTrace.Step.ANSWER);
+      return response;
     }
   }
 
@@ -164,19 +167,20 @@ public final class KvService extends KVGrpc.KVImplBase {
     try {
       RequestChecks.check(request);
       RangeStream.check(request);
-      confirm(request.getSerializable());
-      meters.read(1);
-      RangeStream.start(permitted(request), request, (ServerCallStreamObserver<Object>) client);
+      awaitReadIndex(request.getSerializable());
+      meters.recordRead(1);
+      RangeStream.start(
+          authorizedView(request), request, (ServerCallStreamObserver<Object>) client);
     } catch (RuntimeException e) {
-      Replies.fail(e, client);
+      GrpcResponses.fail(e, client);
     }
   }
 
   /** Opens a view and checks that the client may read the range. The caller must close the view. */
-  private StoreView permitted(RangeRequest request) {
+  private StoreView authorizedView(RangeRequest request) {
     StoreView view = node.store().view();
     try {
-      gate.access(view).check(request);
+      authInterceptor.access(view).check(request);
     } catch (RuntimeException e) {
       view.close();
       throw e;
@@ -186,28 +190,33 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void put(PutRequest request, StreamObserver<PutResponse> client) {
-    if (refused(() -> RequestChecks.check(request), client) || tooLarge(request, client)) {
+    if (rejectIfInvalid(() -> RequestChecks.check(request), client)
+        || rejectIfTooLarge(request, client)) {
       return;
     }
-    Replies.whenDone(
-        gate.propose(new Command.Put(request), quota::propose), PutResponse.class, client);
+    GrpcResponses.respondWhenDone(
+        authInterceptor.propose(new Command.Put(request), quota::propose),
+        PutResponse.class,
+        client);
   }
 
   @Override
   public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> client) {
-    if (refused(() -> RequestChecks.check(request), client) || tooLarge(request, client)) {
+    if (rejectIfInvalid(() -> RequestChecks.check(request), client)
+        || rejectIfTooLarge(request, client)) {
       return;
     }
     Command.DeleteRange delete =
-        readable(request) > 1
+        maxReturnedKeys(request) > 1
             ? new Command.DeleteRange(request, limits.maxRangeBytes())
             : new Command.DeleteRange(request);
-    Replies.whenDone(gate.propose(delete), DeleteRangeResponse.class, client);
+    GrpcResponses.respondWhenDone(
+        authInterceptor.propose(delete), DeleteRangeResponse.class, client);
   }
 
   @Override
   public void txn(TxnRequest request, StreamObserver<TxnResponse> client) {
-    if (refused(
+    if (rejectIfInvalid(
         () -> {
           RequestChecks.check(request, limits.maxTxnOps());
           checkRevisions(request, node.store().state().compactRevision() > 0 ? 0 : -1);
@@ -215,18 +224,19 @@ public final class KvService extends KVGrpc.KVImplBase {
         client)) {
       return;
     }
-    if (!writes(request)) {
+    if (!hasWrites(request)) {
       read(isSerializable(request), view -> read(view, request), client);
       return;
     }
-    if (tooLarge(request, client)) {
+    if (rejectIfTooLarge(request, client)) {
       return;
     }
     Command.Txn txn =
-        readable(request) > 1
+        maxReturnedKeys(request) > 1
             ? new Command.Txn(request, limits.maxRangeBytes())
             : new Command.Txn(request);
-    Replies.whenDone(gate.propose(txn, quota::propose), TxnResponse.class, client);
+    GrpcResponses.respondWhenDone(
+        authInterceptor.propose(txn, quota::propose), TxnResponse.class, client);
   }
 
   /**
@@ -249,50 +259,50 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void compact(CompactionRequest request, StreamObserver<CompactionResponse> client) {
-    var done = gate.propose(new Command.Compact(request.getRevision()));
-    Replies.whenDone(
+    var done = authInterceptor.propose(new Command.Compact(request.getRevision()));
+    GrpcResponses.respondWhenDone(
         request.getPhysical()
-            ? done.thenCompose(outcome -> removed(outcome, request.getRevision()))
+            ? done.thenCompose(outcome -> afterPhysicalCompaction(outcome, request.getRevision()))
             : done,
         CompactionResponse.class,
         client);
   }
 
-  private CompletableFuture<Outcome> removed(Outcome outcome, long revision) {
+  private CompletableFuture<Outcome> afterPhysicalCompaction(Outcome outcome, long revision) {
     return switch (outcome) {
       case Outcome.Refused _ -> CompletableFuture.completedFuture(outcome);
       case Outcome.Done _, Outcome.Unanswered _ ->
-          compaction.reaches(revision).thenApply(_ -> outcome);
+          compaction.whenFinished(revision).thenApply(_ -> outcome);
     };
   }
 
   private TxnResponse read(StoreView view, TxnRequest request) {
-    gate.access(view).check(request);
+    authInterceptor.access(view).check(request);
     TxnResponse response = view.read(request, limits.maxRangeBytes());
-    meters.read(request.getCompareCount() + response.getResponsesCount());
+    meters.recordRead(request.getCompareCount() + response.getResponsesCount());
     return response;
   }
 
   /** Waits for a read barrier unless the read is serializable. */
-  private void confirm(boolean serializable) {
+  private void awaitReadIndex(boolean serializable) {
     if (!serializable) {
-      Trace.enter(Trace.Step.INDEX);
-      Replies.await(node.reads().barrier());
+      RequestTrace.enter(RequestTrace.Step.INDEX);
+      GrpcResponses.awaitBarrier(node.reads().barrier());
     }
-    Trace.enter(Trace.Step.RANGE);
+    RequestTrace.enter(RequestTrace.Step.RANGE);
   }
 
-  private static boolean refused(Runnable check, StreamObserver<?> client) {
+  private static boolean rejectIfInvalid(Runnable check, StreamObserver<?> client) {
     try {
       check.run();
       return false;
     } catch (RuntimeException e) {
-      Replies.fail(e, client);
+      GrpcResponses.fail(e, client);
       return true;
     }
   }
 
-  private boolean tooLarge(MessageLite request, StreamObserver<?> client) {
+  private boolean rejectIfTooLarge(MessageLite request, StreamObserver<?> client) {
     boolean large = request.getSerializedSize() + ENVELOPE_BYTES > limits.maxRequestBytes();
     if (large) {
       client.onError(EtcdError.REQUEST_TOO_LARGE.asException());
@@ -300,15 +310,15 @@ public final class KvService extends KVGrpc.KVImplBase {
     return large;
   }
 
-  private static boolean writes(TxnRequest txn) {
-    return txn.getSuccessList().stream().anyMatch(KvService::writes)
-        || txn.getFailureList().stream().anyMatch(KvService::writes);
+  private static boolean hasWrites(TxnRequest txn) {
+    return txn.getSuccessList().stream().anyMatch(KvService::hasWrites)
+        || txn.getFailureList().stream().anyMatch(KvService::hasWrites);
   }
 
-  private static boolean writes(RequestOp op) {
+  private static boolean hasWrites(RequestOp op) {
     return switch (op.getRequestCase()) {
       case REQUEST_PUT, REQUEST_DELETE_RANGE -> true;
-      case REQUEST_TXN -> writes(op.getRequestTxn());
+      case REQUEST_TXN -> hasWrites(op.getRequestTxn());
       case REQUEST_RANGE, REQUEST_NOT_SET -> false;
     };
   }
@@ -317,20 +327,20 @@ public final class KvService extends KVGrpc.KVImplBase {
    * Returns how many keys the response may hold, where 2 or more means any number. A single key, as
    * in Kubernetes updates, is no larger than the request that wrote it and needs no limit.
    */
-  private static int readable(TxnRequest txn) {
+  private static int maxReturnedKeys(TxnRequest txn) {
     return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
         .mapToInt(op ->
             switch (op.getRequestCase()) {
               case REQUEST_RANGE -> op.getRequestRange().getRangeEnd().isEmpty() ? 1 : 2;
-              case REQUEST_TXN -> readable(op.getRequestTxn());
-              case REQUEST_DELETE_RANGE -> readable(op.getRequestDeleteRange());
+              case REQUEST_TXN -> maxReturnedKeys(op.getRequestTxn());
+              case REQUEST_DELETE_RANGE -> maxReturnedKeys(op.getRequestDeleteRange());
               case REQUEST_PUT -> op.getRequestPut().getPrevKv() ? 1 : 0;
               case REQUEST_NOT_SET -> 0;
             })
         .sum();
   }
 
-  private static int readable(DeleteRangeRequest delete) {
+  private static int maxReturnedKeys(DeleteRangeRequest delete) {
     if (!delete.getPrevKv()) {
       return 0;
     }

@@ -26,11 +26,11 @@ import kontiki.kvstore.mvcc.LeaseTable;
 import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.mvcc.StoreView;
-import kontiki.kvstore.server.auth.AuthGate;
+import kontiki.kvstore.server.auth.AuthInterceptor;
 import kontiki.kvstore.server.lease.Lessor;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftNode;
-import kontiki.kvstore.server.raft.Role;
+import kontiki.kvstore.server.raft.RaftStatus;
 
 /**
  * Implements the Lease API. Grants and revocations go through the raft log. Renewals and TTL
@@ -38,13 +38,13 @@ import kontiki.kvstore.server.raft.Role;
  */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private static final long NOT_LEADER = -2;
-  private static final long ASK_TIMEOUT_SECONDS = 5;
+  private static final long LEADER_TIMEOUT_SECONDS = 5;
   private static final long RETRY_MILLIS = 50;
 
   private final RaftNode node;
-  private final AuthGate gate;
+  private final AuthInterceptor authInterceptor;
   private final Lessor lessor;
-  private final FrontLimits limits;
+  private final RequestLimits limits;
   private final SpaceQuota quota;
   private final LongSupplier ids;
 
@@ -53,13 +53,13 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
    */
   public LeaseService(
       RaftNode node,
-      AuthGate gate,
+      AuthInterceptor authInterceptor,
       Lessor lessor,
-      FrontLimits limits,
+      RequestLimits limits,
       SpaceQuota quota,
       LongSupplier ids) {
     this.node = node;
-    this.gate = gate;
+    this.authInterceptor = authInterceptor;
     this.lessor = lessor;
     this.limits = limits;
     this.quota = quota;
@@ -68,22 +68,24 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
-    if (request.getTTL() > FrontLimits.MAX_LEASE_TTL_SECONDS) {
+    if (request.getTTL() > RequestLimits.MAX_LEASE_TTL_SECONDS) {
       client.onError(EtcdError.LEASE_TTL_TOO_LARGE.asException());
       return;
     }
     long id = request.getID() == 0 ? ids.getAsLong() : request.getID();
     long ttl = Math.max(request.getTTL(), limits.minLeaseTtlSeconds());
-    Replies.whenDone(
-        gate.propose(new Command.LeaseGrant(id, ttl), quota::propose),
+    GrpcResponses.respondWhenDone(
+        authInterceptor.propose(new Command.LeaseGrant(id, ttl), quota::propose),
         LeaseGrantResponse.class,
         client);
   }
 
   @Override
   public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> client) {
-    Replies.whenDone(
-        gate.propose(new Command.LeaseRevoke(request.getID())), LeaseRevokeResponse.class, client);
+    GrpcResponses.respondWhenDone(
+        authInterceptor.propose(new Command.LeaseRevoke(request.getID())),
+        LeaseRevokeResponse.class,
+        client);
   }
 
   @Override
@@ -103,16 +105,16 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
           // before it.
           LeaseKeepAliveResponse.Builder response =
               LeaseKeepAliveResponse.newBuilder().setHeader(header()).setID(request.getID());
-          long ttl = fromLeader(new PeerMessage.LeaseRenew(request.getID()));
+          long ttl = queryLeader(new PeerMessage.LeaseRenew(request.getID()));
           client.onNext(response.setTTL(ttl).build());
         } catch (RuntimeException e) {
           failed = true;
-          Replies.fail(e, client);
+          GrpcResponses.fail(e, client);
         }
       }
 
       @Override
-      public void onError(Throwable broken) {
+      public void onError(Throwable error) {
         failed = true;
       }
 
@@ -127,27 +129,27 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   private void checkRenewal(long lease) {
     try (StoreView view = node.store().view()) {
-      gate.userAccess(view).leaseWrites(lease);
+      authInterceptor.userAccess(view).leaseWrites(lease);
     }
   }
 
   @Override
   public void leaseTimeToLive(
       LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> client) {
-    Replies.now(
+    GrpcResponses.respond(
         () -> {
-          Replies.await(node.reads().barrier());
+          GrpcResponses.awaitBarrier(node.reads().barrier());
           LeaseTimeToLiveResponse.Builder response =
               LeaseTimeToLiveResponse.newBuilder().setHeader(header()).setID(request.getID());
           try (StoreView view = node.store().view()) {
             if (request.getKeys()) {
-              gate.access(view).leaseReads(request.getID());
+              authInterceptor.access(view).leaseReads(request.getID());
             }
             LeaseTable.Lease lease = view.lease(request.getID());
             if (lease == null) {
               return response.setTTL(-1).build();
             }
-            long millis = fromLeader(new PeerMessage.LeaseRemaining(request.getID()));
+            long millis = queryLeader(new PeerMessage.LeaseRemaining(request.getID()));
             if (request.getKeys()) {
               response.addAllKeys(view.leaseKeys(request.getID()));
             }
@@ -162,13 +164,13 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> client) {
-    Replies.now(
+    GrpcResponses.respond(
         () -> {
-          Replies.await(node.reads().barrier());
+          GrpcResponses.awaitBarrier(node.reads().barrier());
           LeaseLeasesResponse.Builder response =
               LeaseLeasesResponse.newBuilder().setHeader(header());
           try (StoreView view = node.store().view()) {
-            Access access = gate.access(view);
+            Access access = authInterceptor.access(view);
             for (LeaseTable.Lease lease : view.leases()) {
               access.leaseReads(lease.id());
               response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
@@ -183,8 +185,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
    * Handles a local or forwarded lease request. Returns 8 bytes, as specified in {@link
    * PeerMessage}. May block.
    */
-  public byte[] answer(PeerMessage message) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(ask(message)).array();
+  public byte[] handle(PeerMessage message) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(handleAsLeader(message)).array();
   }
 
   /**
@@ -192,14 +194,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
    * without noticing, so a quorum must confirm first. The same barrier makes recent grants through
    * other members visible.
    */
-  private long ask(PeerMessage message) {
-    Role before = node.role();
-    if (!before.leads()) {
+  private long handleAsLeader(PeerMessage message) {
+    RaftStatus before = node.role();
+    if (!before.isLeader()) {
       return NOT_LEADER;
     }
-    Replies.await(node.reads().barrier());
-    Role now = node.role();
-    if (!now.leads() || now.term() != before.term() || !lessor.leads()) {
+    GrpcResponses.awaitBarrier(node.reads().barrier());
+    RaftStatus after = node.role();
+    if (!after.isLeader() || after.term() != before.term() || !lessor.isLeader()) {
       return NOT_LEADER;
     }
     return switch (message) {
@@ -210,15 +212,15 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   }
 
   /** Sends the request to the current leader, retrying until it responds or the timeout expires. */
-  private long fromLeader(PeerMessage message) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(ASK_TIMEOUT_SECONDS);
+  private long queryLeader(PeerMessage message) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LEADER_TIMEOUT_SECONDS);
     while (true) {
-      Role role = node.role();
-      long answer = role.hasLeader() ? askMember(role, message) : NOT_LEADER;
-      if (answer != NOT_LEADER) {
-        return answer;
+      RaftStatus role = node.role();
+      long result = role.hasLeader() ? sendToLeader(role, message) : NOT_LEADER;
+      if (result != NOT_LEADER) {
+        return result;
       }
-      if (System.nanoTime() - end > 0) {
+      if (System.nanoTime() - deadline > 0) {
         throw new RefusedException(role.hasLeader() ? EtcdError.TIMEOUT : EtcdError.NO_LEADER);
       }
       try {
@@ -230,12 +232,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     }
   }
 
-  private long askMember(Role role, PeerMessage message) {
+  private long sendToLeader(RaftStatus role, PeerMessage message) {
     if (role.leader() == role.self()) {
-      return ask(message);
+      return handleAsLeader(message);
     }
     try {
-      return node.ask(role.leader(), message).get(ASK_TIMEOUT_SECONDS, TimeUnit.SECONDS).getLong();
+      return node.request(role.leader(), message)
+          .get(LEADER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .getLong();
     } catch (ExecutionException | TimeoutException e) {
       // The leader may be down; retry with the next one.
       return NOT_LEADER;

@@ -35,12 +35,12 @@ import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.EtcdVersion;
-import kontiki.kvstore.server.auth.AuthGate;
-import kontiki.kvstore.server.membership.Membership;
+import kontiki.kvstore.server.auth.AuthInterceptor;
+import kontiki.kvstore.server.membership.MembershipReconciler;
 import kontiki.kvstore.server.raft.RaftNode;
-import kontiki.kvstore.server.raft.Role;
-import kontiki.kvstore.server.snapshot.Snapshots;
-import kontiki.kvstore.server.snapshot.Snapshots.Snapshot;
+import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.snapshot.SnapshotProvider;
+import kontiki.kvstore.server.snapshot.SnapshotProvider.Snapshot;
 
 /**
  * Implements the Maintenance API: status, alarms, defragmentation, hashes, snapshots and leader
@@ -50,21 +50,21 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
   private final RaftNode node;
-  private final AuthGate gate;
-  private final Membership membership;
-  private final Snapshots snapshots;
-  private final Compaction compaction;
+  private final AuthInterceptor authInterceptor;
+  private final MembershipReconciler membership;
+  private final SnapshotProvider snapshots;
+  private final CompactionWorker compaction;
   private final SpaceQuota quota;
 
   public MaintenanceService(
       RaftNode node,
-      AuthGate gate,
-      Membership membership,
-      Snapshots snapshots,
-      Compaction compaction,
+      AuthInterceptor authInterceptor,
+      MembershipReconciler membership,
+      SnapshotProvider snapshots,
+      CompactionWorker compaction,
       SpaceQuota quota) {
     this.node = node;
-    this.gate = gate;
+    this.authInterceptor = authInterceptor;
     this.membership = membership;
     this.snapshots = snapshots;
     this.compaction = compaction;
@@ -73,9 +73,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
-    Replies.now(
+    GrpcResponses.respond(
         () -> {
-          Role role = node.role();
+          RaftStatus role = node.role();
           MvccStore store = node.store();
           StoreState state = store.state();
           StatusResponse.Builder response =
@@ -111,7 +111,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             .setMemberID(request.getMemberID())
             .build();
     switch (request.getAction()) {
-      case GET -> Replies.now(() -> alarms(request), client);
+      case GET -> GrpcResponses.respond(() -> alarms(request), client);
       case ACTIVATE -> setAlarm(alarm, true, client);
       case DEACTIVATE -> setAlarm(alarm, false, client);
       case UNRECOGNIZED ->
@@ -125,9 +125,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   /** Reclaims space without blocking other requests. */
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> client) {
-    Replies.now(
+    GrpcResponses.respond(
         () -> {
-          compaction.reaches(node.store().state().compactRevision()).join();
+          compaction.whenFinished(node.store().state().compactRevision()).join();
           node.store().reclaim();
           var unused = node.flush().join();
           quota.measure();
@@ -138,7 +138,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
   @Override
   public void hash(HashRequest request, StreamObserver<HashResponse> client) {
-    Replies.now(
+    GrpcResponses.respond(
         () -> {
           try (StoreView view = node.store().view()) {
             return HashResponse.newBuilder()
@@ -152,7 +152,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
   @Override
   public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> client) {
-    Replies.now(
+    GrpcResponses.respond(
         () -> {
           try (StoreView view = node.store().view()) {
             StoreState state = view.state();
@@ -171,7 +171,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   @Override
   public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> client) {
     long target = request.getTargetID();
-    if (!node.role().leads()) {
+    if (!node.role().isLeader()) {
       client.onError(EtcdError.NOT_LEADER.asException());
       return;
     }
@@ -200,17 +200,18 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       Snapshot snapshot = snapshots.take(view, membership.members());
       stream = new SnapshotStream(snapshot, header(view.state()), out);
     } catch (IOException | RuntimeException e) {
-      Replies.fail(e, client);
+      GrpcResponses.fail(e, client);
       return;
     }
-    out.setOnCancelHandler(stream::end);
+    out.setOnCancelHandler(stream::close);
     out.setOnReadyHandler(stream::pump);
     stream.pump();
   }
 
   @Override
   public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> client) {
-    Replies.now(() -> DowngradeAnswers.answer(request, header(node.store().state())), client);
+    GrpcResponses.respond(
+        () -> DowngradeHandler.handle(request, header(node.store().state())), client);
   }
 
   private AlarmResponse alarms(AlarmRequest request) {
@@ -229,13 +230,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
   private void setAlarm(AlarmMember alarm, boolean active, StreamObserver<AlarmResponse> client) {
     try {
-      gate.requireAdmin();
+      authInterceptor.requireAdmin();
     } catch (RefusedException e) {
-      Replies.fail(e, client);
+      GrpcResponses.fail(e, client);
       return;
     }
-    CompletableFuture<Outcome> done = gate.propose(new Command.SetAlarm(alarm, active));
-    Replies.whenDone(done, AlarmResponse.class, client);
+    CompletableFuture<Outcome> done = authInterceptor.propose(new Command.SetAlarm(alarm, active));
+    GrpcResponses.respondWhenDone(done, AlarmResponse.class, client);
   }
 
   private ResponseHeader header(StoreState state) {

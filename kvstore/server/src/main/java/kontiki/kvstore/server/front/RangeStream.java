@@ -18,14 +18,14 @@ import kontiki.kvstore.mvcc.StoreView;
  */
 final class RangeStream {
   /** Limit per process. Each stream keeps the storage engine from removing old data. */
-  static final int STREAMS = 256;
+  static final int MAX_STREAMS = 256;
 
   private static final int CHUNK_BYTES = 256 << 10;
-  private static final Semaphore PERMITS = new Semaphore(STREAMS);
+  private static final Semaphore PERMITS = new Semaphore(MAX_STREAMS);
 
   private final RangeChunks chunks;
   private final ServerCallStreamObserver<Object> client;
-  private boolean ended;
+  private boolean closed;
 
   private RangeStream(RangeChunks chunks, ServerCallStreamObserver<Object> client) {
     this.chunks = chunks;
@@ -39,17 +39,17 @@ final class RangeStream {
             || (request.getSortTarget() == SortTarget.KEY
                 && request.getSortOrder() == SortOrder.ASCEND);
     if (!inOrder) {
-      throw refusal("RangeStream does not support custom sort orders");
+      throw unsupported("RangeStream does not support custom sort orders");
     }
     if (request.getMinModRevision() != 0
         || request.getMaxModRevision() != 0
         || request.getMinCreateRevision() != 0
         || request.getMaxCreateRevision() != 0) {
-      throw refusal("RangeStream does not support revision filters");
+      throw unsupported("RangeStream does not support revision filters");
     }
   }
 
-  private static RuntimeException refusal(String text) {
+  private static RuntimeException unsupported(String text) {
     return Status.UNIMPLEMENTED.withDescription(text).asRuntimeException();
   }
 
@@ -69,31 +69,31 @@ final class RangeStream {
       PERMITS.release();
       throw e;
     }
-    client.setOnCancelHandler(stream::end);
+    client.setOnCancelHandler(stream::close);
     client.setOnReadyHandler(stream::pump);
     stream.pump();
   }
 
   private synchronized void pump() {
     try {
-      while (!ended && client.isReady()) {
+      while (!closed && client.isReady()) {
         client.onNext(
             EncodedRangeStreamResponse.newBuilder().setRangeResponse(chunks.next()).build());
         if (!chunks.hasNext()) {
-          end();
+          close();
           client.onCompleted();
         }
       }
     } catch (RuntimeException e) {
-      end();
-      Replies.fail(e, client);
+      close();
+      GrpcResponses.fail(e, client);
     }
   }
 
   /** Releases the view. Also called when the client cancels. */
-  private synchronized void end() {
-    if (!ended) {
-      ended = true;
+  private synchronized void close() {
+    if (!closed) {
+      closed = true;
       chunks.close();
       PERMITS.release();
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.RequestId;
 import kontiki.kvstore.api.pb.ElectionGrpc;
 import kontiki.kvstore.api.pb.LockGrpc;
-import kontiki.kvstore.server.telemetry.Trace;
+import kontiki.kvstore.server.telemetry.RequestTrace;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,49 +24,49 @@ public final class RequestLog {
   private static final Logger LOG = LoggerFactory.getLogger("kontiki.kvstore.access");
 
   private final long slowNanos;
-  private final LineBudget slowLines = new LineBudget(SLOW_LINES_PER_SECOND);
+  private final LogRateLimiter slowLines = new LogRateLimiter(SLOW_LINES_PER_SECOND);
 
   /**
    * A completed request.
    *
    * @param id null if the caller sent none
    * @param request null if none was received
-   * @param answer null if none was sent
+   * @param response null if none was sent
    */
   record Call(
       MethodDescriptor<?, ?> method,
       @Nullable String id,
       @Nullable Object request,
-      @Nullable Object answer,
+      @Nullable Object response,
       Status.Code code,
-      Trace trace) {}
+      RequestTrace trace) {}
 
   /**
-   * @param slow requests that take longer are logged as warnings
+   * @param slowThreshold requests that take longer are logged as warnings
    */
-  public RequestLog(Duration slow) {
-    this.slowNanos = slow.toNanos();
+  public RequestLog(Duration slowThreshold) {
+    this.slowNanos = slowThreshold.toNanos();
   }
 
   /** Returns whether a call of this duration should be logged. */
-  boolean wants(long nanos) {
+  boolean shouldLog(long nanos) {
     return nanos > slowNanos || LOG.isDebugEnabled();
   }
 
   /**
    * @param now the completion time; like {@code started}, from {@link System#nanoTime}
    */
-  void ended(Call call, long started, long now) {
+  void logCompleted(Call call, long started, long now) {
     long nanos = now - started;
-    if (nanos > slowNanos && !waits(call.method)) {
-      int leftOut = slowLines.take(now);
-      if (leftOut >= 0) {
+    if (nanos > slowNanos && !isLongBlocking(call.method)) {
+      int suppressed = slowLines.tryAcquire(now);
+      if (suppressed >= 0) {
         LOG.warn(
             "request took too long {} {}limit_ms={} left_out={}",
             line(call, nanos),
-            RequestLine.steps(call.request, call.trace, now),
+            RequestLogFormatter.formatSteps(call.request, call.trace, now),
             TimeUnit.NANOSECONDS.toMillis(slowNanos),
-            leftOut);
+            suppressed);
       }
     } else if (LOG.isDebugEnabled()) {
       LOG.debug(line(call, nanos));
@@ -74,13 +74,13 @@ public final class RequestLog {
   }
 
   /** Lock and election calls are expected to block. */
-  private static boolean waits(MethodDescriptor<?, ?> method) {
+  private static boolean isLongBlocking(MethodDescriptor<?, ?> method) {
     String service = method.getServiceName();
     return LockGrpc.SERVICE_NAME.equals(service) || ElectionGrpc.SERVICE_NAME.equals(service);
   }
 
   private static String line(Call call, long nanos) {
-    return RequestLine.of(
-        call.id, call.method.getFullMethodName(), call.request, call.answer, call.code, nanos);
+    return RequestLogFormatter.format(
+        call.id, call.method.getFullMethodName(), call.request, call.response, call.code, nanos);
   }
 }

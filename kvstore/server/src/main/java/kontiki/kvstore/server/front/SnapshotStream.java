@@ -10,7 +10,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.SnapshotResponse;
-import kontiki.kvstore.server.snapshot.Snapshots.Snapshot;
+import kontiki.kvstore.server.snapshot.SnapshotProvider.Snapshot;
 
 /**
  * Streams a snapshot at the client's pace: 32 KiB blobs followed by their SHA-256, as etcd does.
@@ -24,7 +24,7 @@ final class SnapshotStream {
   private final ServerCallStreamObserver<SnapshotResponse> client;
   private final MessageDigest digest;
   private long sent;
-  private boolean ended;
+  private boolean closed;
 
   SnapshotStream(
       Snapshot snapshot, ResponseHeader header, ServerCallStreamObserver<SnapshotResponse> client) {
@@ -41,27 +41,27 @@ final class SnapshotStream {
   /** Sends blobs while the client is ready. */
   synchronized void pump() {
     try {
-      while (!ended && client.isReady()) {
+      while (!closed && client.isReady()) {
         if (sent < snapshot.size()) {
           client.onNext(response(next()));
         } else {
           client.onNext(response(UnsafeByteOperations.unsafeWrap(digest.digest())));
-          end();
+          close();
           client.onCompleted();
         }
       }
     } catch (IOException e) {
-      end();
-      Replies.fail(e, client);
+      close();
+      GrpcResponses.fail(e, client);
     }
   }
 
   /** Releases the file. Also called when the client cancels. */
-  synchronized void end() {
-    if (ended) {
+  synchronized void close() {
+    if (closed) {
       return;
     }
-    ended = true;
+    closed = true;
     try {
       snapshot.close();
     } catch (IOException e) {

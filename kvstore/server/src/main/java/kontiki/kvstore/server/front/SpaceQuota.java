@@ -45,7 +45,7 @@ public final class SpaceQuota {
    * @param freeBytes free on its file system
    * @param diskBytes the size of that file system
    */
-  public record Space(long usedBytes, long freeBytes, long diskBytes) {
+  public record DiskUsage(long usedBytes, long freeBytes, long diskBytes) {
     private long reservedBytes() {
       return Math.min(RESERVED_BYTES, diskBytes / 8);
     }
@@ -54,14 +54,15 @@ public final class SpaceQuota {
   private final RaftNode node;
   private final AlarmMember alarm;
   private final long quotaBytes;
-  private final Supplier<Space> measurement;
+  private final Supplier<DiskUsage> measurement;
   private final AtomicLong remaining = new AtomicLong(Long.MAX_VALUE);
   private long measuredRevision;
 
   /**
    * @param quotaBytes negative for no quota
    */
-  public SpaceQuota(RaftNode node, long memberId, long quotaBytes, Supplier<Space> measurement) {
+  public SpaceQuota(
+      RaftNode node, long memberId, long quotaBytes, Supplier<DiskUsage> measurement) {
     this.node = node;
     this.alarm = AlarmMember.newBuilder().setMemberID(memberId).setAlarm(AlarmType.NOSPACE).build();
     this.quotaBytes = quotaBytes;
@@ -83,7 +84,7 @@ public final class SpaceQuota {
     if (remaining.addAndGet(-cost) > 0) {
       return node.proposer().propose(command);
     }
-    return raise().thenApply(_ -> new Outcome.Refused(EtcdError.NO_SPACE));
+    return raiseAlarm().thenApply(_ -> new Outcome.Refused(EtcdError.NO_SPACE));
   }
 
   /** Returns the quota; negative if there is none. */
@@ -93,22 +94,22 @@ public final class SpaceQuota {
 
   /** Measures disk usage and raises the alarm if no space is left. Called by one thread. */
   public void measure() {
-    Space space = measurement.get();
-    long inQuota = quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes - space.usedBytes;
-    long onDisk = space.freeBytes - space.reservedBytes();
-    remaining.set(Math.min(inQuota, onDisk));
+    DiskUsage space = measurement.get();
+    long quotaRemaining = quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes - space.usedBytes;
+    long diskRemaining = space.freeBytes - space.reservedBytes();
+    remaining.set(Math.min(quotaRemaining, diskRemaining));
     long revision = node.store().state().revision();
-    boolean more = revision > measuredRevision;
+    boolean hasNewWrites = revision > measuredRevision;
     measuredRevision = revision;
-    if (isAlarming(inQuota, onDisk, more) && !isRaised(alarm::equals)) {
+    if (shouldRaiseAlarm(quotaRemaining, diskRemaining, hasNewWrites) && !isRaised(alarm::equals)) {
       LOG.warn(
           "no space: only reads, deletions and compactions are allowed; {} used_bytes={}"
               + " quota_bytes={} disk_free_bytes={}",
-          onDisk <= 0 ? "the disk is nearly full" : "the quota is exceeded",
+          diskRemaining <= 0 ? "the disk is nearly full" : "the quota is exceeded",
           space.usedBytes,
           quotaBytes,
           space.freeBytes);
-      var unused = raise();
+      var unused = raiseAlarm();
     }
   }
 
@@ -116,10 +117,10 @@ public final class SpaceQuota {
    * Returns whether a measurement should raise the alarm. A full disk always does. An exceeded
    * quota does so only on a write, so that a disarmed alarm stays disarmed until then, as in etcd.
    *
-   * @param more whether anything was written since the last measurement
+   * @param hasNewWrites whether anything was written since the last measurement
    */
-  static boolean isAlarming(long inQuota, long onDisk, boolean more) {
-    return onDisk <= 0 || (inQuota <= 0 && more);
+  static boolean shouldRaiseAlarm(long quotaRemaining, long diskRemaining, boolean hasNewWrites) {
+    return diskRemaining <= 0 || (quotaRemaining <= 0 && hasNewWrites);
   }
 
   /** Returns etcd's estimate of the bytes that a command adds, or 0. */
@@ -161,15 +162,15 @@ public final class SpaceQuota {
     return sum;
   }
 
-  private CompletableFuture<Outcome> raise() {
+  private CompletableFuture<Outcome> raiseAlarm() {
     return isRaised(alarm::equals)
         ? CompletableFuture.completedFuture(Outcome.Unanswered.UNANSWERED)
         : node.proposer().propose(new Command.SetAlarm(alarm, true));
   }
 
-  private boolean isRaised(Predicate<AlarmMember> which) {
+  private boolean isRaised(Predicate<AlarmMember> filter) {
     try (StoreView view = node.store().view()) {
-      return view.alarms().stream().anyMatch(which);
+      return view.alarms().stream().anyMatch(filter);
     }
   }
 }

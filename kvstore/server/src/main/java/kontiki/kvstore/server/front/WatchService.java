@@ -15,11 +15,11 @@ import kontiki.kvstore.api.pb.WatchRequest;
 import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.StoreView;
-import kontiki.kvstore.server.auth.AuthGate;
+import kontiki.kvstore.server.auth.AuthInterceptor;
 import kontiki.kvstore.server.raft.RaftNode;
+import kontiki.kvstore.server.watch.ServerWatchStream;
 import kontiki.kvstore.server.watch.WatchHub;
 import kontiki.kvstore.server.watch.WatchSink;
-import kontiki.kvstore.server.watch.WatchStream;
 
 /** Implements the Watch API: authorizes requests and passes them to the {@link WatchHub}. */
 public final class WatchService {
@@ -30,33 +30,33 @@ public final class WatchService {
 
   private final WatchHub hub;
   private final RaftNode node;
-  private final AuthGate gate;
+  private final AuthInterceptor authInterceptor;
 
-  public WatchService(WatchHub hub, RaftNode node, AuthGate gate) {
+  public WatchService(WatchHub hub, RaftNode node, AuthInterceptor authInterceptor) {
     this.hub = hub;
     this.node = node;
-    this.gate = gate;
+    this.authInterceptor = authInterceptor;
   }
 
-  ServerServiceDefinition onWire() {
-    return new WireAnswers(new WatchGrpc.WatchImplBase() {}.bindService())
-        .with(WatchGrpc.getWatchMethod(), ServerCalls.asyncBidiStreamingCall(this::watch))
+  ServerServiceDefinition bindEncodedService() {
+    return new EncodedServiceBuilder(new WatchGrpc.WatchImplBase() {}.bindService())
+        .replaceMethod(WatchGrpc.getWatchMethod(), ServerCalls.asyncBidiStreamingCall(this::watch))
         .build();
   }
 
   private StreamObserver<WatchRequest> watch(StreamObserver<Object> client) {
     var out = (ServerCallStreamObserver<Object>) client;
     out.setOnReadyThreshold(UNSENT_BYTES);
-    WatchStream stream = hub.open(new Sink(out));
+    ServerWatchStream stream = hub.open(new Sink(out));
     out.setOnReadyHandler(() -> hub.ready(stream));
     out.setOnCancelHandler(() -> hub.close(stream));
-    return new Requests(stream);
+    return new RequestObserver(stream);
   }
 
-  private final class Requests implements StreamObserver<WatchRequest> {
-    private final WatchStream stream;
+  private final class RequestObserver implements StreamObserver<WatchRequest> {
+    private final ServerWatchStream stream;
 
-    Requests(WatchStream stream) {
+    RequestObserver(ServerWatchStream stream) {
       this.stream = stream;
     }
 
@@ -76,9 +76,9 @@ public final class WatchService {
       // As in etcd, an invalid start revision is reported before a permission error.
       if (request.getStartRevision() >= 0) {
         try (StoreView view = node.store().view()) {
-          gate.access(view).read(key, request.getRangeEnd());
+          authInterceptor.access(view).read(key, request.getRangeEnd());
         } catch (RefusedException e) {
-          hub.refuse(stream, goText(e.error().status()));
+          hub.reject(stream, formatGoError(e.error().status()));
           return;
         } catch (StoreClosedException e) {
           hub.end(stream, EtcdError.STOPPED.status());
@@ -89,7 +89,7 @@ public final class WatchService {
     }
 
     @Override
-    public void onError(Throwable broken) {
+    public void onError(Throwable error) {
       hub.close(stream);
     }
 
@@ -101,7 +101,7 @@ public final class WatchService {
   /**
    * Formats an error as Go's gRPC does, because clients compare the cancel reason with that text.
    */
-  private static String goText(Status status) {
+  private static String formatGoError(Status status) {
     String code =
         switch (status.getCode()) {
           case PERMISSION_DENIED -> "PermissionDenied";

@@ -21,13 +21,13 @@ final class GatewayCall extends ClientCall.Listener<Message> {
   private final ClientCall<Message, Message> call;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
-  private final boolean sendsMany;
+  private final boolean clientStreaming;
   private @Nullable Message received;
-  private @Nullable Status ended;
+  private @Nullable Status closeStatus;
 
-  private GatewayCall(ClientCall<Message, Message> call, boolean sendsMany) {
+  private GatewayCall(ClientCall<Message, Message> call, boolean clientStreaming) {
     this.call = call;
-    this.sendsMany = sendsMany;
+    this.clientStreaming = clientStreaming;
   }
 
   static GatewayCall start(Channel channel, MethodDescriptor<Message, Message> method) {
@@ -48,7 +48,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
   @Nullable Message read() throws InterruptedException, StatusException {
     lock.lockInterruptibly();
     try {
-      while (received == null && ended == null) {
+      while (received == null && closeStatus == null) {
         changed.await();
       }
       Message next = received;
@@ -57,8 +57,8 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         call.request(1);
         return next;
       }
-      if (ended != null && !ended.isOk()) {
-        throw ended.asException();
+      if (closeStatus != null && !closeStatus.isOk()) {
+        throw closeStatus.asException();
       }
       return null;
     } finally {
@@ -70,10 +70,10 @@ final class GatewayCall extends ClientCall.Listener<Message> {
   boolean write(Message message) throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      while (sendsMany && !call.isReady() && ended == null) {
+      while (clientStreaming && !call.isReady() && closeStatus == null) {
         changed.await();
       }
-      if (ended != null) {
+      if (closeStatus != null) {
         return false;
       }
       call.sendMessage(message);
@@ -87,7 +87,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
   void halfClose() {
     lock.lock();
     try {
-      if (ended == null) {
+      if (closeStatus == null) {
         call.halfClose();
       }
     } finally {
@@ -101,20 +101,20 @@ final class GatewayCall extends ClientCall.Listener<Message> {
 
   @Override
   public void onMessage(Message message) {
-    change(() -> received = message);
+    updateAndSignal(() -> received = message);
   }
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    change(() -> ended = status);
+    updateAndSignal(() -> closeStatus = status);
   }
 
   @Override
   public void onReady() {
-    change(() -> {});
+    updateAndSignal(() -> {});
   }
 
-  private void change(Runnable change) {
+  private void updateAndSignal(Runnable change) {
     lock.lock();
     try {
       change.run();

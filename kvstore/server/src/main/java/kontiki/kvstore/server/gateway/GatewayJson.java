@@ -30,10 +30,10 @@ final class GatewayJson {
     private static final long serialVersionUID = 1;
 
     BadJsonException(Throwable cause) {
-      super(innermost(cause).getMessage(), cause);
+      super(rootCause(cause).getMessage(), cause);
     }
 
-    private static Throwable innermost(Throwable failure) {
+    private static Throwable rootCause(Throwable failure) {
       Throwable cause = failure;
       while (cause.getCause() != null) {
         cause = cause.getCause();
@@ -43,16 +43,16 @@ final class GatewayJson {
   }
 
   /** Reads consecutive JSON values from a request body. Not thread-safe. */
-  static final class Requests {
-    private final BoundedBody body;
+  static final class RequestReader {
+    private final BoundedBodyStream body;
     private final JsonStreamParser values;
     private final Message prototype;
 
     /**
      * @param limit the maximum size of one value, in bytes
      */
-    Requests(InputStream body, Message prototype, int limit) {
-      this.body = new BoundedBody(body, limit);
+    RequestReader(InputStream body, Message prototype, int limit) {
+      this.body = new BoundedBodyStream(body, limit);
       this.values = new JsonStreamParser(new InputStreamReader(this.body, StandardCharsets.UTF_8));
       this.prototype = prototype;
     }
@@ -80,7 +80,7 @@ final class GatewayJson {
     }
   }
 
-  static String text(Message message) {
+  static String toJson(Message message) {
     try {
       return PRINTER.print(message);
     } catch (InvalidProtocolBufferException e) {

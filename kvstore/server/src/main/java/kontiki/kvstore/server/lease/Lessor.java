@@ -35,8 +35,8 @@ public final class Lessor implements AutoCloseable {
   private final Revoker revoker;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
-  private final Map<Long, Clock> clocks = new HashMap<>();
-  private final PriorityQueue<Due> due = new PriorityQueue<>();
+  private final Map<Long, LeaseTimer> timers = new HashMap<>();
+  private final PriorityQueue<ExpiryCheck> expiryChecks = new PriorityQueue<>();
   private final LongAdder renewed = new LongAdder();
   private final Thread thread;
   private long term;
@@ -53,20 +53,20 @@ public final class Lessor implements AutoCloseable {
   }
 
   /** The expiry time of a lease. Renewal updates it in place. */
-  private static final class Clock {
+  private static final class LeaseTimer {
     private final long ttlSeconds;
     private long expiresAt;
     private boolean revoking;
 
-    Clock(long ttlSeconds) {
+    LeaseTimer(long ttlSeconds) {
       this.ttlSeconds = ttlSeconds;
     }
   }
 
   /** A scheduled expiry check. The lease may have been renewed by the time it is due. */
-  private record Due(long at, long lease) implements Comparable<Due> {
+  private record ExpiryCheck(long at, long lease) implements Comparable<ExpiryCheck> {
     @Override
-    public int compareTo(Due other) {
+    public int compareTo(ExpiryCheck other) {
       return Long.signum(at - other.at);
     }
   }
@@ -81,9 +81,9 @@ public final class Lessor implements AutoCloseable {
     try {
       leading = true;
       term = newTerm;
-      clocks.clear();
-      due.clear();
-      leases.forEach(lease -> set(lease.id(), lease.ttlSeconds()));
+      timers.clear();
+      expiryChecks.clear();
+      leases.forEach(lease -> startTimer(lease.id(), lease.ttlSeconds()));
       changed.signal();
     } finally {
       lock.unlock();
@@ -94,8 +94,8 @@ public final class Lessor implements AutoCloseable {
     lock.lock();
     try {
       leading = false;
-      clocks.clear();
-      due.clear();
+      timers.clear();
+      expiryChecks.clear();
     } finally {
       lock.unlock();
     }
@@ -113,8 +113,9 @@ public final class Lessor implements AutoCloseable {
       }
       for (Applied.LeaseChange change : changes) {
         switch (change) {
-          case Applied.LeaseChange.Granted granted -> set(granted.id(), granted.ttlSeconds());
-          case Applied.LeaseChange.Revoked revoked -> clocks.remove(revoked.id());
+          case Applied.LeaseChange.Granted granted ->
+              startTimer(granted.id(), granted.ttlSeconds());
+          case Applied.LeaseChange.Revoked revoked -> timers.remove(revoked.id());
         }
       }
       changed.signal();
@@ -127,14 +128,14 @@ public final class Lessor implements AutoCloseable {
   public long renew(long lease) {
     lock.lock();
     try {
-      Clock clock = clocks.get(lease);
+      LeaseTimer timer = timers.get(lease);
       long now = nanoClock.getAsLong();
-      if (clock == null || clock.revoking || clock.expiresAt - now <= 0) {
+      if (timer == null || timer.revoking || timer.expiresAt - now <= 0) {
         return 0;
       }
-      clock.expiresAt = now + TimeUnit.SECONDS.toNanos(clock.ttlSeconds);
+      timer.expiresAt = now + TimeUnit.SECONDS.toNanos(timer.ttlSeconds);
       renewed.increment();
-      return clock.ttlSeconds;
+      return timer.ttlSeconds;
     } finally {
       lock.unlock();
     }
@@ -151,17 +152,17 @@ public final class Lessor implements AutoCloseable {
   public long remainingMillis(long lease) {
     lock.lock();
     try {
-      Clock clock = clocks.get(lease);
-      if (clock == null) {
+      LeaseTimer timer = timers.get(lease);
+      if (timer == null) {
         return -1;
       }
-      return Math.max(0, TimeUnit.NANOSECONDS.toMillis(clock.expiresAt - nanoClock.getAsLong()));
+      return Math.max(0, TimeUnit.NANOSECONDS.toMillis(timer.expiresAt - nanoClock.getAsLong()));
     } finally {
       lock.unlock();
     }
   }
 
-  public boolean leads() {
+  public boolean isLeader() {
     lock.lock();
     try {
       return leading;
@@ -181,11 +182,11 @@ public final class Lessor implements AutoCloseable {
     }
   }
 
-  private void set(long lease, long ttlSeconds) {
-    Clock clock = new Clock(ttlSeconds);
-    clock.expiresAt = nanoClock.getAsLong() + TimeUnit.SECONDS.toNanos(ttlSeconds);
-    clocks.put(lease, clock);
-    due.add(new Due(clock.expiresAt, lease));
+  private void startTimer(long lease, long ttlSeconds) {
+    LeaseTimer timer = new LeaseTimer(ttlSeconds);
+    timer.expiresAt = nanoClock.getAsLong() + TimeUnit.SECONDS.toNanos(ttlSeconds);
+    timers.put(lease, timer);
+    expiryChecks.add(new ExpiryCheck(timer.expiresAt, lease));
   }
 
   private void run() {
@@ -194,7 +195,7 @@ public final class Lessor implements AutoCloseable {
       long inTerm;
       lock.lock();
       try {
-        Due first = due.peek();
+        ExpiryCheck first = expiryChecks.peek();
         if (closed) {
           return;
         }
@@ -218,18 +219,18 @@ public final class Lessor implements AutoCloseable {
     List<Long> expired = new ArrayList<>();
     long now = nanoClock.getAsLong();
     while (expired.size() < REVOKE_BATCH) {
-      Due first = due.peek();
+      ExpiryCheck first = expiryChecks.peek();
       if (first == null || first.at - now > 0) {
         break;
       }
-      due.remove();
-      @Nullable Clock clock = clocks.get(first.lease);
-      if (clock != null && clock.expiresAt - now > 0) {
-        due.add(new Due(clock.expiresAt, first.lease));
-      } else if (clock != null) {
+      expiryChecks.remove();
+      @Nullable LeaseTimer timer = timers.get(first.lease);
+      if (timer != null && timer.expiresAt - now > 0) {
+        expiryChecks.add(new ExpiryCheck(timer.expiresAt, first.lease));
+      } else if (timer != null) {
         // Check again later in case the revocation is rejected.
-        clock.revoking = true;
-        due.add(new Due(now + RETRY_NANOS, first.lease));
+        timer.revoking = true;
+        expiryChecks.add(new ExpiryCheck(now + RETRY_NANOS, first.lease));
         expired.add(first.lease);
       }
     }

@@ -12,33 +12,32 @@ import kontiki.kvstore.server.raft.RaftGroupView;
  */
 sealed interface MembershipPlan {
   /** The configuration matches the table, or a change is in progress. */
-  record Nothing() implements MembershipPlan {}
+  record NoChange() implements MembershipPlan {}
 
   /** This member was removed and must transfer leadership first. */
-  record HandOver(long to) implements MembershipPlan {}
+  record TransferLeadership(long to) implements MembershipPlan {}
 
   /** Sets the members of the Raft group. */
   record Configure(List<Long> voters, List<Long> learners) implements MembershipPlan {}
 
   /**
    * @param table the desired members
-   * @param present the desired members that are running but not yet in the Raft group
+   * @param live the desired members that are running but not yet in the Raft group
    */
-  static MembershipPlan next(
-      RaftGroupView group, List<Member> table, Set<Long> present, long self) {
+  static MembershipPlan next(RaftGroupView group, List<Member> table, Set<Long> live, long self) {
     if (group.changing() || table.isEmpty()) {
-      return new Nothing();
+      return new NoChange();
     }
-    Set<Long> wanted = MemberIds.of(table);
+    Set<Long> desired = MemberIds.of(table);
     for (long id : group.all()) {
-      if (!wanted.contains(id)) {
-        return id == self ? handOver(group, wanted, self) : without(group, id);
+      if (!desired.contains(id)) {
+        return id == self ? transferLeadership(group, desired, self) : without(group, id);
       }
     }
     for (Member member : table) {
       long id = member.getID();
       boolean promoted = !member.getIsLearner() && group.learners().contains(id);
-      boolean joins = !group.all().contains(id) && present.contains(id);
+      boolean joins = !group.all().contains(id) && live.contains(id);
       if (promoted || joins) {
         Configure rest = without(group, id);
         return member.getIsLearner()
@@ -46,15 +45,16 @@ sealed interface MembershipPlan {
             : new Configure(with(rest.voters, id), rest.learners);
       }
     }
-    return new Nothing();
+    return new NoChange();
   }
 
-  private static MembershipPlan handOver(RaftGroupView group, Set<Long> wanted, long self) {
+  private static MembershipPlan transferLeadership(
+      RaftGroupView group, Set<Long> desired, long self) {
     return group.voters().stream()
-        .filter(id -> id != self && wanted.contains(id))
+        .filter(id -> id != self && desired.contains(id))
         .findFirst()
-        .<MembershipPlan>map(HandOver::new)
-        .orElseGet(Nothing::new);
+        .<MembershipPlan>map(TransferLeadership::new)
+        .orElseGet(NoChange::new);
   }
 
   private static Configure without(RaftGroupView group, long id) {

@@ -23,22 +23,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReconfigurationCheck {
   /** The fraction of the leader's log that a learner must have applied to be promoted. */
-  private static final double READY = 0.9;
+  private static final double LEARNER_READY_RATIO = 0.9;
 
   private final RaftNode node;
   private final long self;
-  private final Duration patience;
-  private final Tenure tenure;
+  private final Duration timeout;
+  private final LeaderTenure tenure;
 
-  ReconfigurationCheck(RaftNode node, long self, Duration patience, Tenure tenure) {
+  ReconfigurationCheck(RaftNode node, long self, Duration timeout, LeaderTenure tenure) {
     this.node = node;
     this.self = self;
-    this.patience = patience;
+    this.timeout = timeout;
     this.tenure = tenure;
   }
 
   /** Returns the reason to reject the change, or null if it may be proposed. */
-  @Nullable EtcdError refusal(ChangeMembers change, List<Member> members) {
+  @Nullable EtcdError validate(ChangeMembers change, List<Member> members) {
     Member subject = change.members().getFirst();
     Optional<Member> known =
         members.stream().filter(member -> member.getID() == subject.getID()).findFirst();
@@ -46,17 +46,16 @@ final class ReconfigurationCheck {
     return switch (change.kind()) {
       // As in etcd, it must be possible to fix a wrong address while members are down.
       case FOUND, UPDATE -> null;
-      case ADD -> refusalToAdd(subject, voters, members);
+      case ADD -> validateAdd(subject, voters, members);
       // An unknown member, or the promotion of a voter, is rejected when the change is applied.
       case REMOVE ->
-          known.isEmpty() || known.get().getIsLearner() ? null : refusalToRemove(subject, voters);
+          known.isEmpty() || known.get().getIsLearner() ? null : validateRemove(subject, voters);
       case PROMOTE ->
-          known.isEmpty() || !known.get().getIsLearner() ? null : refusalToPromote(subject, voters);
+          known.isEmpty() || !known.get().getIsLearner() ? null : validatePromote(subject, voters);
     };
   }
 
-  private @Nullable EtcdError refusalToAdd(
-      Member added, List<Member> voters, List<Member> members) {
+  private @Nullable EtcdError validateAdd(Member added, List<Member> voters, List<Member> members) {
     if (node.members().view().changing()
         || !MemberIds.of(members).containsAll(node.members().view().all())) {
       // A removed member is still in the Raft group, possibly at the new member's address.
@@ -64,69 +63,69 @@ final class ReconfigurationCheck {
     }
     long started = voters.stream().filter(ReconfigurationCheck::isStarted).count();
     int after = voters.size() + 1;
-    boolean lone = started == 1 && after == 2;
-    if (!added.getIsLearner() && !lone && started < after / 2 + 1) {
+    boolean singleMember = started == 1 && after == 2;
+    if (!added.getIsLearner() && !singleMember && started < after / 2 + 1) {
       return EtcdError.MEMBER_NOT_ENOUGH_STARTED;
     }
     // The new member counts as unreachable.
-    boolean isWell =
-        tenure.isLongEnough(System.nanoTime()) && answering(voters).size() >= after / 2 + 1;
-    return voters.size() == 1 || isWell ? null : EtcdError.UNHEALTHY;
+    boolean healthy =
+        tenure.isLongEnough(System.nanoTime()) && reachableMembers(voters).size() >= after / 2 + 1;
+    return voters.size() == 1 || healthy ? null : EtcdError.UNHEALTHY;
   }
 
-  private @Nullable EtcdError refusalToRemove(Member removed, List<Member> voters) {
+  private @Nullable EtcdError validateRemove(Member removed, List<Member> voters) {
     List<Member> rest =
         voters.stream().filter(member -> member.getID() != removed.getID()).toList();
     if (rest.stream().filter(ReconfigurationCheck::isStarted).count() < rest.size() / 2 + 1) {
       return EtcdError.MEMBER_NOT_ENOUGH_STARTED;
     }
-    Set<Long> active = answering(voters);
+    Set<Long> active = reachableMembers(voters);
     if (!active.contains(removed.getID())) {
       return null;
     }
-    boolean isWell =
+    boolean healthy =
         tenure.isLongEnough(System.nanoTime()) && active.size() - 1 >= rest.size() / 2 + 1;
-    return isWell ? null : EtcdError.UNHEALTHY;
+    return healthy ? null : EtcdError.UNHEALTHY;
   }
 
-  private @Nullable EtcdError refusalToPromote(Member learner, List<Member> voters) {
+  private @Nullable EtcdError validatePromote(Member learner, List<Member> voters) {
     long started = 1 + voters.stream().filter(ReconfigurationCheck::isStarted).count();
     Optional<Long> applied =
-        ask(List.of(learner), new PeerMessage.Applied()).values().stream()
+        sendToAll(List.of(learner), new PeerMessage.GetAppliedIndex()).values().stream()
             .map(ByteBuffer::getLong)
             .findFirst();
     if (!node.members().view().learners().contains(learner.getID())
         || applied.isEmpty()
-        || applied.get() < READY * node.commitIndex()) {
+        || applied.get() < LEARNER_READY_RATIO * node.commitIndex()) {
       return EtcdError.LEARNER_NOT_READY;
     }
     return started < (voters.size() + 1) / 2 + 1 ? EtcdError.MEMBER_NOT_ENOUGH_STARTED : null;
   }
 
-  private Set<Long> answering(List<Member> members) {
-    Set<Long> answering = new TreeSet<>(ask(members, new PeerMessage.Term()).keySet());
+  private Set<Long> reachableMembers(List<Member> members) {
+    Set<Long> reachable = new TreeSet<>(sendToAll(members, new PeerMessage.GetTerm()).keySet());
     if (members.stream().anyMatch(member -> member.getID() == self)) {
-      answering.add(self);
+      reachable.add(self);
     }
-    return answering;
+    return reachable;
   }
 
-  private Map<Long, ByteBuffer> ask(List<Member> members, PeerMessage question) {
-    Map<Long, CompletableFuture<ByteBuffer>> asked = new TreeMap<>();
+  private Map<Long, ByteBuffer> sendToAll(List<Member> members, PeerMessage request) {
+    Map<Long, CompletableFuture<ByteBuffer>> pending = new TreeMap<>();
     for (Member member : members) {
       if (member.getID() != self) {
-        asked.put(
+        pending.put(
             member.getID(),
-            node.ask(member.getID(), question)
-                .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS));
+            node.request(member.getID(), request)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
       }
     }
-    Map<Long, ByteBuffer> answers = new TreeMap<>();
-    asked.forEach((id, answer) ->
-        answer
-            .handle((content, failure) -> failure == null ? answers.put(id, content) : null)
+    Map<Long, ByteBuffer> responses = new TreeMap<>();
+    pending.forEach((id, response) ->
+        response
+            .handle((content, failure) -> failure == null ? responses.put(id, content) : null)
             .join());
-    return answers;
+    return responses;
   }
 
   private static boolean isStarted(Member member) {

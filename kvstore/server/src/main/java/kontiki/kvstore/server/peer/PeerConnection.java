@@ -27,25 +27,26 @@ final class PeerConnection implements FrameHandler {
   /** The delay between connection attempts. Calls fail immediately during the delay. */
   private static final long RETRY_NANOS = 50_000_000;
 
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
-  private record Waiting(
-      PeerCall call, byte[] body, CompletableFuture<ByteBuffer> answer, long sinceNanos) {}
+  private record QueuedCall(
+      PeerFrameType call, byte[] body, CompletableFuture<ByteBuffer> response, long sinceNanos) {}
 
   private final FrameClient client;
   private final PeerLimits limits;
-  private final PeerTraffic.Bytes bytes;
-  private final Map<Long, CompletableFuture<ByteBuffer>> unanswered = new LinkedHashMap<>();
-  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private final PeerTraffic.ByteCounters bytes;
+  private final Map<Long, CompletableFuture<ByteBuffer>> inFlight = new LinkedHashMap<>();
+  private final Deque<QueuedCall> waiting = new ArrayDeque<>();
   private String address;
   private @Nullable FrameConnection open;
   private boolean connecting;
   private int attempts;
-  private long tryAgainNanos = System.nanoTime();
-  private long heardNanos;
-  private long number;
+  private long retryAtNanos = System.nanoTime();
+  private long lastReceivedNanos;
+  private long lastRequestId;
 
-  PeerConnection(FrameClient client, PeerLimits limits, PeerTraffic.Bytes bytes, String address) {
+  PeerConnection(
+      FrameClient client, PeerLimits limits, PeerTraffic.ByteCounters bytes, String address) {
     this.bytes = bytes;
     this.client = client;
     this.limits = limits;
@@ -57,10 +58,10 @@ final class PeerConnection implements FrameHandler {
    * member serves at its old address until it restarts. A connection attempt in progress is
    * abandoned.
    */
-  void moveTo(String newAddress) {
+  void setAddress(String newAddress) {
     if (!newAddress.equals(address)) {
       address = newAddress;
-      tryAgainNanos = System.nanoTime();
+      retryAtNanos = System.nanoTime();
       if (connecting) {
         connect();
       }
@@ -89,24 +90,24 @@ final class PeerConnection implements FrameHandler {
    * Sends a request. The future completes on the event loop, and fails with a {@link
    * ConnectException} if the request certainly did not reach the member.
    */
-  void call(PeerCall call, byte[] body, CompletableFuture<ByteBuffer> answer) {
+  void call(PeerFrameType call, byte[] body, CompletableFuture<ByteBuffer> response) {
     if (open != null) {
-      unanswered.put(++number, answer);
-      open.send(call.header(number), body);
+      inFlight.put(++lastRequestId, response);
+      open.send(call.header(lastRequestId), body);
       bytes.sent().add(body.length);
-    } else if (waiting.size() >= MAX_WAITING || System.nanoTime() - tryAgainNanos < 0) {
-      answer.completeExceptionally(new ConnectException("no connection to " + address));
+    } else if (waiting.size() >= MAX_WAITING || System.nanoTime() - retryAtNanos < 0) {
+      response.completeExceptionally(new ConnectException("no connection to " + address));
     } else {
-      waiting.add(new Waiting(call, body, answer, System.nanoTime()));
+      waiting.add(new QueuedCall(call, body, response, System.nanoTime()));
       if (!connecting) {
         connect();
       }
     }
   }
 
-  void tell(PeerCall call, byte[] body) {
+  void sendOneWay(PeerFrameType call, byte[] body) {
     if (open != null) {
-      open.send(call.header(PeerCall.NO_ANSWER), body);
+      open.send(call.header(PeerFrameType.NO_RESPONSE), body);
       bytes.sent().add(body.length);
     }
   }
@@ -135,17 +136,17 @@ final class PeerConnection implements FrameHandler {
     connecting = false;
     if (connection != null) {
       open = connection;
-      heardNanos = System.nanoTime();
+      lastReceivedNanos = System.nanoTime();
     } else {
-      tryAgainNanos = System.nanoTime() + RETRY_NANOS;
+      retryAtNanos = System.nanoTime() + RETRY_NANOS;
     }
-    List<Waiting> calls = List.copyOf(waiting);
+    List<QueuedCall> calls = List.copyOf(waiting);
     waiting.clear();
-    for (Waiting next : calls) {
+    for (QueuedCall next : calls) {
       if (open != null) {
-        call(next.call, next.body, next.answer);
+        call(next.call, next.body, next.response);
       } else {
-        next.answer.completeExceptionally(notSent(to, failure));
+        next.response.completeExceptionally(notSent(to, failure));
       }
     }
     if (connection != null && !connection.isOpen()) {
@@ -155,18 +156,18 @@ final class PeerConnection implements FrameHandler {
 
   @Override
   public void received(FrameConnection connection, byte[] frame) {
-    heardNanos = System.nanoTime();
+    lastReceivedNanos = System.nanoTime();
     bytes.received().add(frame.length);
     ByteBuffer in = ByteBuffer.wrap(frame);
-    PeerCall kind = PeerCall.of(in.get());
-    CompletableFuture<ByteBuffer> answer = unanswered.remove(in.getLong());
-    if (answer == null) {
+    PeerFrameType kind = PeerFrameType.of(in.get());
+    CompletableFuture<ByteBuffer> response = inFlight.remove(in.getLong());
+    if (response == null) {
       return;
     }
-    if (kind == PeerCall.ANSWER) {
-      answer.complete(in);
+    if (kind == PeerFrameType.RESPONSE) {
+      response.complete(in);
     } else {
-      answer.completeExceptionally(new IOException(StandardCharsets.UTF_8.decode(in).toString()));
+      response.completeExceptionally(new IOException(StandardCharsets.UTF_8.decode(in).toString()));
     }
   }
 
@@ -176,15 +177,15 @@ final class PeerConnection implements FrameHandler {
       return;
     }
     open = null;
-    List<CompletableFuture<ByteBuffer>> lost = List.copyOf(unanswered.values());
-    unanswered.clear();
-    lost.forEach(answer -> answer.completeExceptionally(new ClosedChannelException()));
+    List<CompletableFuture<ByteBuffer>> lost = List.copyOf(inFlight.values());
+    inFlight.clear();
+    lost.forEach(response -> response.completeExceptionally(new ClosedChannelException()));
   }
 
-  private static ConnectException notSent(String to, @Nullable Throwable why) {
-    ConnectException never = new ConnectException("no connection to " + to);
-    never.initCause(why);
-    return never;
+  private static ConnectException notSent(String to, @Nullable Throwable cause) {
+    ConnectException exception = new ConnectException("no connection to " + to);
+    exception.initCause(cause);
+    return exception;
   }
 
   /**
@@ -192,22 +193,22 @@ final class PeerConnection implements FrameHandler {
    * connection is pinged and then closed. Queued calls do not wait for a slow handshake, but the
    * handshake continues for later calls.
    */
-  void look() {
+  void checkTimeouts() {
     long earliest = System.nanoTime() - limits.connect().toNanos();
-    for (Waiting next = waiting.peek();
+    for (QueuedCall next = waiting.peek();
         next != null && next.sinceNanos - earliest < 0;
         next = waiting.peek()) {
       waiting.remove();
-      next.answer.completeExceptionally(notSent(address, null));
+      next.response.completeExceptionally(notSent(address, null));
     }
-    if (open == null || unanswered.isEmpty()) {
+    if (open == null || inFlight.isEmpty()) {
       return;
     }
-    long silentNanos = System.nanoTime() - heardNanos;
-    if (silentNanos > limits.silence().toNanos()) {
+    long idleNanos = System.nanoTime() - lastReceivedNanos;
+    if (idleNanos > limits.idle().toNanos()) {
       close();
-    } else if (silentNanos > limits.silence().toNanos() / 3) {
-      call(PeerCall.PING, NOTHING, new CompletableFuture<>());
+    } else if (idleNanos > limits.idle().toNanos() / 3) {
+      call(PeerFrameType.PING, EMPTY, new CompletableFuture<>());
     }
   }
 }

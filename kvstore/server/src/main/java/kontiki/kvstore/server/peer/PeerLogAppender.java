@@ -39,10 +39,10 @@ final class PeerLogAppender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLogAppender.class);
 
   /** The maximum number of in-flight messages with entries. */
-  private static final int MAX_UNANSWERED = 16;
+  private static final int MAX_IN_FLIGHT = 16;
 
   /** The delay of a commit notification to a follower that has no waiting clients. */
-  private static final Duration TELL_WITHIN = Duration.ofMillis(10);
+  private static final Duration COMMIT_NOTIFY_DELAY = Duration.ofMillis(10);
 
   /**
    * The error that a Ratis follower returns if the offered log starts earlier than in the previous
@@ -50,46 +50,49 @@ final class PeerLogAppender extends LogAppenderBase {
    */
   private static final String NOT_ELIGIBLE = "is not eligible, firstAvailableLogIndex";
 
-  private static final Duration KNOCK_AGAIN = Duration.ofMillis(100);
-  private static final long SNAPSHOT_AGAIN_MILLIS = 100;
+  private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(100);
+  private static final long SNAPSHOT_RETRY_MILLIS = 100;
 
   /**
    * @param first the index of the first entry, or -1 if the message has no entries
    */
-  private record Sent(long first, Timestamp time) {}
+  private record SentAppend(long first, Timestamp time) {}
 
-  private final PeerNetwork network;
+  private final PeerTransportContext network;
   private final long member;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private volatile boolean needsSnapshot;
 
   // Whether the follower rejects entries because it holds a snapshot from an earlier leader that is
   // not installed yet.
-  private volatile boolean installs;
+  private volatile boolean installing;
 
   // Confined to the event loop.
-  private final TreeMap<Long, Sent> unanswered = new TreeMap<>();
-  private final HeartbeatPace pace;
+  private final TreeMap<Long, SentAppend> inFlight = new TreeMap<>();
+  private final LateHeartbeatDetector heartbeats;
   private long calls;
-  private int entriesOnTheirWay;
+  private int appendsInFlight;
   // Whether the follower has responded since the last failure. Until it has, messages are not
   // pipelined.
-  private boolean answers;
+  private boolean responsive;
   // The highest commit index that the follower was sent and could accept.
-  private long told = -1;
-  private boolean owes;
-  private long owesSinceNanos;
-  private boolean willLook;
-  private long knockedNanos = System.nanoTime() - KNOCK_AGAIN.toNanos();
+  private long notifiedCommit = -1;
+  private boolean commitPending;
+  private long commitPendingSinceNanos;
+  private boolean sendScheduled;
+  private long lastReconnectNanos = System.nanoTime() - RECONNECT_INTERVAL.toNanos();
 
   PeerLogAppender(
-      RaftServer.Division server, LeaderState state, FollowerInfo follower, PeerNetwork network) {
+      RaftServer.Division server,
+      LeaderState state,
+      FollowerInfo follower,
+      PeerTransportContext network) {
     super(server, state, follower);
     this.network = network;
-    this.member = PeerPort.idOf(follower.getId());
+    this.member = PeerTransport.idOf(follower.getId());
     // Ratis sends a heartbeat after half an election timeout without other messages.
-    this.pace =
-        new HeartbeatPace(
+    this.heartbeats =
+        new LateHeartbeatDetector(
             TimeUnit.MILLISECONDS.toNanos(server.properties().minRpcTimeoutMs() / 2),
             network.connections().traffic().lateHeartbeats());
   }
@@ -120,14 +123,14 @@ final class PeerLogAppender extends LogAppenderBase {
   @Override
   public void notifyLogAppender() {
     if (scheduled.compareAndSet(false, true)) {
-      network.connections().execute(this::look);
+      network.connections().execute(this::sendPending);
     }
   }
 
   @Override
   public void run() throws InterruptedException {
     while (isRunning()) {
-      TermIndex first = installs ? applied() : shouldNotifyToInstallSnapshot();
+      TermIndex first = installing ? lastApplied() : shouldNotifyToInstallSnapshot();
       needsSnapshot = first != null;
       if (first != null) {
         offerSnapshot(first);
@@ -138,7 +141,7 @@ final class PeerLogAppender extends LogAppenderBase {
       var _ =
           getEventAwaitForSignal()
               .await(
-                  needsSnapshot ? Math.min(wait, SNAPSHOT_AGAIN_MILLIS) : wait,
+                  needsSnapshot ? Math.min(wait, SNAPSHOT_RETRY_MILLIS) : wait,
                   TimeUnit.MILLISECONDS);
     }
   }
@@ -148,11 +151,11 @@ final class PeerLogAppender extends LogAppenderBase {
    * installs a fetched snapshot at the next notification, and only accepts one for a log that
    * starts no earlier than the log it fetched the snapshot for.
    */
-  private TermIndex applied() {
+  private TermIndex lastApplied() {
     return getServer().getStateMachine().getLastAppliedTermIndex();
   }
 
-  private void look() {
+  private void sendPending() {
     scheduled.set(false);
     try {
       while (isRunning() && sendNext()) {}
@@ -164,13 +167,13 @@ final class PeerLogAppender extends LogAppenderBase {
 
   /** Sends one message. Returns false if there is nothing more to send now. */
   private boolean sendNext() throws RaftLogIOException {
-    forgetLate();
-    boolean entries = mayHaveEntries();
-    boolean isNews = !entries && getHeartbeatWaitTimeMs() > 0 && !mayKnock();
-    if (isNews && !owesCommit()) {
+    resendTimedOut();
+    boolean entries = canSendEntries();
+    boolean commitOnly = !entries && getHeartbeatWaitTimeMs() > 0 && !shouldReconnect();
+    if (commitOnly && !shouldNotifyCommit()) {
       return false;
     }
-    long knowable = knowable();
+    long acceptableCommit = acceptableCommitIndex();
     AppendEntriesRequestProto request = newAppendEntriesRequest(++calls, !entries);
     if (request == null) {
       if (hasAppendEntries()) {
@@ -179,21 +182,22 @@ final class PeerLogAppender extends LogAppenderBase {
       }
       return false;
     }
-    told = Math.max(told, Math.min(knowable, request.getLeaderCommit()));
-    owes = false;
+    notifiedCommit =
+        Math.max(notifiedCommit, Math.min(acceptableCommit, request.getLeaderCommit()));
+    commitPending = false;
     // Without a connection, send it as a regular request, which opens one.
-    if (isNews && network.connections().isWritable(member)) {
-      network.connections().tell(member, PeerCall.COMMITTED, request.toByteArray());
+    if (commitOnly && network.connections().isWritable(member)) {
+      network.connections().sendOneWay(member, PeerFrameType.COMMITTED, request.toByteArray());
     } else {
       send(calls, request);
     }
     return true;
   }
 
-  private boolean mayHaveEntries() {
+  private boolean canSendEntries() {
     return hasAppendEntries()
         && !needsSnapshot
-        && (entriesOnTheirWay == 0 || (answers && entriesOnTheirWay < MAX_UNANSWERED))
+        && (appendsInFlight == 0 || (responsive && appendsInFlight < MAX_IN_FLIGHT))
         && network.connections().isWritable(member);
   }
 
@@ -201,20 +205,20 @@ final class PeerLogAppender extends LogAppenderBase {
    * Returns whether to send an empty message to trigger a reconnect. This happens periodically
    * while entries are pending, and avoids reading the log for an unreachable follower.
    */
-  private boolean mayKnock() {
+  private boolean shouldReconnect() {
     if (!hasAppendEntries()
-        || !unanswered.isEmpty()
+        || !inFlight.isEmpty()
         || network.connections().isWritable(member)
-        || System.nanoTime() - knockedNanos < KNOCK_AGAIN.toNanos()) {
+        || System.nanoTime() - lastReconnectNanos < RECONNECT_INTERVAL.toNanos()) {
       return false;
     }
-    knockedNanos = System.nanoTime();
+    lastReconnectNanos = System.nanoTime();
     return true;
   }
 
   @Override
   public boolean hasPendingDataRequests() {
-    return entriesOnTheirWay > 0;
+    return appendsInFlight > 0;
   }
 
   /**
@@ -222,81 +226,84 @@ final class PeerLogAppender extends LogAppenderBase {
    * while entries are in flight. If no client is waiting at the follower, the notification is
    * delayed briefly so that the next entry can carry it.
    */
-  private boolean owesCommit() {
-    if (hasAppendEntries() || hasPendingDataRequests() || knowable() <= told) {
+  private boolean shouldNotifyCommit() {
+    if (hasAppendEntries()
+        || hasPendingDataRequests()
+        || acceptableCommitIndex() <= notifiedCommit) {
       return false;
     }
     long now = System.nanoTime();
-    if (!owes) {
-      owes = true;
-      owesSinceNanos = now;
+    if (!commitPending) {
+      commitPending = true;
+      commitPendingSinceNanos = now;
     }
-    if (network.commits().isAwaitedBy(member) || now - owesSinceNanos >= TELL_WITHIN.toNanos()) {
+    if (network.commits().isAwaitedBy(member)
+        || now - commitPendingSinceNanos >= COMMIT_NOTIFY_DELAY.toNanos()) {
       return true;
     }
-    if (!willLook) {
-      willLook = true;
+    if (!sendScheduled) {
+      sendScheduled = true;
       network
           .connections()
-          .later(
-              TELL_WITHIN,
+          .schedule(
+              COMMIT_NOTIFY_DELAY,
               () -> {
-                willLook = false;
-                look();
+                sendScheduled = false;
+                sendPending();
               });
     }
     return false;
   }
 
-  private long knowable() {
+  private long acceptableCommitIndex() {
     return Math.min(getFollower().getMatchIndex(), getRaftLog().getLastCommittedIndex());
   }
 
   private void send(long call, AppendEntriesRequestProto request) {
     int count = request.getEntriesCount();
     long first = count == 0 ? -1 : request.getEntries(0).getIndex();
-    unanswered.put(call, new Sent(first, Timestamp.currentTime()));
+    inFlight.put(call, new SentAppend(first, Timestamp.currentTime()));
     if (count > 0) {
-      entriesOnTheirWay++;
+      appendsInFlight++;
       getFollower().increaseNextIndex(request.getEntries(count - 1).getIndex() + 1);
     }
     resetHeartbeatTrigger();
-    pace.sent(System.nanoTime());
+    heartbeats.recordSend(System.nanoTime());
     getFollower().updateLastRpcSendTime(count == 0);
     var _ =
         network
             .connections()
-            .call(member, PeerCall.APPEND, request.toByteArray())
-            .whenComplete((answer, failure) -> answered(call, answer, failure));
+            .call(member, PeerFrameType.APPEND, request.toByteArray())
+            .whenComplete((response, failure) -> onResponse(call, response, failure));
   }
 
-  private void answered(long call, @Nullable ByteBuffer answer, @Nullable Throwable failure) {
-    Sent sent = unanswered.remove(call);
+  private void onResponse(long call, @Nullable ByteBuffer response, @Nullable Throwable failure) {
+    SentAppend sent = inFlight.remove(call);
     if (sent == null || !isRunning()) {
       return;
     }
     if (sent.first >= 0) {
-      entriesOnTheirWay--;
+      appendsInFlight--;
     }
     try {
-      if (answer == null) {
+      if (response == null) {
         LOG.debug("{}: no response", this, failure);
-        sendAgainFrom(sent.first);
-        network.connections().later(KNOCK_AGAIN, this::notifyLogAppender);
+        resendFrom(sent.first);
+        network.connections().schedule(RECONNECT_INTERVAL, this::notifyLogAppender);
       } else {
-        take(sent, PeerPort.parse(answer, AppendEntriesReplyProto.parser()));
+        handleReply(sent, PeerTransport.parse(response, AppendEntriesReplyProto.parser()));
       }
     } catch (IOException e) {
       LOG.warn("{}: cannot parse the response", this, e);
-      sendAgainFrom(sent.first);
+      resendFrom(sent.first);
     }
   }
 
-  private void take(Sent sent, AppendEntriesReplyProto reply) {
+  private void handleReply(SentAppend sent, AppendEntriesReplyProto reply) {
     FollowerInfo follower = getFollower();
     follower.updateLastRespondedAppendEntriesSendTime(sent.time);
     follower.updateLastRpcResponseTime();
-    answers = true;
+    responsive = true;
     switch (reply.getResult()) {
       case SUCCESS -> {
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
@@ -313,11 +320,11 @@ final class PeerLogAppender extends LogAppenderBase {
       case INCONSISTENCY -> {
         if (sent.first >= 0 && reply.getNextIndex() == sent.first) {
           // The follower requests exactly the entries that it has just rejected.
-          installs = true;
+          installing = true;
           needsSnapshot = true;
           getEventAwaitForSignal().signal();
         }
-        forgetAll();
+        clearInFlight();
         follower.setNextIndex(getNextIndexForInconsistency(sent.first, reply.getNextIndex()));
       }
       case UNRECOGNIZED -> LOG.warn("{}: unknown result in {}", this, reply);
@@ -330,30 +337,30 @@ final class PeerLogAppender extends LogAppenderBase {
    * Resends everything from a lost message onward, because the follower rejects entries after a
    * gap.
    */
-  private void sendAgainFrom(long first) {
-    answers = false;
+  private void resendFrom(long first) {
+    responsive = false;
     long from = first;
-    for (Sent later : unanswered.values()) {
+    for (SentAppend later : inFlight.values()) {
       if (later.first >= 0 && (from < 0 || later.first < from)) {
         from = later.first;
       }
     }
-    forgetAll();
+    clearInFlight();
     if (from >= 0) {
       getFollower().setNextIndex(Math.max(from, getFollower().getMatchIndex() + 1));
     }
   }
 
-  private void forgetAll() {
-    unanswered.clear();
-    entriesOnTheirWay = 0;
+  private void clearInFlight() {
+    inFlight.clear();
+    appendsInFlight = 0;
   }
 
-  private void forgetLate() {
-    Map.Entry<Long, Sent> oldest = unanswered.firstEntry();
+  private void resendTimedOut() {
+    Map.Entry<Long, SentAppend> oldest = inFlight.firstEntry();
     if (oldest != null
-        && oldest.getValue().time.elapsedTimeMs() > network.limits().answer().toMillis()) {
-      sendAgainFrom(oldest.getValue().first);
+        && oldest.getValue().time.elapsedTimeMs() > network.limits().response().toMillis()) {
+      resendFrom(oldest.getValue().first);
     }
   }
 
@@ -366,11 +373,11 @@ final class PeerLogAppender extends LogAppenderBase {
     } catch (IOException e) {
       LOG.debug("{}: cannot send the snapshot notification", this, e);
       // The follower holds a snapshot fetched for a log that started later than this one.
-      installs |= String.valueOf(e.getMessage()).contains(NOT_ELIGIBLE);
+      installing |= String.valueOf(e.getMessage()).contains(NOT_ELIGIBLE);
       return;
     }
     follower.updateLastRpcResponseTime();
-    installs &= reply.getResult() == InstallSnapshotResult.IN_PROGRESS;
+    installing &= reply.getResult() == InstallSnapshotResult.IN_PROGRESS;
     switch (reply.getResult()) {
       case SUCCESS, SNAPSHOT_UNAVAILABLE, SNAPSHOT_EXPIRED ->
           follower.setAttemptedToInstallSnapshot();

@@ -21,9 +21,9 @@ public final class PeerRpc implements RpcType {
   /** Called by Ratis through reflection. */
   public PeerRpc() {}
 
-  public static Parameters over(PeerNetwork network) {
+  public static Parameters parameters(PeerTransportContext network) {
     Parameters parameters = new Parameters();
-    parameters.put(NETWORK, network, PeerNetwork.class);
+    parameters.put(NETWORK, network, PeerTransportContext.class);
     return parameters;
   }
 
@@ -36,13 +36,13 @@ public final class PeerRpc implements RpcType {
   public RpcFactory newFactory(Parameters parameters) {
     return new Factory(
         Objects.requireNonNull(
-            parameters.get(NETWORK, PeerNetwork.class), "missing parameter " + NETWORK));
+            parameters.get(NETWORK, PeerTransportContext.class), "missing parameter " + NETWORK));
   }
 
   private final class Factory implements ServerFactory {
-    private final PeerNetwork network;
+    private final PeerTransportContext network;
 
-    Factory(PeerNetwork network) {
+    Factory(PeerTransportContext network) {
       this.network = network;
     }
 
@@ -53,7 +53,7 @@ public final class PeerRpc implements RpcType {
 
     @Override
     public RaftServerRpc newRaftServerRpc(RaftServer server) {
-      return new PeerPort(server, network, PeerRpc.this);
+      return new PeerTransport(server, network, PeerRpc.this);
     }
 
     @Override

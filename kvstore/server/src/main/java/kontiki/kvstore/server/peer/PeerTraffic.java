@@ -10,22 +10,23 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class PeerTraffic {
   /** Bytes since startup. */
-  public record Bytes(LongAdder sent, LongAdder received) {}
+  public record ByteCounters(LongAdder sent, LongAdder received) {}
 
   private final LongAdder lateHeartbeats = new LongAdder();
-  private final Map<Long, Bytes> members = new ConcurrentSkipListMap<>(Long::compareUnsigned);
+  private final Map<Long, ByteCounters> members =
+      new ConcurrentSkipListMap<>(Long::compareUnsigned);
 
-  Bytes with(long member) {
-    return members.computeIfAbsent(member, _ -> new Bytes(new LongAdder(), new LongAdder()));
+  ByteCounters forMember(long member) {
+    return members.computeIfAbsent(member, _ -> new ByteCounters(new LongAdder(), new LongAdder()));
   }
 
   /**
    * Returns the counters for the ID that a sender claims, or those of member 0 if the ID is
    * unknown.
    */
-  Bytes from(long member) {
-    Bytes known = members.get(member);
-    return known == null ? with(0) : known;
+  ByteCounters forSender(long member) {
+    ByteCounters known = members.get(member);
+    return known == null ? forMember(0) : known;
   }
 
   /** Returns the number of heartbeats that this member sent late as the leader. */
@@ -34,7 +35,7 @@ public final class PeerTraffic {
   }
 
   /** Returns the counters by member ID. */
-  public Map<Long, Bytes> members() {
+  public Map<Long, ByteCounters> members() {
     return members;
   }
 }

@@ -11,13 +11,13 @@ public interface ApplyListener {
   void applied(Applied applied, long nanos);
 
   /** Called when the store has been replaced by a snapshot from another member. */
-  void replaced(MvccStore store);
+  void onStoreReplaced(MvccStore store);
 
   /** Called when this member is the leader and has applied all previously committed entries. */
-  void leading();
+  void onLeaderReady();
 
   /** Called when another member is the leader, or there is no leader. */
-  void notLeading();
+  void onNotLeader();
 
   /** Called when the disk has failed or the state is corrupt. The process must exit. */
   void fault(Throwable failure);

@@ -1,6 +1,9 @@
 package kontiki.kvstore.server.raft;
 
 import java.nio.ByteBuffer;
+import kontiki.kvstore.server.raft.checkpoint.CheckpointManifest;
+import kontiki.kvstore.server.raft.proposal.ProposalResult;
+import kontiki.kvstore.server.raft.read.ReadIndex;
 
 /**
  * A non-Raft request between members, sent over the same mutually authenticated port. The encoding
@@ -9,7 +12,7 @@ import java.nio.ByteBuffer;
 public sealed interface PeerMessage {
   /**
    * Appends the entry if the recipient is the leader in this term. Response: a one-byte {@link
-   * Fate}.
+   * ProposalResult}.
    */
   record Forward(long term, ByteBuffer entry) implements PeerMessage {}
 
@@ -25,7 +28,7 @@ public sealed interface PeerMessage {
    */
   record LeaseRemaining(long id) implements PeerMessage {}
 
-  /** Creates a checkpoint of the recipient's state. Response: {@link CheckpointFiles}. */
+  /** Creates a checkpoint of the recipient's state. Response: {@link CheckpointManifest}. */
   record CheckpointOpen() implements PeerMessage {}
 
   /**
@@ -41,22 +44,22 @@ public sealed interface PeerMessage {
   record CheckpointClose(long checkpoint) implements PeerMessage {}
 
   /** Requests the recipient's current term. Response: 8 bytes. */
-  record Term() implements PeerMessage {}
+  record GetTerm() implements PeerMessage {}
 
   /**
    * Requests an index that covers all acknowledged writes. Response: 8 bytes, see {@link
-   * ReadIndex#confirmed}.
+   * ReadIndex#confirmedIndex}.
    */
-  record Confirm() implements PeerMessage {}
+  record GetReadIndex() implements PeerMessage {}
 
   /** Checks whether a member's address refuses connections. Response: one byte, 1 if it does. */
-  record Refused(long member) implements PeerMessage {}
+  record ProbeMember(long member) implements PeerMessage {}
 
   /**
    * Requests a member's membership status and reports that it is running. The membership package
    * encodes the response.
    */
-  record Standing(long member) implements PeerMessage {}
+  record GetMembershipStatus(long member) implements PeerMessage {}
 
   /**
    * Changes the membership if the recipient is the leader. The membership package encodes the
@@ -65,7 +68,7 @@ public sealed interface PeerMessage {
   record ChangeMembers(ByteBuffer change) implements PeerMessage {}
 
   /** Requests the recipient's applied index. Response: 8 bytes. */
-  record Applied() implements PeerMessage {}
+  record GetAppliedIndex() implements PeerMessage {}
 
   /**
    * Requests the checksum of the recipient's data at a revision. The corruption check encodes the
@@ -74,13 +77,13 @@ public sealed interface PeerMessage {
   record DataChecksum(long revision) implements PeerMessage {}
 
   /** Reports that the sender has clients waiting for every commit. The response is empty. */
-  record Listening() implements PeerMessage {}
+  record SubscribeCommits() implements PeerMessage {}
 
   /**
    * Reports that the sender is fetching a snapshot, so the recipient must retain its log. The
    * response is empty.
    */
-  record Fetching(boolean done) implements PeerMessage {}
+  record FetchingSnapshot(boolean done) implements PeerMessage {}
 
   default byte[] encode() {
     return switch (this) {
@@ -97,18 +100,18 @@ public sealed interface PeerMessage {
       case CheckpointOpen _ -> numbers(4);
       case CheckpointRead m -> numbers(5, m.checkpoint, m.file, m.offset, m.length);
       case CheckpointClose m -> numbers(6, m.checkpoint);
-      case Term _ -> numbers(7);
-      case Confirm _ -> numbers(8);
-      case Refused m -> numbers(9, m.member);
-      case Standing m -> numbers(10, m.member);
+      case GetTerm _ -> numbers(7);
+      case GetReadIndex _ -> numbers(8);
+      case ProbeMember m -> numbers(9, m.member);
+      case GetMembershipStatus m -> numbers(10, m.member);
       case ChangeMembers m -> {
         ByteBuffer change = m.change.duplicate();
         yield ByteBuffer.allocate(1 + change.remaining()).put((byte) 11).put(change).array();
       }
-      case Applied _ -> numbers(12);
+      case GetAppliedIndex _ -> numbers(12);
       case DataChecksum m -> numbers(13, m.revision);
-      case Listening _ -> numbers(14);
-      case Fetching m -> numbers(15, m.done ? 1 : 0);
+      case SubscribeCommits _ -> numbers(14);
+      case FetchingSnapshot m -> numbers(15, m.done ? 1 : 0);
     };
   }
 
@@ -127,15 +130,15 @@ public sealed interface PeerMessage {
               in.getLong(),
               Math.toIntExact(in.getLong()));
       case 6 -> new CheckpointClose(in.getLong());
-      case 7 -> new Term();
-      case 8 -> new Confirm();
-      case 9 -> new Refused(in.getLong());
-      case 10 -> new Standing(in.getLong());
+      case 7 -> new GetTerm();
+      case 8 -> new GetReadIndex();
+      case 9 -> new ProbeMember(in.getLong());
+      case 10 -> new GetMembershipStatus(in.getLong());
       case 11 -> new ChangeMembers(in.slice());
-      case 12 -> new Applied();
+      case 12 -> new GetAppliedIndex();
       case 13 -> new DataChecksum(in.getLong());
-      case 14 -> new Listening();
-      case 15 -> new Fetching(in.getLong() != 0);
+      case 14 -> new SubscribeCommits();
+      case 15 -> new FetchingSnapshot(in.getLong() != 0);
       default -> throw new IllegalArgumentException("unknown peer message type " + kind);
     };
   }

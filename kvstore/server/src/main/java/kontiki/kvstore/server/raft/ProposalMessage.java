@@ -20,7 +20,7 @@ final class ProposalMessage implements Message {
     return content;
   }
 
-  void appending() {
+  void markAppending() {
     appending = true;
   }
 

@@ -10,10 +10,10 @@ import java.util.TreeSet;
  * @param voters the voter IDs, from the new configuration if a change is in progress
  * @param learners the learner IDs
  * @param changing whether a change is in progress
- * @param logged whether the configuration comes from the log rather than from the startup settings
+ * @param fromLog whether the configuration comes from the log rather than from the startup settings
  */
 public record RaftGroupView(
-    List<Long> voters, List<Long> learners, boolean changing, boolean logged) {
+    List<Long> voters, List<Long> learners, boolean changing, boolean fromLog) {
   public Set<Long> all() {
     Set<Long> all = new TreeSet<>(voters);
     all.addAll(learners);

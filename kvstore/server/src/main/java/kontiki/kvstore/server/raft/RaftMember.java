@@ -34,7 +34,7 @@ public record RaftMember(long id, String address) {
   }
 
   /** Returns the non-voting peer that a joining member starts as, until the leader adds it. */
-  RaftPeer waitingPeer() {
+  RaftPeer joiningPeer() {
     return RaftPeer.newBuilder(peer()).setStartupRole(RaftPeerRole.LISTENER).build();
   }
 }

@@ -12,11 +12,25 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import kontiki.kvstore.mvcc.MvccStore;
-import kontiki.kvstore.server.peer.Commits;
-import kontiki.kvstore.server.peer.PeerConnections;
-import kontiki.kvstore.server.peer.PeerNetwork;
+import kontiki.kvstore.server.peer.CommitNotifier;
+import kontiki.kvstore.server.peer.PeerConnectionPool;
 import kontiki.kvstore.server.peer.PeerRpc;
 import kontiki.kvstore.server.peer.PeerTraffic;
+import kontiki.kvstore.server.peer.PeerTransportContext;
+import kontiki.kvstore.server.raft.checkpoint.CheckpointFetcher;
+import kontiki.kvstore.server.raft.checkpoint.CheckpointProvider;
+import kontiki.kvstore.server.raft.checkpoint.SnapshotCatchUpTracker;
+import kontiki.kvstore.server.raft.proposal.EntrySubmitter;
+import kontiki.kvstore.server.raft.proposal.ProposalForwarder;
+import kontiki.kvstore.server.raft.proposal.ProposalResult;
+import kontiki.kvstore.server.raft.proposal.Proposer;
+import kontiki.kvstore.server.raft.read.AppliedIndexTracker;
+import kontiki.kvstore.server.raft.read.ReadIndex;
+import kontiki.kvstore.server.raft.read.VoterConfiguration;
+import kontiki.kvstore.server.raft.storage.CorruptionErrors;
+import kontiki.kvstore.server.raft.storage.LogBytesCounter;
+import kontiki.kvstore.server.raft.storage.LogWatermark;
+import kontiki.kvstore.server.raft.storage.StoreDirectory;
 import kontiki.kvstore.server.telemetry.Histogram;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -39,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * This member's Raft node. Runs Ratis, the state machine, the {@link Proposer} and the {@link
  * ReadIndex}, and serves requests from other members. Thread-safe.
  */
-public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
+public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
   static {
@@ -50,45 +64,48 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
   private static final Duration SNAPSHOT_REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   /** A follower that is at most this many entries behind counts as caught up. */
-  private static final long ON_THEIR_WAY = 100;
+  private static final long MAX_CAUGHT_UP_LAG = 100;
 
-  private final RaftSetup setup;
+  private final RaftNodeConfig setup;
   private final RaftGroup group;
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
-  private final Newcomer newcomer;
+  private final NewMemberGate newMemberGate;
   private final Proposer proposer;
   private final ReadIndex reads;
   private final StoreStateMachine stateMachine;
   private final RaftServer server;
-  private final Commits commits = new Commits();
-  private final PeerConnections connections;
-  private final PeerLink link;
-  private final Checkpoints checkpoints;
-  private final Latecomers latecomers = new Latecomers(System::nanoTime);
-  private final PeerAnswers answers;
-  private final Histogram engineWrites = Histogram.seconds(Histogram.doubling(0.001, 14));
-  private final ReachedIndex reached;
-  private final long reachedBefore;
-  private final WrittenLog written = new WrittenLog();
-  private final Forwarder forwarder;
-  private final GroupMembers members;
-  private final PeerPorts ports;
-  private final LeaderLoss leaderLoss;
+  private final CommitNotifier commits = new CommitNotifier();
+  private final PeerConnectionPool connections;
+  private final PeerClient peerClient;
+  private final CheckpointProvider checkpoints;
+  private final SnapshotCatchUpTracker catchUpTracker =
+      new SnapshotCatchUpTracker(System::nanoTime);
+  private final PeerRequestHandler requestHandler;
+  private final Histogram engineWrites = Histogram.seconds(Histogram.exponentialBuckets(0.001, 14));
+  private final LogWatermark watermark;
+  private final long watermarkAtStart;
+  private final LogBytesCounter writeCounter = new LogBytesCounter();
+  private final ProposalForwarder forwarder;
+  private final RaftGroupAdmin members;
+  private final LeaderFailoverAdapter failover;
+  private final LeaderFailureDetector failureDetector;
 
   /**
-   * @param questions handles non-Raft requests about leases and membership; may block
+   * @param peerHandler handles non-Raft requests about leases and membership; may block
    */
-  public RaftNode(RaftSetup setup, ApplyListener listener, Function<PeerMessage, byte[]> questions)
+  public RaftNode(
+      RaftNodeConfig setup, ApplyListener listener, Function<PeerMessage, byte[]> peerHandler)
       throws IOException {
     this.setup = setup;
     this.group = setup.group();
-    this.newcomer = new Newcomer(setup.directory());
+    this.newMemberGate = new NewMemberGate(setup.directory());
     Path raftDirectory = setup.directory().resolve("raft");
-    this.checkpoints = new Checkpoints(setup.directory().resolve("checkpoints"), listener::fault);
-    this.answers = new PeerAnswers(this, checkpoints, latecomers, questions);
+    this.checkpoints =
+        new CheckpointProvider(setup.directory().resolve("checkpoints"), listener::fault);
+    this.requestHandler = new PeerRequestHandler(this, checkpoints, catchUpTracker, peerHandler);
     this.proposer = new Proposer(this, setup.limits(), setup.clock());
-    AppliedIndex applied = new AppliedIndex();
+    AppliedIndexTracker applied = new AppliedIndexTracker();
     this.reads =
         new ReadIndex(
             this,
@@ -96,10 +113,10 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
             new ReadIndex.Limits(
                 setup.raft().election(), setup.limits().retryDelay(), setup.limits().timeout()));
     this.connections =
-        new PeerConnections(setup.ids().memberId(), setup.identity(), setup.raft().peerLimits());
-    this.link = new PeerLink(connections, setup.ids().clusterId());
-    PeerNetwork network =
-        new PeerNetwork(
+        new PeerConnectionPool(setup.ids().memberId(), setup.identity(), setup.raft().peerLimits());
+    this.peerClient = new PeerClient(connections, setup.ids().clusterId());
+    PeerTransportContext network =
+        new PeerTransportContext(
             setup.listen(),
             setup.identity(),
             setup.raft().peerLimits(),
@@ -107,40 +124,49 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
             setup.ids().memberId(),
             connections,
             commits,
-            answers,
-            this::peerLeft,
-            newcomer::isProven,
-            this::voted,
+            requestHandler,
+            this::onPeerDisconnected,
+            newMemberGate::isConfirmed,
+            this::syncVote,
             setup.background());
-    StoreFiles files =
-        new StoreFiles(
+    StoreDirectory files =
+        new StoreDirectory(
             setup.directory(), setup.rocks(), setup.ids(), engineWrites, listener::fault);
     this.stateMachine =
-        new StoreStateMachine(files, proposer, applied, commits, listener, this::fetch);
+        new StoreStateMachine(files, proposer, applied, commits, listener, this::fetchSnapshot);
     this.forwarder =
-        new Forwarder(link::ask, this::role, setup.limits().retryDelay(), setup.limits().timeout());
+        new ProposalForwarder(
+            peerClient::request, this::role, setup.limits().retryDelay(), setup.limits().timeout());
     Path logDirectory = raftDirectory.resolve(group.getGroupId().getUuid().toString());
     boolean first = !Files.exists(logDirectory.resolve("current"));
-    Path reachedFile = StoreFiles.reached(setup.directory());
-    this.reachedBefore = ReachedIndex.read(reachedFile);
-    if (first && reachedBefore != ReachedIndex.NONE) {
-      throw Damage.lostLog(raftDirectory);
+    Path watermarkFile = StoreDirectory.watermarkFile(setup.directory());
+    this.watermarkAtStart = LogWatermark.read(watermarkFile);
+    if (first && watermarkAtStart != LogWatermark.NONE) {
+      throw CorruptionErrors.missingLog(raftDirectory);
     }
-    this.reached = ReachedIndex.open(reachedFile);
+    this.watermark = LogWatermark.open(watermarkFile);
     this.server =
         RaftServer.newBuilder()
             .setServerId(self())
             .setGroup(group)
             .setStateMachine(stateMachine)
             .setProperties(RatisProperties.of(raftDirectory, setup.raft()))
-            .setParameters(PeerRpc.over(network))
+            .setParameters(PeerRpc.parameters(network))
             .setOption(first ? RaftStorage.StartupOption.FORMAT : RaftStorage.StartupOption.RECOVER)
             .build();
-    this.members = new GroupMembers(setup.ids().memberId(), group.getGroupId(), server, link);
-    this.ports =
-        new PeerPorts(
-            this::role, members::voting, setup.ids().memberId(), group.getGroupId(), server, link);
-    this.leaderLoss = new LeaderLoss(ports, LeaderLoss.Limits.DEFAULT, setup.background());
+    this.members =
+        new RaftGroupAdmin(setup.ids().memberId(), group.getGroupId(), server, peerClient);
+    this.failover =
+        new LeaderFailoverAdapter(
+            this::role,
+            members::votingMembers,
+            setup.ids().memberId(),
+            group.getGroupId(),
+            server,
+            peerClient);
+    this.failureDetector =
+        new LeaderFailureDetector(
+            failover, LeaderFailureDetector.Limits.DEFAULT, setup.background());
   }
 
   public void start() throws IOException {
@@ -157,12 +183,12 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
   }
 
   /** Returns the gate that decides whether this member may participate in Raft. */
-  public Newcomer newcomer() {
-    return newcomer;
+  public NewMemberGate newMemberGate() {
+    return newMemberGate;
   }
 
   /** Returns the API for reading and changing the group's membership. */
-  public GroupMembers members() {
+  public RaftGroupAdmin members() {
     return members;
   }
 
@@ -186,10 +212,10 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
   }
 
   @Override
-  public Role role() {
+  public RaftStatus role() {
     DivisionInfo info = info();
     RaftPeerId leader = info.getLeaderId();
-    return new Role(
+    return new RaftStatus(
         info.getCurrentTerm(),
         leader == null ? 0 : RaftMember.idOf(leader),
         setup.ids().memberId(),
@@ -197,7 +223,7 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
   }
 
   @Override
-  public Voters voters() {
+  public VoterConfiguration voters() {
     return members.voters();
   }
 
@@ -211,10 +237,10 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
    * Records how much of the committed log is on the local disk, so that lost entries can be
    * detected later. Called periodically by one thread.
    */
-  public void noteReached() {
+  public void updateWatermark() {
     RaftLog log = division().getRaftLog();
     try {
-      reached.note(Math.min(log.getFlushIndex(), log.getLastCommittedIndex()));
+      watermark.advance(Math.min(log.getFlushIndex(), log.getLastCommittedIndex()));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write the raft log watermark", e);
     }
@@ -222,7 +248,7 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
 
   /** Returns the bytes written to the log since the first call. Must be called periodically. */
   public long writtenBytes() {
-    return written.bytes(division().getRaftLog());
+    return writeCounter.bytes(division().getRaftLog());
   }
 
   /**
@@ -230,8 +256,9 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
    * periodically.
    */
   public boolean needsLog() {
-    long near = appliedIndex() - Math.max(setup.raft().keptEntries(), ON_THEIR_WAY);
-    return latecomers.needLog(near, members::committedBy, checkpoints::close);
+    long caughtUpIndex =
+        appliedIndex() - Math.max(setup.raft().retainedEntries(), MAX_CAUGHT_UP_LAG);
+    return catchUpTracker.needLog(caughtUpIndex, members::commitIndexOf, checkpoints::close);
   }
 
   /** Returns the index of the first entry still in the log. */
@@ -248,11 +275,11 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
    * then its view of the cluster may be stale. Without a quorum it never recovers.
    */
   public boolean hasRecovered() {
-    return appliedIndex() >= reachedBefore;
+    return appliedIndex() >= watermarkAtStart;
   }
 
   @Override
-  public CompletableFuture<Fate> submit(byte[] entry, Role role) {
+  public CompletableFuture<ProposalResult> submit(byte[] entry, RaftStatus role) {
     return role.leader() == role.self()
         ? append(entry, role.term())
         : forwarder.forward(entry, role);
@@ -260,17 +287,19 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
 
   @Override
   public CompletableFuture<Long> termOf(long member) {
-    return link.ask(member, new PeerMessage.Term()).thenApply(ByteBuffer::getLong);
+    return peerClient.request(member, new PeerMessage.GetTerm()).thenApply(ByteBuffer::getLong);
   }
 
   @Override
-  public CompletableFuture<Long> askLeader(long leader) {
-    return link.ask(leader, new PeerMessage.Confirm()).thenApply(ByteBuffer::getLong);
+  public CompletableFuture<Long> fetchReadIndex(long leader) {
+    return peerClient
+        .request(leader, new PeerMessage.GetReadIndex())
+        .thenApply(ByteBuffer::getLong);
   }
 
   /** Sends a request to another member. The future fails if there is no response. */
-  public CompletableFuture<ByteBuffer> ask(long member, PeerMessage message) {
-    return link.ask(member, message);
+  public CompletableFuture<ByteBuffer> request(long member, PeerMessage message) {
+    return peerClient.request(member, message);
   }
 
   /** Returns the executor for blocking work. */
@@ -302,15 +331,15 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
 
   @Override
   public void close() throws IOException {
-    leaderLoss.close();
-    stateMachine.closing();
+    failureDetector.close();
+    stateMachine.markClosing();
     proposer.close();
     reads.close();
-    RefusedStart.close(server, group.getGroupId());
+    FailedStartCleanup.close(server, group.getGroupId());
     server.close();
     connections.close();
     stateMachine.close();
-    reached.close();
+    watermark.close();
   }
 
   private RaftPeerId self() {
@@ -330,31 +359,31 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
   }
 
   /** Returns whether a member's address refuses connections. Blocks briefly. */
-  boolean refuses(long member) {
-    return ports.refused(member);
+  boolean refusesConnections(long member) {
+    return failover.refusesConnections(member);
   }
 
   /** Records that a client of the given member is waiting for commits. */
-  void awaitedBy(long member) {
-    commits.awaitedBy(member);
+  void markAwaitedBy(long member) {
+    commits.markAwaitedBy(member);
   }
 
   /**
    * Asks the leader to notify this member of every commit immediately for the next second, because
    * local clients are watching.
    */
-  public void listen() {
-    Role role = role();
+  public void subscribeToCommits() {
+    RaftStatus role = role();
     if (role.hasLeader() && role.leader() != role.self()) {
-      var unused = link.ask(role.leader(), new PeerMessage.Listening());
+      var unused = peerClient.request(role.leader(), new PeerMessage.SubscribeCommits());
     }
   }
 
   /** Appends an entry to the local log if this member is the leader in the given term. */
-  CompletableFuture<Fate> append(byte[] entry, long term) {
+  CompletableFuture<ProposalResult> append(byte[] entry, long term) {
     DivisionInfo info = info();
     if (!info.isLeader() || !info.isLeaderReady() || info.getCurrentTerm() != term) {
-      return CompletableFuture.completedFuture(Fate.NOT_PROPOSED);
+      return CompletableFuture.completedFuture(ProposalResult.NOT_PROPOSED);
     }
     ProposalMessage message = new ProposalMessage(entry);
     RaftClientRequest request =
@@ -372,29 +401,29 @@ public final class RaftNode implements AutoCloseable, Route, ReadIndex.Cluster {
             () -> ((RaftClientAsynchronousProtocol) division()).submitClientRequestAsync(request))
         .handle((reply, failure) -> {
           if (failure == null && reply.isSuccess()) {
-            return Fate.COMMITTED;
+            return ProposalResult.COMMITTED;
           }
-          return message.mayBeInLog() ? Fate.UNKNOWN : Fate.NOT_PROPOSED;
+          return message.mayBeInLog() ? ProposalResult.UNKNOWN : ProposalResult.NOT_PROPOSED;
         });
   }
 
-  private void voted() {
-    newcomer.awaitProof(setup.raft().election());
+  private void syncVote() {
+    newMemberGate.awaitConfirmation(setup.raft().election());
     stateMachine.syncVote();
   }
 
-  private void peerLeft() {
-    leaderLoss.connectionClosed();
+  private void onPeerDisconnected() {
+    failureDetector.connectionClosed();
   }
 
-  private CompletableFuture<TermIndex> fetch(long leader, StoreFiles files) {
-    return answers.blocking(() -> {
+  private CompletableFuture<TermIndex> fetchSnapshot(long leader, StoreDirectory files) {
+    return requestHandler.runBlocking(() -> {
       List<Long> others =
           members.view().all().stream()
               .filter(member -> member != leader && member != setup.ids().memberId())
               .toList();
-      new CheckpointFetch(link::ask, leader, others).into(files.newIncoming());
-      return files.incoming();
+      new CheckpointFetcher(peerClient::request, leader, others).fetchInto(files.newIncoming());
+      return files.incomingPosition();
     });
   }
 

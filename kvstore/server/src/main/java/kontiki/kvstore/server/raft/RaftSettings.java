@@ -15,9 +15,10 @@ import kontiki.pki.transport.TransportLimits;
  * @param maxEntryBytes the maximum size of a log entry
  * @param flushEntries the number of entries after which the storage engine is flushed and the log
  *     may be compacted
- * @param keptEntries the number of entries before the flushed index that are retained for slow
+ * @param retainedEntries the number of entries before the flushed index that are retained for slow
  *     followers
- * @param settled how long a member must have been the leader before it adds or removes members
+ * @param minLeaderTenure how long a member must have been the leader before it adds or removes
+ *     members
  */
 public record RaftSettings(
     Duration heartbeat,
@@ -25,10 +26,10 @@ public record RaftSettings(
     Duration firstElection,
     int maxEntryBytes,
     long flushEntries,
-    long keptEntries,
-    Duration settled) {
+    long retainedEntries,
+    Duration minLeaderTenure) {
   /** A frame must hold a full append plus some overhead. */
-  private static final int FRAMES_AN_ENTRY = 2;
+  private static final int FRAME_SIZE_FACTOR = 2;
 
   public static final RaftSettings DEFAULT =
       new RaftSettings(
@@ -46,14 +47,14 @@ public record RaftSettings(
       Duration firstElection,
       int maxEntryBytes,
       long flushEntries,
-      long keptEntries) {
+      long retainedEntries) {
     this(
         heartbeat,
         election,
         firstElection,
         maxEntryBytes,
         flushEntries,
-        keptEntries,
+        retainedEntries,
         Duration.ZERO);
   }
 
@@ -71,7 +72,7 @@ public record RaftSettings(
   /** Returns the limits for peer connections. */
   public PeerLimits peerLimits() {
     return new PeerLimits(
-        FRAMES_AN_ENTRY * maxEntryBytes,
+        FRAME_SIZE_FACTOR * maxEntryBytes,
         election,
         TransportLimits.DEFAULT.handshake(),
         election.multipliedBy(2),

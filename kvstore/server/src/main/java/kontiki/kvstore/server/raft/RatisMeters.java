@@ -38,7 +38,8 @@ public final class RatisMeters extends MetricRegistries {
    * @param member the member's Ratis name, including its group
    */
   static Histogram logSyncs(String member) {
-    return LOG_SYNCS.computeIfAbsent(member, _ -> Histogram.seconds(Histogram.doubling(0.001, 14)));
+    return LOG_SYNCS.computeIfAbsent(
+        member, _ -> Histogram.seconds(Histogram.exponentialBuckets(0.001, 14)));
   }
 
   @Override
@@ -96,11 +97,11 @@ public final class RatisMeters extends MetricRegistries {
       }
       Histogram syncs = logSyncs(info.getPrefix());
       return () -> {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         return () -> {
-          long took = System.nanoTime() - began;
-          syncs.record(took);
-          return took;
+          long elapsed = System.nanoTime() - startNanos;
+          syncs.record(elapsed);
+          return elapsed;
         };
       };
     }

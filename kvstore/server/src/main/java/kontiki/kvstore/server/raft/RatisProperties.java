@@ -25,7 +25,7 @@ final class RatisProperties {
   private static final int FRAME_BYTES = 4 << 10;
   private static final int SERVER_THREADS = 2;
   private static final Duration RETRY_CACHE = Duration.ofSeconds(5);
-  private static final Duration PAUSE_THAT_ENDS_THE_SERVER = Duration.ofHours(1);
+  private static final Duration JVM_PAUSE_CLOSE_THRESHOLD = Duration.ofHours(1);
 
   private RatisProperties() {}
 
@@ -35,7 +35,7 @@ final class RatisProperties {
     RaftConfigKeys.Rpc.setType(p, new PeerRpc());
     elections(p, settings);
     log(p, settings);
-    bounds(p, settings);
+    limits(p, settings);
     // The follower pulls snapshots itself, as storage engine checkpoints.
     Log.Appender.setInstallSnapshotEnabled(p, false);
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, false);
@@ -53,7 +53,7 @@ final class RatisProperties {
     Rpc.setRequestTimeout(p, time(settings.election().multipliedBy(2)));
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         p, time(settings.election().multipliedBy(2)));
-    RaftServerConfigKeys.setCloseThreshold(p, time(PAUSE_THAT_ENDS_THE_SERVER));
+    RaftServerConfigKeys.setCloseThreshold(p, time(JVM_PAUSE_CLOSE_THRESHOLD));
   }
 
   private static void log(RaftProperties p, RaftSettings settings) {
@@ -66,12 +66,12 @@ final class RatisProperties {
     Log.setAsyncFlushEnabled(p, false);
     Log.setPurgeUptoSnapshotIndex(p, true);
     Log.setPurgeGap(p, 1);
-    Log.setPurgePreservationLogNum(p, settings.keptEntries());
+    Log.setPurgePreservationLogNum(p, settings.retainedEntries());
     Log.setSegmentSizeMax(p, SizeInBytes.valueOf(SEGMENT));
     Log.setPreallocatedSize(p, SizeInBytes.valueOf(PREALLOCATED));
   }
 
-  private static void bounds(RaftProperties p, RaftSettings settings) {
+  private static void limits(RaftProperties p, RaftSettings settings) {
     Log.setSegmentCacheNumMax(p, CACHED_SEGMENTS);
     Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(CACHED_LOG));
     // Must hold the largest append, including its framing.

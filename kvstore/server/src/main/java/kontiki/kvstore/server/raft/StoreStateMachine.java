@@ -18,7 +18,12 @@ import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.server.StartException;
 import kontiki.kvstore.server.failpoint.Failpoint;
 import kontiki.kvstore.server.failpoint.Failpoints;
-import kontiki.kvstore.server.peer.Commits;
+import kontiki.kvstore.server.peer.CommitNotifier;
+import kontiki.kvstore.server.raft.proposal.Proposer;
+import kontiki.kvstore.server.raft.read.AppliedIndexTracker;
+import kontiki.kvstore.server.raft.storage.DurableFiles;
+import kontiki.kvstore.server.raft.storage.RaftLogVerifier;
+import kontiki.kvstore.server.raft.storage.StoreDirectory;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
@@ -46,20 +51,20 @@ import org.slf4j.LoggerFactory;
 final class StoreStateMachine extends BaseStateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(StoreStateMachine.class);
 
-  private final StoreFiles files;
+  private final StoreDirectory files;
   private final ApplyListener listener;
   private final Proposer proposer;
-  private final AppliedIndex applied;
-  private final Commits commits;
-  private final BiFunction<Long, StoreFiles, CompletableFuture<TermIndex>> fetch;
+  private final AppliedIndexTracker applied;
+  private final CommitNotifier commits;
+  private final BiFunction<Long, StoreDirectory, CompletableFuture<TermIndex>> fetch;
   private volatile @Nullable MvccStore store;
   private volatile @Nullable Path log;
   // True from startup until a deliberate shutdown. While it is true, any stop is a fault.
   private volatile boolean serving;
   // The position of a downloaded snapshot, and whether it should replace the local state.
   private volatile @Nullable TermIndex fetched;
-  private volatile boolean replaces;
-  private volatile CompletableFuture<Void> replaced = CompletableFuture.completedFuture(null);
+  private volatile boolean shouldReplace;
+  private volatile CompletableFuture<Void> installed = CompletableFuture.completedFuture(null);
   // The position flushed to disk, and the position reported to Ratis. They are separate because
   // Ratis skips a snapshot that it considers already taken.
   private volatile TermIndex flushed = TermIndex.valueOf(0, -1);
@@ -69,12 +74,12 @@ final class StoreStateMachine extends BaseStateMachine {
    * @param fetch downloads a snapshot from the member with the given ID
    */
   StoreStateMachine(
-      StoreFiles files,
+      StoreDirectory files,
       Proposer proposer,
-      AppliedIndex applied,
-      Commits commits,
+      AppliedIndexTracker applied,
+      CommitNotifier commits,
       ApplyListener listener,
-      BiFunction<Long, StoreFiles, CompletableFuture<TermIndex>> fetch) {
+      BiFunction<Long, StoreDirectory, CompletableFuture<TermIndex>> fetch) {
     this.files = files;
     this.proposer = proposer;
     this.applied = applied;
@@ -113,27 +118,27 @@ final class StoreStateMachine extends BaseStateMachine {
       flushed = last;
       snapshot = last;
     }
-    listener.replaced(opened);
+    listener.onStoreReplaced(opened);
     applied.advance(last.getIndex());
   }
 
   @Override
   public TransactionContext preAppendTransaction(TransactionContext context) {
-    Failpoints.pass(Failpoint.RAFT_BEFORE_APPEND);
+    Failpoints.hit(Failpoint.RAFT_BEFORE_APPEND);
     if (context.getClientRequest() != null
         && context.getClientRequest().getMessage() instanceof ProposalMessage proposal) {
-      proposal.appending();
+      proposal.markAppending();
     }
     return context;
   }
 
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext context) {
-    commits.moved();
+    commits.notifyAppenders();
     LogEntryProto log = Objects.requireNonNull(context.getLogEntry());
     long index = log.getIndex();
     long term = log.getTerm();
-    orEnd(() -> {
+    runOrFault(() -> {
       MvccStore open = store();
       if (index > open.state().appliedIndex()) {
         apply(open, index, term, log.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
@@ -153,7 +158,7 @@ final class StoreStateMachine extends BaseStateMachine {
    * Runs a step and reports any failure as a fault, so that the member exits. Ratis would just stop
    * silently.
    */
-  private void orEnd(Step step) {
+  private void runOrFault(Step step) {
     try {
       step.run();
     } catch (IOException e) {
@@ -172,31 +177,31 @@ final class StoreStateMachine extends BaseStateMachine {
   }
 
   private void apply(MvccStore open, long index, long term, ByteBuffer data) {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     ByteString bytes = UnsafeByteOperations.unsafeWrap(data);
     Entry.Origin origin = Entry.originOf(bytes);
     Entry ours = proposer.claim(origin);
     Entry entry = ours == null ? Entry.decode(bytes) : ours;
-    Failpoints.pass(Failpoint.BEFORE_COMMIT);
+    Failpoints.hit(Failpoint.BEFORE_COMMIT);
     Applied done = open.apply(index, term, entry, ours != null);
-    Failpoints.pass(Failpoint.AFTER_COMMIT);
-    listener.applied(done, System.nanoTime() - began);
+    Failpoints.hit(Failpoint.AFTER_COMMIT);
+    listener.applied(done, System.nanoTime() - startNanos);
     proposer.applied(origin, term, done.outcomes());
-    Failpoints.pass(Failpoint.AFTER_ACKNOWLEDGE);
+    Failpoints.hit(Failpoint.AFTER_ACKNOWLEDGE);
   }
 
   /** Called before Ratis syncs its log up to this index. */
   @Override
   public CompletableFuture<Void> flush(long logIndex) {
-    Failpoints.pass(Failpoint.RAFT_BEFORE_SAVE);
+    Failpoints.hit(Failpoint.RAFT_BEFORE_SAVE);
     return super.flush(logIndex);
   }
 
   /** Called for Ratis-internal log entries. */
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
-    commits.moved();
-    orEnd(() -> {
+    commits.notifyAppenders();
+    runOrFault(() -> {
       MvccStore open = store();
       if (index > open.state().appliedIndex()) {
         open.skip(index, term);
@@ -210,7 +215,7 @@ final class StoreStateMachine extends BaseStateMachine {
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
     if (!member.getPeerId().equals(leader)) {
-      listener.notLeading();
+      listener.onNotLeader();
     } else {
       // This member voted for itself and is about to act as the leader.
       syncVote();
@@ -226,7 +231,7 @@ final class StoreStateMachine extends BaseStateMachine {
   void syncVote() {
     Path directory = Objects.requireNonNull(log);
     try {
-      Directories.sync(directory);
+      DurableFiles.syncDirectory(directory);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot sync the vote in " + directory, e);
     }
@@ -234,7 +239,7 @@ final class StoreStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderReady() {
-    listener.leading();
+    listener.onLeaderReady();
     proposer.wake();
   }
 
@@ -248,7 +253,7 @@ final class StoreStateMachine extends BaseStateMachine {
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
     if (failedEntry == null && cause instanceof RaftLogIOException) {
       // An entry could not be read back: it has been purged, or its segment is corrupt.
-      Thread.ofVirtual().start(this::lookForDamage);
+      Thread.ofVirtual().start(this::checkLogForCorruption);
       return;
     }
     listener.fault(cause);
@@ -256,12 +261,12 @@ final class StoreStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
-    stopped();
+    onStopped();
   }
 
-  private void stopped() {
+  private void onStopped() {
     if (serving) {
-      StartException damage = LogCheck.damage(Objects.requireNonNull(log));
+      StartException damage = RaftLogVerifier.findCorruption(Objects.requireNonNull(log));
       fault(
           damage == null
               ? new IllegalStateException(
@@ -270,15 +275,15 @@ final class StoreStateMachine extends BaseStateMachine {
     }
   }
 
-  private void lookForDamage() {
-    StartException damage = LogCheck.damage(Objects.requireNonNull(log));
+  private void checkLogForCorruption() {
+    StartException damage = RaftLogVerifier.findCorruption(Objects.requireNonNull(log));
     if (damage != null) {
       listener.fault(damage);
     }
   }
 
   /** Marks the shutdown as deliberate, so that Ratis stopping is not a fault. */
-  void closing() {
+  void markClosing() {
     serving = false;
   }
 
@@ -286,9 +291,9 @@ final class StoreStateMachine extends BaseStateMachine {
   TermIndex flush() {
     MvccStore open = store();
     StoreState state = open.state();
-    Failpoints.pass(Failpoint.BEFORE_FLUSH);
+    Failpoints.hit(Failpoint.BEFORE_FLUSH);
     open.engine().flush();
-    Failpoints.pass(Failpoint.AFTER_FLUSH);
+    Failpoints.hit(Failpoint.AFTER_FLUSH);
     TermIndex now = TermIndex.valueOf(state.appliedTerm(), state.appliedIndex());
     synchronized (this) {
       // A snapshot may have been installed in the meantime.
@@ -302,7 +307,7 @@ final class StoreStateMachine extends BaseStateMachine {
   /** Returns the index that {@link #flush} has made durable. Ratis may purge its log up to it. */
   @Override
   public long takeSnapshot() {
-    Failpoints.pass(Failpoint.RAFT_BEFORE_PURGE);
+    Failpoints.hit(Failpoint.RAFT_BEFORE_PURGE);
     snapshot = flushed;
     return snapshot.getIndex();
   }
@@ -334,7 +339,7 @@ final class StoreStateMachine extends BaseStateMachine {
     LOG.info("behind the leader's log, fetching a snapshot first={}", firstInLog.getIndex());
     // Wait for the previous install. Ratis would drop a second snapshot while the first is not
     // installed yet.
-    return replaced
+    return installed
         .thenCompose(_ -> fetch.apply(leader, files))
         .thenApply(state -> {
           fetched = state;
@@ -354,30 +359,30 @@ final class StoreStateMachine extends BaseStateMachine {
     }
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
-    replaced = new CompletableFuture<>();
+    installed = new CompletableFuture<>();
     TermIndex ready = fetched;
     fetched = null;
-    replaces = ready != null && ready.getIndex() > store().state().appliedIndex();
-    if (replaces) {
-      orEnd(files::adopt);
+    shouldReplace = ready != null && ready.getIndex() > store().state().appliedIndex();
+    if (shouldReplace) {
+      runOrFault(files::installIncoming);
     }
   }
 
   /** Resumes with the current state. Runs on the apply thread. */
   @Override
   public void reinitialize() {
-    orEnd(replaces ? this::replace : this::keep);
+    runOrFault(shouldReplace ? this::replace : this::keepCurrentState);
     getLifeCycle().transition(LifeCycle.State.STARTING);
     getLifeCycle().transition(LifeCycle.State.RUNNING);
-    replaced.complete(null);
+    installed.complete(null);
   }
 
   /** Switches to the fetched snapshot. The old state remains valid for its readers. */
   private void replace() throws IOException {
-    Failpoints.pass(Failpoint.RAFT_BEFORE_APPLY_SNAP);
+    Failpoints.hit(Failpoint.RAFT_BEFORE_APPLY_SNAP);
     MvccStore old = store();
     open();
-    Failpoints.pass(Failpoint.RAFT_AFTER_APPLY_SNAP);
+    Failpoints.hit(Failpoint.RAFT_AFTER_APPLY_SNAP);
     old.close();
     proposer.stateReplaced();
     LOG.info("installed a snapshot from the leader index={}", flushed.getIndex());
@@ -387,7 +392,7 @@ final class StoreStateMachine extends BaseStateMachine {
    * Flushes the local state instead, because Ratis resumes after what it sees as the latest
    * snapshot.
    */
-  private void keep() {
+  private void keepCurrentState() {
     snapshot = flush();
     LOG.info(
         "ignoring a fetched snapshot that is older than the local state index={}",
@@ -397,7 +402,7 @@ final class StoreStateMachine extends BaseStateMachine {
   /** Ratis also closes the state machine when Ratis itself has failed. */
   @Override
   public void close() {
-    stopped();
+    onStopped();
     MvccStore open = store;
     if (open != null) {
       open.close();

@@ -48,7 +48,7 @@ public final class Histogram {
   }
 
   /** Returns {@code count} bucket bounds that start at {@code first} and double each time. */
-  public static double[] doubling(double first, int count) {
+  public static double[] exponentialBuckets(double first, int count) {
     double[] bounds = new double[count];
     double bound = first;
     for (int i = 0; i < count; i++) {
@@ -75,10 +75,10 @@ public final class Histogram {
   /** Returns the cumulative count for each bound, followed by the total count. */
   long[] cumulative() {
     long[] cumulative = new long[counts.length];
-    long below = 0;
+    long total = 0;
     for (int i = 0; i < counts.length; i++) {
-      below += counts[i].sum();
-      cumulative[i] = below;
+      total += counts[i].sum();
+      cumulative[i] = total;
     }
     return cumulative;
   }

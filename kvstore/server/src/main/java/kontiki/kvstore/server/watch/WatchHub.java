@@ -28,8 +28,8 @@ import kontiki.kvstore.mvcc.StoreState;
 /**
  * Delivers changes to watchers. The hub's single thread serves synced watchers from newly applied
  * entries, in revision order. Watchers that start in the past or have a slow client read history on
- * the {@link CatchUp} thread until they are synced. So no watcher blocks another, all queues are
- * bounded, and no event is lost or duplicated.
+ * the {@link WatchCatchUpWorker} thread until they are synced. So no watcher blocks another, all
+ * queues are bounded, and no event is lost or duplicated.
  *
  * <p>All methods are thread-safe and non-blocking.
  */
@@ -40,15 +40,15 @@ public final class WatchHub implements AutoCloseable {
   private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
   private final AtomicInteger queuedChanges = new AtomicInteger();
   private final WatcherIndex synced = new WatcherIndex();
-  private final Set<WatchStream> streams = new LinkedHashSet<>();
-  private final CatchUp catchUp;
+  private final Set<ServerWatchStream> streams = new LinkedHashSet<>();
+  private final WatchCatchUpWorker catchUp;
   private final Thread thread;
   private final AtomicInteger watcherCount = new AtomicInteger();
   private final LongAdder sentEvents = new LongAdder();
   private final AtomicLong buffered = new AtomicLong();
   private final AtomicInteger clients = new AtomicInteger();
   // The last revision that was applied while no stream was open.
-  private volatile long unheard;
+  private volatile long lastUnwatchedRevision;
   private volatile long term;
   private volatile boolean closed;
   private long revision;
@@ -61,7 +61,7 @@ public final class WatchHub implements AutoCloseable {
     this.limits = limits;
     this.ids = ids;
     this.store = store;
-    this.catchUp = new CatchUp(limits, ids, store, this::caughtUp);
+    this.catchUp = new WatchCatchUpWorker(limits, ids, store, this::caughtUp);
     this.thread = Thread.ofPlatform().name("watch-hub").daemon().unstarted(this::run);
     this.nextProgressNanos = System.nanoTime() + limits.progressInterval().toNanos();
   }
@@ -85,7 +85,7 @@ public final class WatchHub implements AutoCloseable {
     if (clients.get() == 0) {
       // No stream is open, so do not wake the hub's thread. The next stream starts after this
       // revision.
-      unheard = last;
+      lastUnwatchedRevision = last;
       if (clients.get() > 0) {
         queue.add(() -> skipTo(last));
       }
@@ -111,36 +111,36 @@ public final class WatchHub implements AutoCloseable {
     catchUp.wake();
   }
 
-  public WatchStream open(WatchSink sink) {
-    WatchStream stream = new WatchStream(sink, limits, buffered, sentEvents);
+  public ServerWatchStream open(WatchSink sink) {
+    ServerWatchStream stream = new ServerWatchStream(sink, limits, buffered, sentEvents);
     clients.incrementAndGet();
     queue.add(() -> {
-      skipTo(unheard);
+      skipTo(lastUnwatchedRevision);
       streams.add(stream);
     });
     return stream;
   }
 
-  public void create(WatchStream stream, WatchCreateRequest request) {
+  public void create(ServerWatchStream stream, WatchCreateRequest request) {
     queue.add(() -> createNow(stream, request));
   }
 
   /** Rejects a watch creation request with the given reason. */
-  public void refuse(WatchStream stream, String reason) {
+  public void reject(ServerWatchStream stream, String reason) {
     queue.add(() -> {
-      if (!stream.ended()) {
-        refuseNow(stream, reason);
+      if (!stream.isClosed()) {
+        rejectNow(stream, reason);
       }
     });
   }
 
   /** Cancels a watcher. An unknown ID gets no response, as in etcd. */
-  public void cancel(WatchStream stream, long id) {
+  public void cancel(ServerWatchStream stream, long id) {
     queue.add(() -> {
       Watcher watcher = stream.watchers().remove(id);
       if (watcher != null) {
-        forget(watcher);
-        stream.send(WatchReplies.canceled(header(), id));
+        unregister(watcher);
+        stream.send(WatchResponses.canceled(header(), id));
       }
     });
   }
@@ -150,27 +150,27 @@ public final class WatchHub implements AutoCloseable {
    * sent if a watcher starts at a future revision, because its client would move its position
    * backwards.
    */
-  public void progress(WatchStream stream) {
+  public void progress(ServerWatchStream stream) {
     queue.add(() -> {
-      stream.progressWanted(true);
-      answerProgress(stream);
+      stream.progressRequested(true);
+      sendRequestedProgress(stream);
     });
   }
 
   /** Called when the stream's client can receive more. */
-  public void ready(WatchStream stream) {
+  public void ready(ServerWatchStream stream) {
     stream.drain();
     catchUp.wake();
   }
 
   /** Called when the stream's client has disconnected. */
-  public void close(WatchStream stream) {
-    stream.gone();
+  public void close(ServerWatchStream stream) {
+    stream.markClosed();
     queue.add(() -> remove(stream));
   }
 
   /** Closes the stream with the given status. */
-  public void end(WatchStream stream, Status status) {
+  public void end(ServerWatchStream stream, Status status) {
     stream.end(status);
     queue.add(() -> remove(stream));
   }
@@ -229,34 +229,35 @@ public final class WatchHub implements AutoCloseable {
       return;
     }
     // Group by stream, so that each client's responses are sent together.
-    Map<WatchStream, List<Watcher>> touched = new LinkedHashMap<>();
+    Map<ServerWatchStream, List<Watcher>> touched = new LinkedHashMap<>();
     for (Change change : changes) {
       synced.forEach(
           change.key(),
           watcher -> {
-            if (watcher.wants(change)) {
-              if (watcher.gathered().isEmpty()) {
+            if (watcher.matches(change)) {
+              if (watcher.pendingEvents().isEmpty()) {
                 touched.computeIfAbsent(watcher.stream(), _ -> new ArrayList<>()).add(watcher);
               }
-              watcher.gathered().add(watcher.event(change));
+              watcher.pendingEvents().add(watcher.event(change));
             }
           });
     }
     ResponseHeader header = ids.header(last, term);
-    touched.forEach((stream, watchers) -> watchers.forEach(w -> tell(stream, w, header)));
+    touched.forEach(
+        (stream, watchers) -> watchers.forEach(w -> sendOrFallBehind(stream, w, header)));
     revision = last;
   }
 
-  private void tell(WatchStream stream, Watcher watcher, ResponseHeader header) {
-    if (stream.hasRoom()) {
-      stream.sendEvents(watcher, watcher.gathered(), header, limits.fragmentBytes());
-      watcher.heardNow();
+  private void sendOrFallBehind(ServerWatchStream stream, Watcher watcher, ResponseHeader header) {
+    if (stream.hasCapacity()) {
+      stream.sendEvents(watcher, watcher.pendingEvents(), header, limits.fragmentBytes());
+      watcher.markEventSent();
     } else {
       // The watcher has all earlier events; it reads the rest from history when its stream has
       // capacity.
-      fallBehind(watcher, Math.max(watcher.next(), revision + 1));
+      fallBehind(watcher, Math.max(watcher.nextRevision(), revision + 1));
     }
-    watcher.gathered().clear();
+    watcher.pendingEvents().clear();
   }
 
   /** Skips changes that were not queued; synced watchers then read them from history. */
@@ -265,8 +266,8 @@ public final class WatchHub implements AutoCloseable {
       return;
     }
     for (Watcher watcher : synced.all()) {
-      if (watcher.next() <= last) {
-        fallBehind(watcher, Math.max(watcher.next(), revision + 1));
+      if (watcher.nextRevision() <= last) {
+        fallBehind(watcher, Math.max(watcher.nextRevision(), revision + 1));
       }
     }
     revision = last;
@@ -274,13 +275,13 @@ public final class WatchHub implements AutoCloseable {
 
   private void fallBehind(Watcher watcher, long next) {
     synced.remove(watcher);
-    watcher.next(next);
-    watcher.catchesUp(true);
+    watcher.nextRevision(next);
+    watcher.catchingUp(true);
     catchUp.add(watcher);
   }
 
-  private void createNow(WatchStream stream, WatchCreateRequest request) {
-    if (stream.ended()) {
+  private void createNow(ServerWatchStream stream, WatchCreateRequest request) {
+    if (stream.isClosed()) {
       return;
     }
     StoreState state;
@@ -293,16 +294,16 @@ public final class WatchHub implements AutoCloseable {
     }
     ByteString key = request.getKey().isEmpty() ? KeyRange.ZERO : request.getKey();
     KeyRange range = new KeyRange(key, request.getRangeEnd());
-    boolean taken =
+    boolean duplicateId =
         request.getWatchId() != 0 && stream.watchers().containsKey(request.getWatchId());
     if (request.getStartRevision() < 0) {
-      refuseNow(stream, EtcdError.COMPACTED.message());
+      rejectNow(stream, EtcdError.COMPACTED.message());
     } else if (range.isEmpty()) {
-      refuseNow(stream, "mvcc: watcher range is empty");
-    } else if (taken) {
-      refuseNow(stream, "mvcc: duplicate watch ID provided on the WatchStream");
+      rejectNow(stream, "mvcc: watcher range is empty");
+    } else if (duplicateId) {
+      rejectNow(stream, "mvcc: duplicate watch ID provided on the WatchStream");
     } else {
-      long id = request.getWatchId() != 0 ? request.getWatchId() : stream.freeId();
+      long id = request.getWatchId() != 0 ? request.getWatchId() : stream.nextFreeId();
       long start = request.getStartRevision();
       add(
           new Watcher(stream, id, range, request, start == 0 ? state.revision() + 1 : start),
@@ -311,45 +312,45 @@ public final class WatchHub implements AutoCloseable {
   }
 
   private void add(Watcher watcher, StoreState state) {
-    WatchStream stream = watcher.stream();
+    ServerWatchStream stream = watcher.stream();
     stream.watchers().put(watcher.id(), watcher);
     watcherCount.incrementAndGet();
     ResponseHeader header = ids.header(state.revision(), state.appliedTerm());
-    stream.send(WatchReplies.created(header, watcher.id()));
-    if (watcher.next() > revision) {
+    stream.send(WatchResponses.created(header, watcher.id()));
+    if (watcher.nextRevision() > revision) {
       synced.add(watcher);
     } else {
-      watcher.catchesUp(true);
+      watcher.catchingUp(true);
       catchUp.add(watcher);
     }
   }
 
-  private void refuseNow(WatchStream stream, String reason) {
-    stream.send(WatchReplies.refused(header(), reason));
+  private void rejectNow(ServerWatchStream stream, String reason) {
+    stream.send(WatchResponses.rejected(header(), reason));
   }
 
   /** Called by the catch-up thread after it has released the watcher. */
-  private void caughtUp(Watcher watcher, CatchUp.Result result) {
+  private void caughtUp(Watcher watcher, WatchCatchUpWorker.Result result) {
     queue.add(() -> {
-      watcher.catchesUp(false);
-      if (watcher.canceled() || watcher.stream().ended()) {
+      watcher.catchingUp(false);
+      if (watcher.canceled() || watcher.stream().isClosed()) {
         return;
       }
       switch (result) {
-        case CatchUp.Result.Compacted compacted -> {
+        case WatchCatchUpWorker.Result.Compacted compacted -> {
           watcher.stream().watchers().remove(watcher.id());
           watcherCount.decrementAndGet();
           watcher.stream()
               .send(
-                  WatchReplies.compacted(
+                  WatchResponses.compacted(
                       ids.header(0, 0), watcher.id(), compacted.compactRevision()));
         }
-        case CatchUp.Result.UpTo _ -> {
-          if (watcher.next() > revision) {
+        case WatchCatchUpWorker.Result.Synced _ -> {
+          if (watcher.nextRevision() > revision) {
             synced.add(watcher);
-            answerProgress(watcher.stream());
+            sendRequestedProgress(watcher.stream());
           } else {
-            watcher.catchesUp(true);
+            watcher.catchingUp(true);
             catchUp.add(watcher);
           }
         }
@@ -357,40 +358,40 @@ public final class WatchHub implements AutoCloseable {
     });
   }
 
-  private void answerProgress(WatchStream stream) {
-    boolean behind = stream.watchers().values().stream().anyMatch(Watcher::catchesUp);
-    if (!stream.progressWanted() || behind) {
+  private void sendRequestedProgress(ServerWatchStream stream) {
+    boolean behind = stream.watchers().values().stream().anyMatch(Watcher::catchingUp);
+    if (!stream.progressRequested() || behind) {
       return;
     }
-    stream.progressWanted(false);
-    if (stream.watchers().values().stream().noneMatch(this::waitsForTheFuture)) {
-      stream.send(WatchReplies.progress(header()));
+    stream.progressRequested(false);
+    if (stream.watchers().values().stream().noneMatch(this::startsInFuture)) {
+      stream.send(WatchResponses.progress(header()));
     }
   }
 
   /** A synced watcher that starts at a future revision has no progress to report yet. */
-  private boolean waitsForTheFuture(Watcher watcher) {
-    return watcher.next() > revision + 1;
+  private boolean startsInFuture(Watcher watcher) {
+    return watcher.nextRevision() > revision + 1;
   }
 
   private void notifyProgress() {
     nextProgressNanos = System.nanoTime() + limits.progressInterval().toNanos();
     for (Watcher watcher : synced.all()) {
-      if (!watcher.takeHeard() && watcher.wantsProgress() && !waitsForTheFuture(watcher)) {
-        watcher.stream().send(WatchReplies.progress(header(), watcher.id()));
+      if (!watcher.getAndClearEventSent() && watcher.wantsProgress() && !startsInFuture(watcher)) {
+        watcher.stream().send(WatchResponses.progress(header(), watcher.id()));
       }
     }
   }
 
-  private void remove(WatchStream stream) {
+  private void remove(ServerWatchStream stream) {
     if (streams.remove(stream)) {
       clients.decrementAndGet();
-      stream.watchers().values().forEach(this::forget);
+      stream.watchers().values().forEach(this::unregister);
       stream.watchers().clear();
     }
   }
 
-  private void forget(Watcher watcher) {
+  private void unregister(Watcher watcher) {
     watcher.cancel();
     synced.remove(watcher);
     watcherCount.decrementAndGet();

@@ -10,35 +10,40 @@ import kontiki.kvstore.mvcc.Change;
 
 /**
  * A single watch. Its mutable fields are confined to the hub's thread, except that the catch-up
- * thread owns the next revision while {@link #catchesUp} is true.
+ * thread owns the next revision while {@link #catchingUp} is true.
  */
 final class Watcher {
-  private final WatchStream stream;
+  private final ServerWatchStream stream;
   private final long id;
   private final KeyRange range;
   private final WatchCreateRequest request;
   private final boolean noPut;
   private final boolean noDelete;
-  private final List<ByteString> gathered = new ArrayList<>();
-  private long next;
-  private boolean catchesUp;
-  private boolean heard;
+  private final List<ByteString> pendingEvents = new ArrayList<>();
+  private long nextRevision;
+  private boolean catchingUp;
+  private boolean eventSent;
   private volatile boolean canceled;
 
   /**
-   * @param next the first revision that has not been sent
+   * @param nextRevision the first revision that has not been sent
    */
-  Watcher(WatchStream stream, long id, KeyRange range, WatchCreateRequest request, long next) {
+  Watcher(
+      ServerWatchStream stream,
+      long id,
+      KeyRange range,
+      WatchCreateRequest request,
+      long nextRevision) {
     this.stream = stream;
     this.id = id;
     this.range = range;
     this.request = request;
-    this.next = next;
+    this.nextRevision = nextRevision;
     this.noPut = request.getFiltersList().contains(FilterType.NOPUT);
     this.noDelete = request.getFiltersList().contains(FilterType.NODELETE);
   }
 
-  WatchStream stream() {
+  ServerWatchStream stream() {
     return stream;
   }
 
@@ -58,9 +63,9 @@ final class Watcher {
     return request.getProgressNotify();
   }
 
-  boolean wants(Change change) {
+  boolean matches(Change change) {
     boolean filtered = change.isDelete() ? noDelete : noPut;
-    return !filtered && change.revision().main() >= next && range.contains(change.key());
+    return !filtered && change.revision().main() >= nextRevision && range.contains(change.key());
   }
 
   /** Returns the change as a serialized mvccpb.Event. */
@@ -69,35 +74,35 @@ final class Watcher {
   }
 
   /** Returns the events collected from the changes that the hub is currently delivering. */
-  List<ByteString> gathered() {
-    return gathered;
+  List<ByteString> pendingEvents() {
+    return pendingEvents;
   }
 
-  long next() {
-    return next;
+  long nextRevision() {
+    return nextRevision;
   }
 
-  void next(long revision) {
-    next = revision;
+  void nextRevision(long revision) {
+    nextRevision = revision;
   }
 
-  boolean catchesUp() {
-    return catchesUp;
+  boolean catchingUp() {
+    return catchingUp;
   }
 
-  void catchesUp(boolean behind) {
-    catchesUp = behind;
+  void catchingUp(boolean behind) {
+    catchingUp = behind;
   }
 
   /** Returns whether an event was sent since the last call. */
-  boolean takeHeard() {
-    boolean was = heard;
-    heard = false;
+  boolean getAndClearEventSent() {
+    boolean was = eventSent;
+    eventSent = false;
     return was;
   }
 
-  void heardNow() {
-    heard = true;
+  void markEventSent() {
+    eventSent = true;
   }
 
   boolean canceled() {

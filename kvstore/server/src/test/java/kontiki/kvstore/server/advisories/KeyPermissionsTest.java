@@ -31,7 +31,7 @@ import kontiki.kvstore.api.pb.WatchGrpc;
 import kontiki.kvstore.api.pb.WatchResponse;
 import kontiki.kvstore.server.TestCluster;
 import kontiki.kvstore.server.auth.AuthSettings;
-import kontiki.kvstore.server.parity.Rpcs;
+import kontiki.kvstore.server.parity.RpcRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -83,7 +83,7 @@ class KeyPermissionsTest {
 
   private static <Q, R> R call(Channel as, MethodDescriptor<Q, R> method, String request) {
     return ClientCalls.blockingUnaryCall(
-        as, method, CallOptions.DEFAULT, Rpcs.request(method, request));
+        as, method, CallOptions.DEFAULT, RpcRegistry.request(method, request));
   }
 
   private static String login(String user, String password) {
@@ -152,7 +152,7 @@ class KeyPermissionsTest {
     var call = ann.newCall(method, CallOptions.DEFAULT);
     Iterator<WatchResponse> responses =
         ClientCalls.blockingServerStreamingCall(
-            call, Rpcs.request(method, "create_request { " + create + " }"));
+            call, RpcRegistry.request(method, "create_request { " + create + " }"));
     WatchResponse first = responses.next();
     call.cancel("the first response is enough", null);
     return first;

@@ -68,7 +68,7 @@ class ListenersTest {
             withPorts(plan.config(1), certificates),
             InstantSource.system(),
             Throwable::printStackTrace);
-    assertThat(server.awaitReady(TestCluster.PATIENCE)).isTrue();
+    assertThat(server.awaitReady(TestCluster.TIMEOUT)).isTrue();
     List<Integer> ports =
         server.clientAddresses().stream().map(InetSocketAddress::getPort).toList();
     tlsPorts = List.of(ports.get(0), ports.get(1), ports.get(3));
@@ -101,7 +101,7 @@ class ListenersTest {
         usual.watch(),
         usual.auth(),
         usual.corruption(),
-        new EtcdConfig.Beside(List.of(tls, "http://127.0.0.1:0"), List.of(tls)));
+        new EtcdConfig.ExtraListenUrls(List.of(tls, "http://127.0.0.1:0"), List.of(tls)));
   }
 
   @AfterAll

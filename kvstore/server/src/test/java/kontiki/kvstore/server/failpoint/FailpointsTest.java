@@ -16,16 +16,16 @@ class FailpointsTest {
   private static final Path ROOT = Path.of(System.getProperty("kontiki.root", "../.."));
 
   @Test
-  void termsFollowEachOther() {
-    Terms terms = Terms.parse("2*off -> 1*return(\"no disk\")->panic");
+  void evaluatesTermsInSequence() {
+    FailpointTerms terms = FailpointTerms.parse("2*off -> 1*return(\"no disk\")->panic");
     for (int i = 0; i < 2; i++) {
-      assertThatCode(() -> terms.pass(Failpoint.BEFORE_FLUSH)).doesNotThrowAnyException();
+      assertThatCode(() -> terms.execute(Failpoint.BEFORE_FLUSH)).doesNotThrowAnyException();
     }
-    assertThatThrownBy(() -> terms.pass(Failpoint.BEFORE_FLUSH))
+    assertThatThrownBy(() -> terms.execute(Failpoint.BEFORE_FLUSH))
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining("beforeFlush: no disk");
     for (int i = 0; i < 2; i++) {
-      assertThatThrownBy(() -> terms.pass(Failpoint.BEFORE_FLUSH))
+      assertThatThrownBy(() -> terms.execute(Failpoint.BEFORE_FLUSH))
           .isInstanceOf(AssertionError.class);
     }
   }
@@ -33,12 +33,12 @@ class FailpointsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "kill", "nowhere=kill", "beforeFlush=explode", "beforeFlush=sleep(long)"})
-  void whatIsNotUnderstoodIsRefused(String text) {
+  void rejectsInvalidSyntax(String text) {
     assertThatThrownBy(() -> Failpoints.arm(text)).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void theTableInTheDocumentsIsTrue() throws IOException {
+  void documentedTableMatchesFailpoints() throws IOException {
     String page = Files.readString(ROOT.resolve("docs/hacking.md"));
     for (Failpoint point : Failpoint.values()) {
       assertThat(page).contains("| `" + point.label() + "` | " + point.description() + " |");

@@ -6,14 +6,14 @@ import org.junit.jupiter.api.Test;
 
 class SpaceQuotaTest {
   @Test
-  void aDisarmedAlarmIsNotRaisedAgainBeforeSomethingIsWritten() {
-    assertThat(SpaceQuota.isAlarming(-1, 1, false)).isFalse();
-    assertThat(SpaceQuota.isAlarming(-1, 1, true)).isTrue();
-    assertThat(SpaceQuota.isAlarming(1, 1, true)).isFalse();
+  void disarmedAlarmStaysOffUntilNextWrite() {
+    assertThat(SpaceQuota.shouldRaiseAlarm(-1, 1, false)).isFalse();
+    assertThat(SpaceQuota.shouldRaiseAlarm(-1, 1, true)).isTrue();
+    assertThat(SpaceQuota.shouldRaiseAlarm(1, 1, true)).isFalse();
   }
 
   @Test
-  void aFullDiskAlwaysAlarms() {
-    assertThat(SpaceQuota.isAlarming(1, 0, false)).isTrue();
+  void fullDiskAlwaysRaisesAlarm() {
+    assertThat(SpaceQuota.shouldRaiseAlarm(1, 0, false)).isTrue();
   }
 }

@@ -23,7 +23,7 @@ class GatewayCallTest {
 
   @Test
   @Timeout(20)
-  void aSingleMessageIsSentWithoutAskingForReadiness() throws Exception {
+  void sendsSingleMessageWithoutWaitingForReadiness() throws Exception {
     Message request = RangeRequest.getDefaultInstance();
     assertThat(GatewayCall.start(new NeverReady(), method()).write(request)).isTrue();
     assertThat(sent).containsExactly(request);

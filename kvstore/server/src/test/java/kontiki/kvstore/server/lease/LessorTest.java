@@ -24,7 +24,7 @@ class LessorTest {
   }
 
   @Test
-  void onlyALeaderKnowsAndANewLeaderStartsEveryLeaseAnew() {
+  void onlyLeaderTracksLeasesAndNewLeaderResetsTtls() {
     lessor.applied(List.of(new LeaseChange.Granted(1, 10)));
     assertThat(lessor.renew(1)).isZero();
     now.set(TimeUnit.SECONDS.toNanos(8));
@@ -35,7 +35,7 @@ class LessorTest {
   }
 
   @Test
-  void renewalStartsTheTtlAnewUntilTheLeaseHasRunOut() {
+  void renewalResetsTtlUntilLeaseExpires() {
     lessor.promote(3, List.of(new Lease(1, 10)));
     now.set(TimeUnit.SECONDS.toNanos(9));
     assertThat(lessor.renew(1)).isEqualTo(10);
@@ -45,7 +45,7 @@ class LessorTest {
   }
 
   @Test
-  void whatHasRunOutIsRevokedInTheTermOfTheLeader() throws InterruptedException {
+  void revokesExpiredLeaseInLeaderTerm() throws InterruptedException {
     lessor.promote(3, List.of(new Lease(1, 10), new Lease(2, 20)));
     now.set(TimeUnit.SECONDS.toNanos(11));
     lessor.start();

@@ -17,20 +17,20 @@ class MembershipPlanTest {
   private static final long SELF = 1;
 
   @Test
-  void nothingIsDoneWhereAllIsAsItShouldBeOrAChangeIsUnderWay() {
+  void doesNothingWhenInSyncOrChangeInProgress() {
     assertThat(next(group(List.of(1L, 2L), List.of()), members(1, 2), Set.of()))
-        .isEqualTo(new MembershipPlan.Nothing());
+        .isEqualTo(new MembershipPlan.NoChange());
     assertThat(
             next(new RaftGroupView(List.of(1L, 2L), List.of(), true, true), members(1), Set.of(2L)))
-        .isEqualTo(new MembershipPlan.Nothing());
+        .isEqualTo(new MembershipPlan.NoChange());
     assertThat(next(group(List.of(1L), List.of()), List.of(), Set.of()))
-        .isEqualTo(new MembershipPlan.Nothing());
+        .isEqualTo(new MembershipPlan.NoChange());
   }
 
   @Test
-  void aNewMemberIsTakenInOnlyWhenItRuns() {
+  void addsNewMemberOnlyOnceRunning() {
     RaftGroupView group = group(List.of(1L, 2L), List.of());
-    assertThat(next(group, members(1, 2, 3), Set.of())).isEqualTo(new MembershipPlan.Nothing());
+    assertThat(next(group, members(1, 2, 3), Set.of())).isEqualTo(new MembershipPlan.NoChange());
     assertThat(next(group, members(1, 2, 3), Set.of(3L)))
         .isEqualTo(new MembershipPlan.Configure(List.of(1L, 2L, 3L), List.of()));
     assertThat(next(group, with(members(1, 2), learner(3)), Set.of(3L)))
@@ -38,7 +38,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void oneThatWasRemovedGoesFirst() {
+  void removesMembersBeforeAdding() {
     assertThat(next(group(List.of(1L, 2L, 3L), List.of()), members(1, 3, 4), Set.of(4L)))
         .isEqualTo(new MembershipPlan.Configure(List.of(1L, 3L), List.of()));
     assertThat(next(group(List.of(1L), List.of(3L)), members(1), Set.of()))
@@ -46,13 +46,13 @@ class MembershipPlanTest {
   }
 
   @Test
-  void aLeaderThatWasRemovedLetsAnotherOneLead() {
+  void removedLeaderTransfersLeadership() {
     assertThat(next(group(List.of(1L, 2L, 3L), List.of()), members(3, 4), Set.of()))
-        .isEqualTo(new MembershipPlan.HandOver(3));
+        .isEqualTo(new MembershipPlan.TransferLeadership(3));
   }
 
   @Test
-  void aPromotedLearnerGetsItsVote() {
+  void promotedLearnerBecomesVoter() {
     assertThat(next(group(List.of(1L), List.of(2L)), members(1, 2), Set.of()))
         .isEqualTo(new MembershipPlan.Configure(List.of(1L, 2L), List.of()));
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import kontiki.kvstore.server.Side;
+import kontiki.kvstore.server.ParityCluster;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
  * responses.
  */
 class ParityTest {
-  private static final Path LIST = Checklist.ROOT.resolve("docs/etcd-checklist.md");
-  private static final Path PAGE = Checklist.ROOT.resolve("docs/parity.md");
+  private static final Path LIST = ParityChecklist.ROOT.resolve("docs/etcd-checklist.md");
+  private static final Path PAGE = ParityChecklist.ROOT.resolve("docs/parity.md");
   private static final Pattern SUMS =
       Pattern.compile("\\d+ questions, \\d+ answers\\sas etcd's, \\d+ otherwise for a reason");
   private static final String BEGIN = "<!-- made by ParityTest -->\n";
@@ -44,58 +44,59 @@ class ParityTest {
 
   @Test
   void everyDifferenceIsExplained() throws Exception {
-    Report report = new Report();
-    try (Side.Pair pair = Side.Pair.start(directory.resolve("one"), 1)) {
-      for (Row row : Checklist.alone()) {
+    ParityReport report = new ParityReport();
+    try (ParityCluster.Pair pair = ParityCluster.Pair.start(directory.resolve("one"), 1)) {
+      for (ParityCheck row : ParityChecklist.singleMemberRows()) {
         compare(row, pair, report);
-        Clean.both(pair);
+        StoreReset.resetBoth(pair);
       }
     }
-    try (Side.Pair pair = Side.Pair.start(directory.resolve("three"), 3)) {
-      for (Row row : ClusterRows.rows()) {
+    try (ParityCluster.Pair pair = ParityCluster.Pair.start(directory.resolve("three"), 3)) {
+      for (ParityCheck row : ClusterChecks.rows()) {
         compare(row, pair, report);
       }
     }
     System.out.println(report.markdown());
     assertThat(report.unexplained()).isEmpty();
     assertThat(report.stale()).as("explanations of what is no longer so").isEmpty();
-    assertThat(report.unheard())
+    assertThat(report.uncoveredErrors())
         .as("errors that were not heard, and those with a reason for it")
-        .isEqualTo(UnheardErrors.WHY.keySet());
-    theDocumentsSaySo(report);
+        .isEqualTo(UncoveredErrors.REASONS.keySet());
+    assertDocsUpToDate(report);
   }
 
-  private static void theDocumentsSaySo(Report report) throws IOException {
+  private static void assertDocsUpToDate(ParityReport report) throws IOException {
     String list = Files.readString(LIST);
     String begin = list.substring(0, list.indexOf(BEGIN) + BEGIN.length());
-    String sums = SUMS.matcher(Files.readString(PAGE)).replaceFirst(report.sums());
+    String sums = SUMS.matcher(Files.readString(PAGE)).replaceFirst(report.totals());
     if (Boolean.getBoolean("golden.rewrite")) {
       Files.writeString(LIST, begin + report.markdown());
       Files.writeString(PAGE, sums);
     }
     assertThat(Files.readString(LIST)).isEqualTo(begin + report.markdown());
-    assertThat(Files.readString(PAGE)).isEqualTo(sums).contains(report.sums());
+    assertThat(Files.readString(PAGE)).isEqualTo(sums).contains(report.totals());
   }
 
   @Test
-  void everyLineIsThereOnceAndItsTestsExist() throws Exception {
-    List<Row> rows = new ArrayList<>(Checklist.alone());
-    rows.addAll(ClusterRows.rows());
-    assertThat(rows.stream().map(Row::number).sorted())
-        .containsExactlyElementsOf(IntStream.rangeClosed(1, Checklist.LINES).boxed().toList());
-    assertThat(Checklist.missingTests(rows)).isEmpty();
+  void everyRowIsUniqueAndItsTestsExist() throws Exception {
+    List<ParityCheck> rows = new ArrayList<>(ParityChecklist.singleMemberRows());
+    rows.addAll(ClusterChecks.rows());
+    assertThat(rows.stream().map(ParityCheck::number).sorted())
+        .containsExactlyElementsOf(
+            IntStream.rangeClosed(1, ParityChecklist.LINES).boxed().toList());
+    assertThat(ParityChecklist.missingTests(rows)).isEmpty();
   }
 
-  static void compare(Row row, Side.Pair pair, Report report) {
-    Talk theirs = new Talk(pair.etcd());
-    Talk ours = new Talk(pair.store());
+  static void compare(ParityCheck row, ParityCluster.Pair pair, ParityReport report) {
+    ScriptSession theirs = new ScriptSession(pair.etcd());
+    ScriptSession ours = new ScriptSession(pair.store());
     CompletableFuture<String> etcd = CompletableFuture.supplyAsync(() -> run(row, theirs), THREADS);
     List<String> failures = List.of(run(row, ours), etcd.join());
-    report.add(row, theirs.lines(), ours.lines(), failures);
+    report.add(row, theirs.exchanges(), ours.exchanges(), failures);
   }
 
   /** Runs a script. Returns why it failed, or an empty string if it completed. */
-  private static String run(Row row, Talk talk) {
+  private static String run(ParityCheck row, ScriptSession talk) {
     try {
       row.script().run(talk);
       return "";

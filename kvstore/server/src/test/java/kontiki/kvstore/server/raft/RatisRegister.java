@@ -19,12 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import kontiki.kvstore.server.Partition;
-import kontiki.kvstore.server.Register;
-import kontiki.kvstore.server.peer.Commits;
-import kontiki.kvstore.server.peer.PeerConnections;
-import kontiki.kvstore.server.peer.PeerNetwork;
+import kontiki.kvstore.server.NetworkPartition;
+import kontiki.kvstore.server.ReplicatedRegister;
+import kontiki.kvstore.server.peer.CommitNotifier;
+import kontiki.kvstore.server.peer.PeerConnectionPool;
 import kontiki.kvstore.server.peer.PeerRpc;
+import kontiki.kvstore.server.peer.PeerTransportContext;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
@@ -48,7 +48,7 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
  * option. The store must not use that option; tests use this class to show that they would detect
  * it.
  */
-public final class RatisRegister implements Register {
+public final class RatisRegister implements ReplicatedRegister {
   private static final long READ_MILLIS = 100;
   private static final long WRITE_SECONDS = 60;
   private static final CountDownLatch NEVER = new CountDownLatch(1);
@@ -57,7 +57,7 @@ public final class RatisRegister implements Register {
   private final TreeMap<String, RaftServer> servers = new TreeMap<>();
   private final TreeMap<String, Value> values = new TreeMap<>();
   private final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
-  private final List<PeerConnections> connections = new ArrayList<>();
+  private final List<PeerConnectionPool> connections = new ArrayList<>();
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
 
@@ -93,25 +93,27 @@ public final class RatisRegister implements Register {
 
   private void start(Path directory, PkiDirectory pki, String name, int port) throws IOException {
     RaftProperties properties =
-        RatisProperties.of(directory.resolve(name), Partition.SLOW_TO_NOTICE);
+        RatisProperties.of(directory.resolve(name), NetworkPartition.SLOW_FAILURE_DETECTION);
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     TlsIdentity identity =
         TlsIdentity.load(
             pki.certificate(CertificateSet.STORE_PEER, name),
             pki.key(CertificateSet.STORE_PEER, name),
             pki.authority(CertificateSet.STORE_PEER));
-    PeerConnections links =
-        new PeerConnections(
-            Long.parseLong(name, 16), identity, Partition.SLOW_TO_NOTICE.peerLimits());
-    PeerNetwork network =
-        new PeerNetwork(
+    PeerConnectionPool links =
+        new PeerConnectionPool(
+            Long.parseLong(name, 16),
+            identity,
+            NetworkPartition.SLOW_FAILURE_DETECTION.peerLimits());
+    PeerTransportContext network =
+        new PeerTransportContext(
             List.of(new InetSocketAddress("127.0.0.1", port)),
             identity,
-            Partition.SLOW_TO_NOTICE.peerLimits(),
+            NetworkPartition.SLOW_FAILURE_DETECTION.peerLimits(),
             0,
             Long.parseLong(name, 16),
             links,
-            new Commits(),
+            new CommitNotifier(),
             (_, _) -> CompletableFuture.failedFuture(new IOException("nobody asks")),
             () -> {},
             () -> true,
@@ -130,7 +132,7 @@ public final class RatisRegister implements Register {
             .setGroup(group)
             .setStateMachine(value)
             .setProperties(properties)
-            .setParameters(PeerRpc.over(network))
+            .setParameters(PeerRpc.parameters(network))
             .setOption(RaftStorage.StartupOption.FORMAT)
             .build();
     server.start();
@@ -181,7 +183,7 @@ public final class RatisRegister implements Register {
   }
 
   @Override
-  public void writeNotAt(String member, long value) throws InterruptedException {
+  public void writeAvoiding(String member, long value) throws InterruptedException {
     try {
       RaftClientReply reply =
           send(
@@ -231,7 +233,7 @@ public final class RatisRegister implements Register {
   }
 
   @Override
-  public long local(String member) {
+  public long readLocal(String member) {
     return values.get(member).value;
   }
 
@@ -244,7 +246,7 @@ public final class RatisRegister implements Register {
         throw new UncheckedIOException(e);
       }
     }
-    connections.forEach(PeerConnections::close);
+    connections.forEach(PeerConnectionPool::close);
     background.shutdown();
   }
 }

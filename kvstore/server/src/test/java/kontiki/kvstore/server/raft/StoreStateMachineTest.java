@@ -18,7 +18,13 @@ import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.mvcc.rocks.EngineException;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
-import kontiki.kvstore.server.peer.Commits;
+import kontiki.kvstore.server.peer.CommitNotifier;
+import kontiki.kvstore.server.raft.proposal.EntrySubmitter;
+import kontiki.kvstore.server.raft.proposal.ProposalResult;
+import kontiki.kvstore.server.raft.proposal.Proposer;
+import kontiki.kvstore.server.raft.proposal.ProposerLimits;
+import kontiki.kvstore.server.raft.read.AppliedIndexTracker;
+import kontiki.kvstore.server.raft.storage.StoreDirectory;
 import kontiki.kvstore.server.telemetry.Histogram;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
@@ -74,19 +80,19 @@ class StoreStateMachineTest implements ApplyListener {
                     : RaftStorage.StartupOption.FORMAT)
             .build();
     storage.initialize();
-    StoreFiles files =
-        new StoreFiles(
+    StoreDirectory files =
+        new StoreDirectory(
             directory,
             RocksSettings.TINY,
             IDS,
-            Histogram.seconds(Histogram.doubling(1, 2)),
+            Histogram.seconds(Histogram.exponentialBuckets(1, 2)),
             faults::add);
     machine =
         new StoreStateMachine(
             files,
-            new Proposer(new Nowhere(), ProposerLimits.DEFAULT, InstantSource.system()),
-            new AppliedIndex(),
-            new Commits(),
+            new Proposer(new NoOpSubmitter(), ProposerLimits.DEFAULT, InstantSource.system()),
+            new AppliedIndexTracker(),
+            new CommitNotifier(),
             this,
             (_, into) -> offer(into));
     machine.initialize(NAMED, RaftGroupId.randomId(), storage);
@@ -94,13 +100,13 @@ class StoreStateMachineTest implements ApplyListener {
 
   @AfterEach
   void close() throws IOException {
-    machine.closing();
+    machine.markClosing();
     machine.close();
     storage.close();
   }
 
   @Test
-  void whoReadsTheOldStateKeepsItAndTheNewOneIsWhole() throws IOException {
+  void oldStateStaysReadableAndNewStateIsComplete() throws IOException {
     apply(5);
     try (StoreView old = machine.store().view()) {
       take(20);
@@ -117,7 +123,7 @@ class StoreStateMachineTest implements ApplyListener {
   }
 
   @Test
-  void aStateThatThisMemberHasOvertakenMeanwhileIsNotUsed() throws IOException {
+  void ignoresSnapshotOlderThanLocalState() throws IOException {
     apply(5);
     fetch(20);
     apply(40);
@@ -131,7 +137,7 @@ class StoreStateMachineTest implements ApplyListener {
   }
 
   @Test
-  void aStateThatAnEarlierVersionHadFetchedCounts() throws IOException {
+  void usesSnapshotFetchedByOlderRelease() throws IOException {
     apply(5);
     fetch(20);
     close();
@@ -141,7 +147,7 @@ class StoreStateMachineTest implements ApplyListener {
   }
 
   @Test
-  void whereTheStateCannotBeOpenedTheMemberHearsIt() throws IOException {
+  void reportsFaultIfStateCannotBeOpened() throws IOException {
     fetch(20);
     machine.pause();
     Files.delete(directory.resolve("db.1/CURRENT"));
@@ -151,7 +157,7 @@ class StoreStateMachineTest implements ApplyListener {
   }
 
   @Test
-  void whenRatisClosesItByItselfTheMemberHearsIt() {
+  void reportsFaultIfRatisClosesUnexpectedly() {
     machine.close();
     assertThat(faults).hasSize(1);
   }
@@ -187,27 +193,27 @@ class StoreStateMachineTest implements ApplyListener {
   }
 
   /** Prepares the snapshot of another member. */
-  private CompletableFuture<TermIndex> offer(StoreFiles files) {
+  private CompletableFuture<TermIndex> offer(StoreDirectory files) {
     try (MvccStore other =
         new MvccStore(RocksEngine.open(files.newIncoming(), RocksSettings.TINY), IDS)) {
       var unused = other.skip(offered, 1);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return CompletableFuture.completedFuture(files.incoming());
+    return CompletableFuture.completedFuture(files.incomingPosition());
   }
 
   @Override
   public void applied(Applied applied, long nanos) {}
 
   @Override
-  public void replaced(MvccStore store) {}
+  public void onStoreReplaced(MvccStore store) {}
 
   @Override
-  public void leading() {}
+  public void onLeaderReady() {}
 
   @Override
-  public void notLeading() {}
+  public void onNotLeader() {}
 
   @Override
   public void fault(Throwable failure) {
@@ -215,15 +221,15 @@ class StoreStateMachineTest implements ApplyListener {
   }
 
   /** These tests propose nothing. */
-  private static final class Nowhere implements Route {
+  private static final class NoOpSubmitter implements EntrySubmitter {
     @Override
-    public Role role() {
-      return new Role(1, 3, 2, false);
+    public RaftStatus role() {
+      return new RaftStatus(1, 3, 2, false);
     }
 
     @Override
-    public CompletableFuture<Fate> submit(byte[] entry, Role role) {
-      return CompletableFuture.completedFuture(Fate.NOT_PROPOSED);
+    public CompletableFuture<ProposalResult> submit(byte[] entry, RaftStatus role) {
+      return CompletableFuture.completedFuture(ProposalResult.NOT_PROPOSED);
     }
   }
 }

@@ -9,13 +9,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HistogramTest {
   @Test
-  void aValueCountsInEveryBucketThatIsNotBelowIt() {
-    Histogram histogram = Histogram.seconds(Histogram.doubling(0.001, 3));
+  void bucketsAreCumulative() {
+    Histogram histogram = Histogram.seconds(Histogram.exponentialBuckets(0.001, 3));
     histogram.record(0);
     histogram.record(TimeUnit.MILLISECONDS.toNanos(2));
     histogram.record(TimeUnit.MILLISECONDS.toNanos(2) + 1);
     histogram.record(TimeUnit.SECONDS.toNanos(1));
-    MetricsText text = new MetricsText();
+    PrometheusTextWriter text = new PrometheusTextWriter();
     text.histogram("took_seconds", "Help.", histogram);
     assertThat(text)
         .hasToString(
@@ -42,7 +42,7 @@ class HistogramTest {
     "2147483648, 2.147483648e+09",
     "1e100, 1e+100",
   })
-  void numbersAreWrittenAsGoWritesThem(double number, String text) {
-    assertThat(MetricsText.number(number)).isEqualTo(text);
+  void formatsNumbersLikeGo(double number, String text) {
+    assertThat(PrometheusTextWriter.formatNumber(number)).isEqualTo(text);
   }
 }

@@ -28,7 +28,7 @@ class WatchHubTest {
   @TempDir Path directory;
 
   /** Records the responses that a client receives, and the final status of its stream. */
-  private record Inbox(BlockingQueue<Object> heard) implements WatchSink {
+  private record RecordingClient(BlockingQueue<Object> received) implements WatchSink {
     @Override
     public boolean ready() {
       return true;
@@ -36,17 +36,17 @@ class WatchHubTest {
 
     @Override
     public void send(MessageLite response) {
-      heard.add(response);
+      received.add(response);
     }
 
     @Override
     public void end(Status status) {
-      heard.add(status.getCode());
+      received.add(status.getCode());
     }
   }
 
   @Test
-  void aStoreThatIsReplacedEndsAStreamAndNotAllWatches() throws InterruptedException {
+  void storeReplacementClosesOneStreamNotAllWatches() throws InterruptedException {
     AtomicBoolean away = new AtomicBoolean();
     try (MvccStore store =
             new MvccStore(RocksEngine.open(directory.resolve("db"), RocksSettings.TINY), IDS);
@@ -62,17 +62,17 @@ class WatchHubTest {
                 })) {
       hub.start();
       away.set(true);
-      assertThat(firstAnswer(hub)).isEqualTo(Status.Code.UNAVAILABLE);
+      assertThat(firstResponse(hub)).isEqualTo(Status.Code.UNAVAILABLE);
       away.set(false);
-      assertThat(firstAnswer(hub))
+      assertThat(firstResponse(hub))
           .isInstanceOfSatisfying(
               WatchResponse.class, response -> assertThat(response.getCreated()).isTrue());
     }
   }
 
-  private static Object firstAnswer(WatchHub hub) throws InterruptedException {
-    Inbox inbox = new Inbox(new LinkedBlockingQueue<>());
+  private static Object firstResponse(WatchHub hub) throws InterruptedException {
+    RecordingClient inbox = new RecordingClient(new LinkedBlockingQueue<>());
     hub.create(hub.open(inbox), ANY);
-    return inbox.heard().poll(20, TimeUnit.SECONDS);
+    return inbox.received().poll(20, TimeUnit.SECONDS);
   }
 }

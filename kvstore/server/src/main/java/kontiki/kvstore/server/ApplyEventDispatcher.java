@@ -1,0 +1,132 @@
+package kontiki.kvstore.server;
+
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import kontiki.kvstore.mvcc.Applied;
+import kontiki.kvstore.mvcc.MvccStore;
+import kontiki.kvstore.mvcc.StoreView;
+import kontiki.kvstore.server.auth.SimpleTokenProvider;
+import kontiki.kvstore.server.auth.TokenProvider;
+import kontiki.kvstore.server.front.CompactionWorker;
+import kontiki.kvstore.server.front.LeaseService;
+import kontiki.kvstore.server.lease.Lessor;
+import kontiki.kvstore.server.metrics.StoreMetrics;
+import kontiki.kvstore.server.raft.ApplyListener;
+import kontiki.kvstore.server.raft.RaftNode;
+import kontiki.kvstore.server.watch.WatchHub;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Dispatches raft apply events to the member's components. Must be connected before raft starts.
+ */
+final class ApplyEventDispatcher implements ApplyListener {
+  private static final Logger LOG = LoggerFactory.getLogger(ApplyEventDispatcher.class);
+
+  private record Components(
+      RaftNode node,
+      WatchHub hub,
+      Lessor lessor,
+      CompactionWorker compaction,
+      LeaseService leases,
+      TokenProvider tokens) {}
+
+  private final StoreMetrics meters;
+  private final Consumer<Throwable> onFault;
+  private final AtomicBoolean faulted = new AtomicBoolean();
+  private volatile @Nullable Components components;
+  private volatile UnaryOperator<Throwable> faultExplainer = UnaryOperator.identity();
+  private long compactRevision;
+
+  ApplyEventDispatcher(StoreMetrics meters, Consumer<Throwable> onFault) {
+    this.meters = meters;
+    this.onFault = onFault;
+  }
+
+  /**
+   * Sets the function that diagnoses a fault before it is reported. Called once, when peers can be
+   * queried.
+   */
+  void setFaultExplainer(UnaryOperator<Throwable> explainer) {
+    faultExplainer = explainer;
+  }
+
+  void connect(
+      RaftNode node,
+      WatchHub hub,
+      Lessor lessor,
+      CompactionWorker compaction,
+      LeaseService leases,
+      TokenProvider tokens) {
+    components = new Components(node, hub, lessor, compaction, leases, tokens);
+  }
+
+  LeaseService leaseService() {
+    return requireConnected().leases;
+  }
+
+  @Override
+  public void applied(Applied applied, long nanos) {
+    Components targets = requireConnected();
+    meters.recordApply(applied, nanos);
+    targets.hub.applied(applied);
+    targets.lessor.applied(applied.leases());
+    if (targets.tokens instanceof SimpleTokenProvider simple && !applied.tokens().isEmpty()) {
+      simple.applied(applied.tokens());
+    }
+    notifyIfCompacted(targets, applied.state().compactRevision());
+  }
+
+  @Override
+  public void onStoreReplaced(MvccStore store) {
+    Components targets = requireConnected();
+    targets.hub.replaced(store.state().revision());
+    if (targets.tokens instanceof SimpleTokenProvider simple) {
+      simple.replaced();
+    }
+    compactRevision = store.state().compactRevision();
+    targets.compaction.replaced(compactRevision);
+  }
+
+  @Override
+  public void onLeaderReady() {
+    Components targets = requireConnected();
+    long term = targets.node.role().term();
+    LOG.info("became leader term={}", term);
+    try (StoreView view = targets.node.store().view()) {
+      targets.lessor.promote(term, view.leases());
+    }
+  }
+
+  @Override
+  public void onNotLeader() {
+    requireConnected().lessor.demote();
+  }
+
+  @Override
+  public void fault(Throwable failure) {
+    if (faulted.compareAndSet(false, true)) {
+      // The diagnosis may query another member, and raft threads must not block.
+      Thread.ofVirtual()
+          .start(() -> {
+            Throwable cause = faultExplainer.apply(failure);
+            LOG.error("fatal error, this member cannot continue", cause);
+            onFault.accept(cause);
+          });
+    }
+  }
+
+  private void notifyIfCompacted(Components targets, long revision) {
+    if (revision > compactRevision) {
+      compactRevision = revision;
+      targets.compaction.compacted(revision);
+    }
+  }
+
+  private Components requireConnected() {
+    return Objects.requireNonNull(components, "not connected");
+  }
+}

@@ -1,0 +1,87 @@
+package kontiki.kvstore.server;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.kvstore.server.auth.PasswordHasher;
+import kontiki.kvstore.server.takeover.EtcdDataMigration;
+
+/**
+ * Checks the data directory before startup and migrates any etcd data in it, so that existing data
+ * is never silently ignored.
+ */
+final class DataDirectoryPreflight {
+  private static final String MEMBER = "member";
+
+  private DataDirectoryPreflight() {}
+
+  /**
+   * Migrates etcd's data if this store has no data in the directory yet.
+   *
+   * @throws StartException if the directory does not belong to this store and cannot be migrated
+   */
+  static void checkAndMigrate(EtcdConfig config) throws IOException {
+    Path root = config.dataDirectory();
+    if (!Files.exists(root)) {
+      return;
+    }
+    requireDataDirectory(root);
+    if (!EtcdDataMigration.isNeeded(root)) {
+      return;
+    }
+    try (FileChannel lock = DataDirectory.lock(root)) {
+      if (lock.isOpen() && EtcdDataMigration.isNeeded(root)) {
+        new EtcdDataMigration(
+                root,
+                new EtcdDataMigration.Settings(
+                    new PasswordHasher(config.auth().bcryptCost()), config.minLeaseTtlSeconds()))
+            .run();
+      }
+    }
+  }
+
+  /** Rejects likely path mistakes: an empty store in the wrong place looks like total data loss. */
+  private static void requireDataDirectory(Path root) throws IOException {
+    if (!Files.isDirectory(root)) {
+      throw new StartException(
+          "--data-dir "
+              + root
+              + " is a file, not a directory. If it is a snapshot, restore it with: kontiki kv"
+              + " snapshot restore "
+              + root);
+    }
+    if (Files.exists(root.resolve(MEMBER))) {
+      return;
+    }
+    List<Path> nested = dataDirectoriesIn(root);
+    if (!nested.isEmpty()) {
+      throw new StartException(
+          "--data-dir " + root + " contains data directories: specify one of " + joinPaths(nested));
+    }
+    if (Files.isDirectory(root.resolve("wal")) && Files.isDirectory(root.resolve("snap"))) {
+      throw new StartException(
+          "--data-dir "
+              + root
+              + " is the "
+              + MEMBER
+              + "/ subdirectory of an etcd data directory: specify its parent");
+    }
+  }
+
+  private static List<Path> dataDirectoriesIn(Path root) throws IOException {
+    try (Stream<Path> content = Files.list(root)) {
+      return content
+          .filter(directory -> Files.isDirectory(directory.resolve(MEMBER)))
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static String joinPaths(List<Path> paths) {
+    return paths.stream().map(Path::toString).collect(Collectors.joining(", "));
+  }
+}

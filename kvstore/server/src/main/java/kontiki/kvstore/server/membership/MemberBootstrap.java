@@ -1,0 +1,286 @@
+package kontiki.kvstore.server.membership;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import kontiki.kvstore.api.pb.Member;
+import kontiki.kvstore.api.pb.MemberListResponse;
+import kontiki.kvstore.api.pb.ResponseHeader;
+import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.raft.BootstrapPeerClient;
+import kontiki.kvstore.server.raft.NewMemberGate;
+import kontiki.kvstore.server.raft.storage.DurableFiles;
+
+/**
+ * Determines a member's identity before it starts, from its data directory, its flags or the
+ * cluster it joins. Rejects a member that has lost its data directory, because it has also lost its
+ * votes.
+ */
+public final class MemberBootstrap {
+  /** Identity file of a member that joined a running cluster. */
+  private static final String JOINED = "joined";
+
+  /** Identity file of an initial member. */
+  private static final String FOUNDED = "founded";
+
+  /** Identity file of a member migrated from etcd. */
+  private static final String TAKEN_OVER = "taken-over";
+
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * Timeout for peers that accept connections. Peers that are not running yet are not waited for.
+   */
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+
+  /** How long to wait for the responding peer to learn of a member that was just added. */
+  private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  private final BootstrapPeerClient peers;
+  private final Path directory;
+  private final MemberIdentity configured;
+
+  /**
+   * @param directory the member directory inside the data directory
+   * @param configured the identity derived from the flags
+   */
+  public MemberBootstrap(BootstrapPeerClient peers, Path directory, MemberIdentity configured) {
+    this.peers = peers;
+    this.directory = directory;
+    this.configured = configured;
+  }
+
+  /**
+   * @param existing whether the cluster is already running
+   * @throws StartException if this member cannot join; the message says why and what to do
+   */
+  public MemberIdentity identify(boolean existing) throws IOException {
+    Path takenOver = directory.resolve(TAKEN_OVER);
+    if (Files.exists(takenOver)) {
+      return migratedIdentity(MemberListResponse.parseFrom(Files.readAllBytes(takenOver)));
+    }
+    Path joined = directory.resolve(JOINED);
+    if (Files.exists(joined)) {
+      return storedIdentity(Files.readAllBytes(joined), true);
+    }
+    Path founded = directory.resolve(FOUNDED);
+    if (Files.exists(founded)) {
+      return storedIdentity(Files.readAllBytes(founded), false);
+    }
+    boolean fresh = !Files.exists(directory);
+    if (fresh && existing) {
+      return join(joined);
+    }
+    if (fresh && configured.members().size() > 1) {
+      rejectIfAlreadyStarted();
+    }
+    return configured;
+  }
+
+  /**
+   * If no peer responds, the member may start, but stays out of Raft until a peer confirms that it
+   * is new.
+   */
+  private void rejectIfAlreadyStarted() throws IOException {
+    Optional<ByteBuffer> response =
+        peers.fetchMembershipStatus(
+            configured.clusterId(), configured.self().getID(), otherPeerUrls(), STATUS_TIMEOUT);
+    if (response.isPresent()) {
+      rejectIfAlreadyStarted(MembershipStatus.decode(response.get()), configured.self());
+    } else {
+      NewMemberGate.markUnconfirmed(directory);
+    }
+  }
+
+  /**
+   * Stores the identity of an initial member. As in etcd, it overrides the flags from then on,
+   * because the addresses of all members may change.
+   */
+  public void persist(MemberIdentity identity) throws IOException {
+    Path founded = directory.resolve(FOUNDED);
+    if (!identity.joined() && !Files.exists(founded)) {
+      write(founded, encode(identity.clusterId(), identity.self().getID(), identity.members()));
+    }
+  }
+
+  /** Stores the identity of a member migrated from etcd. As in etcd, it overrides the flags. */
+  public static void takeOver(Path directory, long clusterId, long memberId, List<Member> members)
+      throws IOException {
+    write(directory.resolve(TAKEN_OVER), encode(clusterId, memberId, members));
+  }
+
+  private MemberIdentity migratedIdentity(MemberListResponse cluster) {
+    Member self =
+        self(cluster, cluster.getHeader().getMemberId()).toBuilder()
+            .setName(configured.self().getName())
+            .build();
+    return new MemberIdentity(
+        cluster.getHeader().getClusterId(), self, cluster.getMembersList(), false);
+  }
+
+  /** Returns the error message for a member that was removed from the cluster. */
+  static String removedMessage(Member member) {
+    return "member "
+        + Long.toHexString(member.getID())
+        + " ("
+        + member.getName()
+        + ") was removed from the cluster permanently: delete its data directory; to add this host"
+        + " again, run: kontiki kv member add NAME --peer-urls "
+        + String.join(",", member.getPeerURLsList())
+        + ", and start with --initial-cluster-state existing";
+  }
+
+  private MemberIdentity join(Path file) throws IOException {
+    long clusterId =
+        peers
+            .fetchClusterId(otherPeerUrls(), JOIN_TIMEOUT)
+            .orElseThrow(() ->
+                new StartException(
+                    "--initial-cluster-state existing: no member of --initial-cluster is reachable:"
+                        + " "
+                        + otherPeerUrls()));
+    MembershipStatus status = fetchStatus(clusterId);
+    long deadline = System.nanoTime() + PROPAGATION_TIMEOUT.toNanos();
+    while (!isExpected(status) && System.nanoTime() - deadline < 0) {
+      pause();
+      status = fetchStatus(clusterId);
+    }
+    Member self = self(status.cluster()).orElseThrow(this::notExpected);
+    if (self.getClientURLsCount() > 0) {
+      rejectIfAlreadyStarted(
+          new MembershipStatus(MembershipStatus.State.STARTED, status.cluster()), self);
+    }
+    byte[] bytes = encode(clusterId, self.getID(), status.cluster().getMembersList());
+    write(file, bytes);
+    return storedIdentity(bytes, true);
+  }
+
+  private MembershipStatus fetchStatus(long clusterId) {
+    return peers
+        .fetchMembershipStatus(clusterId, 0, otherPeerUrls(), JOIN_TIMEOUT)
+        .map(MembershipStatus::decode)
+        .filter(status -> status.cluster().getMembersCount() > 0)
+        .orElseThrow(() ->
+            new StartException(
+                "the reachable members do not know the cluster membership yet; start this member"
+                    + " later"));
+  }
+
+  private boolean isExpected(MembershipStatus status) {
+    return self(status.cluster()).filter(self -> self.getClientURLsCount() == 0).isPresent();
+  }
+
+  private static void pause() {
+    try {
+      Thread.sleep(RETRY_DELAY);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StartException("interrupted while fetching the member list");
+    }
+  }
+
+  private static byte[] encode(long clusterId, long memberId, List<Member> members) {
+    return MemberListResponse.newBuilder()
+        .setHeader(ResponseHeader.newBuilder().setClusterId(clusterId).setMemberId(memberId))
+        .addAllMembers(members)
+        .build()
+        .toByteArray();
+  }
+
+  private static void write(Path file, byte[] bytes) throws IOException {
+    Files.createDirectories(file.getParent());
+    DurableFiles.writeAtomically(file, bytes);
+  }
+
+  /**
+   * Prefers the stored identity to the flags, unless the flags describe another member or cluster.
+   */
+  private MemberIdentity storedIdentity(byte[] bytes, boolean joined)
+      throws InvalidProtocolBufferException {
+    MemberListResponse cluster = MemberListResponse.parseFrom(bytes);
+    Member self = self(cluster, cluster.getHeader().getMemberId());
+    boolean sameAddress =
+        self.getPeerURLsList().stream().anyMatch(configured.self().getPeerURLsList()::contains);
+    if (sameAddress && !joined && self.getID() != configured.self().getID()) {
+      // In the same cluster, the same URLs always yield the same ID.
+      return configured;
+    }
+    if (!sameAddress
+        && !self.getName().isEmpty()
+        && !self.getName().equals(configured.self().getName())) {
+      return configured;
+    }
+    return new MemberIdentity(
+        cluster.getHeader().getClusterId(),
+        self.toBuilder().setName(configured.self().getName()).build(),
+        cluster.getMembersList(),
+        joined);
+  }
+
+  private Member self(MemberListResponse cluster, long id) {
+    return cluster.getMembersList().stream()
+        .filter(member -> member.getID() == id)
+        .findFirst()
+        .orElseThrow(() ->
+            new StartException(
+                directory
+                    + " does not identify its member: the member ID is not in the stored member"
+                    + " list"));
+  }
+
+  private Optional<Member> self(MemberListResponse cluster) {
+    return cluster.getMembersList().stream()
+        .filter(member ->
+            member.getPeerURLsList().stream()
+                .anyMatch(configured.self().getPeerURLsList()::contains))
+        .findFirst();
+  }
+
+  private StartException notExpected() {
+    return new StartException(
+        "the cluster expects no member at "
+            + String.join(", ", configured.self().getPeerURLsList())
+            + "; first run: kontiki kv member add "
+            + configured.self().getName()
+            + " --peer-urls "
+            + String.join(",", configured.self().getPeerURLsList()));
+  }
+
+  private static void rejectIfAlreadyStarted(MembershipStatus status, Member self) {
+    switch (status.state()) {
+      case UNKNOWN, EXPECTED -> {}
+      case REMOVED -> throw new StartException(removedMessage(self));
+      case STARTED -> throw new StartException(alreadyStartedMessage(self));
+    }
+  }
+
+  /** Returns the error message for a member that has lost its data directory. */
+  static String alreadyStartedMessage(Member member) {
+    return "member "
+        + member.getName()
+        + " has run in this cluster before, but its data directory is empty, so its Raft votes are"
+        + " lost. Run: kontiki kv member remove "
+        + Long.toHexString(member.getID())
+        + "; kontiki kv member add "
+        + member.getName()
+        + " --peer-urls "
+        + String.join(",", member.getPeerURLsList())
+        + "; and start it with an empty data directory and --initial-cluster-state existing";
+  }
+
+  private List<URI> otherPeerUrls() {
+    return configured.members().stream()
+        .filter(member -> member.getID() != configured.self().getID())
+        .flatMap(member -> member.getPeerURLsList().stream())
+        .map(URI::create)
+        .toList();
+  }
+}

@@ -1,0 +1,39 @@
+package kontiki.kvstore.server.membership;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.nio.ByteBuffer;
+import kontiki.kvstore.api.pb.MemberListResponse;
+
+/**
+ * A member's status, as reported by another member.
+ *
+ * @param cluster the cluster ID (in the header) and the member list, which is empty if not yet
+ *     known
+ */
+record MembershipStatus(State state, MemberListResponse cluster) {
+  enum State {
+    /** No such member. */
+    UNKNOWN,
+    /** The member belongs to the cluster but has never started. */
+    EXPECTED,
+    /** The member belongs to the cluster and has started before. */
+    STARTED,
+    /** The member was removed and is no longer in the Raft group. */
+    REMOVED
+  }
+
+  byte[] encode() {
+    byte[] members = cluster.toByteArray();
+    return ByteBuffer.allocate(1 + members.length).put((byte) state.ordinal()).put(members).array();
+  }
+
+  static MembershipStatus decode(ByteBuffer in) {
+    State state = State.values()[in.get()];
+    try {
+      return new MembershipStatus(state, MemberListResponse.parseFrom(ByteString.copyFrom(in)));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("malformed membership status", e);
+    }
+  }
+}

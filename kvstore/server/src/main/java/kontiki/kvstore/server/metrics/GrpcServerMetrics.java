@@ -1,0 +1,135 @@
+package kontiki.kvstore.server.metrics;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import kontiki.kvstore.api.pb.MaintenanceGrpc;
+import kontiki.kvstore.server.telemetry.Histogram;
+import kontiki.kvstore.server.telemetry.PrometheusTextWriter;
+
+/**
+ * Counts and times the gRPC requests of clients. Each method is exported with zero values before
+ * its first call; otherwise a rate query would miss the first failure. Thread-safe.
+ */
+public final class GrpcServerMetrics {
+  private final ConcurrentHashMap<String, GrpcMethodMetrics> meters = new ConcurrentHashMap<>();
+  private final LongAdder receivedBytes = new LongAdder();
+  private final LongAdder sentBytes = new LongAdder();
+  private final Histogram defragmentation =
+      Histogram.seconds(Histogram.exponentialBuckets(0.1, 13));
+  private final Histogram snapshot = Histogram.seconds(Histogram.exponentialBuckets(0.01, 17));
+  private final Histogram hash = Histogram.seconds(Histogram.exponentialBuckets(0.01, 15));
+  private final Histogram hashRevision = Histogram.seconds(Histogram.exponentialBuckets(0.01, 15));
+
+  /** etcd has separate histograms for some maintenance operations. Here they time the whole RPC. */
+  private final Map<String, Histogram> operationDurations =
+      Map.of(
+          MaintenanceGrpc.getDefragmentMethod().getFullMethodName(), defragmentation,
+          MaintenanceGrpc.getSnapshotMethod().getFullMethodName(), snapshot,
+          MaintenanceGrpc.getHashMethod().getFullMethodName(), hash,
+          MaintenanceGrpc.getHashKVMethod().getFullMethodName(), hashRevision);
+
+  /** Starts exporting metrics for the methods of a service. */
+  public void add(ServerServiceDefinition service) {
+    for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
+      var unused = of(method.getMethodDescriptor());
+    }
+  }
+
+  public GrpcMethodMetrics of(MethodDescriptor<?, ?> method) {
+    String name = method.getFullMethodName();
+    GrpcMethodMetrics meter = meters.get(name);
+    return meter != null
+        ? meter
+        : meters.computeIfAbsent(
+            name, _ -> new GrpcMethodMetrics(method, operationDurations.get(name)));
+  }
+
+  /** Records received message bytes, excluding transport overhead. */
+  public void received(int bytes) {
+    receivedBytes.add(bytes);
+  }
+
+  /** Records sent message bytes, excluding transport overhead. */
+  public void sent(int bytes) {
+    sentBytes.add(bytes);
+  }
+
+  void write(PrometheusTextWriter out) {
+    Collection<GrpcMethodMetrics> all = new TreeMap<>(meters).values();
+    count(out, all, "grpc_server_started_total", "Number of RPCs started.", meter -> meter.started);
+    count(
+        out,
+        all,
+        "grpc_server_msg_received_total",
+        "Number of gRPC messages received.",
+        meter -> meter.received);
+    count(
+        out,
+        all,
+        "grpc_server_msg_sent_total",
+        "Number of gRPC messages sent.",
+        meter -> meter.sent);
+    out.family("grpc_server_handled_total", "counter", "Number of RPCs completed, by status code.");
+    for (GrpcMethodMetrics meter : all) {
+      for (int i = 0; i < meter.handled.length; i++) {
+        out.sample("grpc_server_handled_total", meter.labels(i), meter.handled[i].sum());
+      }
+    }
+    out.family(
+        "grpc_server_handling_seconds",
+        "histogram",
+        "Time from the start of an RPC to its completion.");
+    for (GrpcMethodMetrics meter : all) {
+      out.samples("grpc_server_handling_seconds", meter.labels, meter.handling);
+    }
+    out.counter(
+        "etcd_network_client_grpc_received_bytes_total",
+        "Message bytes received from gRPC clients.",
+        receivedBytes.sum());
+    out.counter(
+        "etcd_network_client_grpc_sent_bytes_total",
+        "Message bytes sent to gRPC clients.",
+        sentBytes.sum());
+    maintenance(out);
+  }
+
+  private void maintenance(PrometheusTextWriter out) {
+    GrpcMethodMetrics defragment = of(MaintenanceGrpc.getDefragmentMethod());
+    long completed = 0;
+    for (LongAdder handled : defragment.handled) {
+      completed += handled.sum();
+    }
+    out.gauge(
+        "etcd_disk_defrag_inflight",
+        "Whether a defragmentation is in progress.",
+        defragment.started.sum() > completed ? 1 : 0);
+    out.histogram(
+        "etcd_disk_backend_defrag_duration_seconds",
+        "Duration of defragmentation.",
+        defragmentation);
+    out.histogram(
+        "etcd_disk_backend_snapshot_duration_seconds", "Duration of sending a snapshot.", snapshot);
+    out.histogram("etcd_mvcc_hash_duration_seconds", "Duration of hashing the whole store.", hash);
+    out.histogram(
+        "etcd_mvcc_hash_rev_duration_seconds",
+        "Duration of hashing the key history.",
+        hashRevision);
+  }
+
+  private static void count(
+      PrometheusTextWriter out,
+      Collection<GrpcMethodMetrics> meters,
+      String name,
+      String help,
+      Function<GrpcMethodMetrics, LongAdder> counter) {
+    out.family(name, "counter", help);
+    meters.forEach(meter -> out.sample(name, meter.labels, counter.apply(meter).sum()));
+  }
+}

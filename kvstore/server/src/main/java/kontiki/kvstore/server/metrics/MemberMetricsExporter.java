@@ -1,0 +1,215 @@
+package kontiki.kvstore.server.metrics;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import kontiki.kvstore.mvcc.MvccStore;
+import kontiki.kvstore.mvcc.StoreState;
+import kontiki.kvstore.server.EtcdVersion;
+import kontiki.kvstore.server.front.CompactionWorker;
+import kontiki.kvstore.server.front.LeaderMonitor;
+import kontiki.kvstore.server.lease.Lessor;
+import kontiki.kvstore.server.peer.PeerTraffic;
+import kontiki.kvstore.server.raft.RaftNode;
+import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.telemetry.PrometheusTextWriter;
+import kontiki.kvstore.server.watch.WatchHub;
+
+/** Renders all Prometheus metrics of a member. Thread-safe. */
+public final class MemberMetricsExporter {
+  private final Sources sources;
+  private final BooleanSupplier learner;
+  private final long quotaBytes;
+
+  /** The components that supply the metric values. */
+  public record Sources(
+      RaftNode node,
+      WatchHub hub,
+      LeaderMonitor leaders,
+      Lessor lessor,
+      CompactionWorker compaction,
+      StoreMetrics store,
+      GrpcServerMetrics rpcs,
+      PeerProber peers) {}
+
+  /**
+   * @param learner whether this member is a learner
+   */
+  public MemberMetricsExporter(Sources sources, BooleanSupplier learner, long quotaBytes) {
+    this.sources = sources;
+    this.learner = learner;
+    this.quotaBytes = quotaBytes;
+  }
+
+  /** Returns the metrics in the Prometheus text format. */
+  public String text() {
+    PrometheusTextWriter out = new PrometheusTextWriter();
+    server(out);
+    proposals(out);
+    disk(out);
+    store(out);
+    watches(out);
+    sources.store.write(out);
+    out.counter(
+        "etcd_debugging_lease_renewed_total",
+        "Number of lease renewals seen as the leader.",
+        sources.lessor.renewedCount());
+    sources.peers.write(out);
+    traffic(out);
+    sources.rpcs.write(out);
+    JvmProcessMetrics.write(out);
+    return out.toString();
+  }
+
+  private void server(PrometheusTextWriter out) {
+    RaftStatus role = sources.node.role();
+    out.gauge("etcd_server_has_leader", "Whether a leader exists.", role.hasLeader() ? 1 : 0);
+    out.gauge(
+        "etcd_server_is_leader", "Whether this member is the leader.", role.isLeader() ? 1 : 0);
+    out.gauge(
+        "etcd_server_is_learner",
+        "Whether this member is a learner.",
+        learner.getAsBoolean() ? 1 : 0);
+    out.counter(
+        "etcd_server_leader_changes_seen_total",
+        "Number of leader changes seen.",
+        sources.leaders.leaderChanges());
+    label(out, "etcd_server_version", "server_version", EtcdVersion.SERVER);
+    label(out, "etcd_cluster_version", "cluster_version", EtcdVersion.CLUSTER);
+    label(out, "etcd_server_id", "server_id", Long.toHexString(role.self()));
+  }
+
+  private void proposals(PrometheusTextWriter out) {
+    RaftNode node = sources.node;
+    out.gauge(
+        "etcd_server_proposals_committed_total",
+        "Index of the last committed log entry.",
+        Math.max(0, node.commitIndex()));
+    out.gauge(
+        "etcd_server_proposals_applied_total",
+        "Index of the last log entry applied by this member.",
+        Math.max(0, node.appliedIndex()));
+    out.gauge(
+        "etcd_server_proposals_pending",
+        "Number of pending proposals.",
+        node.proposer().pendingCount());
+    out.counter(
+        "etcd_server_proposals_failed_total",
+        "Number of proposals that were accepted but then failed.",
+        node.proposer().failedCount());
+    out.counter(
+        "etcd_server_slow_apply_total",
+        "Number of entries that took more than 100 ms to apply.",
+        sources.store.slowApplies());
+    out.counter(
+        "etcd_server_heartbeat_send_failures_total",
+        "Number of heartbeats sent late as the leader, which indicates overload.",
+        node.traffic().lateHeartbeats().sum());
+    out.counter(
+        "etcd_server_slow_read_indexes_total",
+        "Number of read index attempts that the leader did not confirm.",
+        node.reads().slowCount());
+    out.counter(
+        "etcd_server_read_indexes_failed_total",
+        "Number of reads that failed because no leader confirmed a read index.",
+        node.reads().failedCount());
+  }
+
+  private void disk(PrometheusTextWriter out) {
+    out.histogram(
+        "etcd_disk_wal_fsync_duration_seconds",
+        "Latency of syncing the Raft log to disk.",
+        sources.node.logSyncs());
+    out.histogram(
+        "etcd_disk_backend_commit_duration_seconds",
+        "Latency of writing applied entries to the storage engine.",
+        sources.node.engineWrites());
+    out.gauge(
+        "etcd_disk_wal_write_bytes_total",
+        "Bytes written to the Raft log since startup.",
+        sources.node.writtenBytes());
+    out.gauge("etcd_server_quota_backend_bytes", "Storage quota in bytes.", quotaBytes);
+  }
+
+  private void store(PrometheusTextWriter out) {
+    MvccStore store = sources.node.store();
+    StoreState state = store.state();
+    long size = store.engine().sizeBytes();
+    out.gauge(
+        "etcd_mvcc_db_total_size_in_bytes",
+        "Size of the database in bytes, on disk and in buffers.",
+        size);
+    out.gauge(
+        "etcd_debugging_mvcc_db_total_size_in_bytes",
+        "Deprecated name of etcd_mvcc_db_total_size_in_bytes.",
+        size);
+    out.gauge(
+        "etcd_mvcc_db_total_size_in_use_in_bytes",
+        "Size of the database in bytes, excluding overwritten data.",
+        store.engine().sizeInUseBytes());
+    out.gauge("etcd_debugging_mvcc_keys_total", "Number of keys.", state.keys());
+    out.gauge(
+        "etcd_debugging_mvcc_current_revision", "Current revision of the store.", state.revision());
+    out.gauge(
+        "etcd_debugging_auth_revision",
+        "Current revision of users and roles.",
+        store.auth().revision());
+    out.gauge(
+        "etcd_debugging_mvcc_compact_revision",
+        "Revision of the last compaction, or -1 if there was none.",
+        state.compactRevision());
+    out.counter(
+        "etcd_debugging_mvcc_db_compaction_keys_total",
+        "Number of old key versions removed by compaction.",
+        sources.compaction.removedCount());
+    out.histogram(
+        "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
+        "Total duration of a compaction.",
+        sources.compaction.durations());
+    out.histogram(
+        "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
+        "Duration of a single compaction step.",
+        sources.compaction.steps());
+  }
+
+  private void watches(PrometheusTextWriter out) {
+    WatchHub hub = sources.hub;
+    out.gauge(
+        "etcd_debugging_mvcc_watch_stream_total",
+        "Number of open watch streams.",
+        hub.streamCount());
+    out.gauge("etcd_debugging_mvcc_watcher_total", "Number of watchers.", hub.watcherCount());
+    out.gauge(
+        "etcd_debugging_mvcc_slow_watcher_total",
+        "Number of watchers that are lagging.",
+        hub.slowWatcherCount());
+    out.gauge(
+        "etcd_debugging_mvcc_pending_events_total",
+        "Number of events not yet sent to watchers.",
+        hub.pendingEvents());
+    out.counter(
+        "etcd_debugging_mvcc_events_total", "Number of events sent to watchers.", hub.sentEvents());
+  }
+
+  private void traffic(PrometheusTextWriter out) {
+    Map<Long, PeerTraffic.ByteCounters> members =
+        new LinkedHashMap<>(sources.node.traffic().members());
+    members.remove(sources.node.role().self());
+    String sent = "etcd_network_peer_sent_bytes_total";
+    out.family(sent, "counter", "Bytes sent to peers, excluding TLS overhead.");
+    members.forEach(
+        (id, bytes) -> out.sample(sent, "To=\"" + Long.toHexString(id) + '"', bytes.sent().sum()));
+    String received = "etcd_network_peer_received_bytes_total";
+    out.family(
+        received,
+        "counter",
+        "Bytes received from peers, excluding TLS overhead. Unknown peers have ID 0.");
+    members.forEach((id, bytes) ->
+        out.sample(received, "From=\"" + Long.toHexString(id) + '"', bytes.received().sum()));
+  }
+
+  private static void label(PrometheusTextWriter out, String name, String label, String value) {
+    out.family(name, "gauge", "Always 1.");
+    out.sample(name, label + "=\"" + value + '"', 1);
+  }
+}

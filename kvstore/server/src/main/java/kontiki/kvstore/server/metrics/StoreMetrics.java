@@ -1,0 +1,98 @@
+package kontiki.kvstore.server.metrics;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import kontiki.kvstore.mvcc.Applied;
+import kontiki.kvstore.mvcc.Operations;
+import kontiki.kvstore.server.telemetry.Histogram;
+import kontiki.kvstore.server.telemetry.PrometheusTextWriter;
+
+/** Counts the store operations that this member has applied or served as reads. Thread-safe. */
+public final class StoreMetrics {
+  /** etcd's threshold for a slow apply. */
+  private static final long SLOW_APPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final LongAdder puts = new LongAdder();
+  private final LongAdder deletes = new LongAdder();
+  private final LongAdder ranges = new LongAdder();
+  private final LongAdder txns = new LongAdder();
+  private final LongAdder putBytes = new LongAdder();
+  private final LongAdder slowApplies = new LongAdder();
+  private final LongAdder leasesGranted = new LongAdder();
+  private final LongAdder leasesRevoked = new LongAdder();
+  private final LongAdder leasesExpired = new LongAdder();
+  private final Histogram leaseTtls = Histogram.numbers(Histogram.exponentialBuckets(1, 24));
+
+  /** Called on the apply thread, once per entry. */
+  public void recordApply(Applied applied, long nanos) {
+    if (nanos > SLOW_APPLY_NANOS) {
+      slowApplies.increment();
+    }
+    Operations operations = applied.operations();
+    puts.add(operations.puts());
+    deletes.add(operations.deletes());
+    ranges.add(operations.ranges());
+    txns.add(operations.txns());
+    putBytes.add(operations.putBytes());
+    for (Applied.LeaseChange change : applied.leases()) {
+      switch (change) {
+        case Applied.LeaseChange.Granted granted -> {
+          leasesGranted.increment();
+          leaseTtls.record(granted.ttlSeconds());
+        }
+        case Applied.LeaseChange.Revoked _ -> leasesRevoked.increment();
+      }
+    }
+  }
+
+  /** Records a read served by this member, with its number of ranges and comparisons. */
+  public void recordRead(int operations) {
+    ranges.add(operations);
+    if (operations > 1) {
+      txns.increment();
+    }
+  }
+
+  /** Records that this member, as the leader, found an expired lease. */
+  public void leaseExpired() {
+    leasesExpired.increment();
+  }
+
+  long slowApplies() {
+    return slowApplies.sum();
+  }
+
+  void write(PrometheusTextWriter out) {
+    counterWithLegacyName(
+        out, "put_total", "Number of puts, including those in transactions.", puts.sum());
+    counterWithLegacyName(
+        out, "delete_total", "Number of deletes, including those in transactions.", deletes.sum());
+    counterWithLegacyName(out, "range_total", "Number of ranges and comparisons.", ranges.sum());
+    counterWithLegacyName(
+        out, "txn_total", "Number of transactions with more than one operation.", txns.sum());
+    out.gauge(
+        "etcd_debugging_mvcc_total_put_size_in_bytes",
+        "Total size of the keys and values put.",
+        putBytes.sum());
+    out.counter(
+        "etcd_debugging_lease_granted_total", "Number of leases granted.", leasesGranted.sum());
+    out.counter(
+        "etcd_debugging_lease_revoked_total", "Number of leases revoked.", leasesRevoked.sum());
+    out.counter(
+        "etcd_debugging_server_lease_expired_total",
+        "Number of leases that expired while this member was the leader.",
+        leasesExpired.sum());
+    out.histogram(
+        "etcd_debugging_lease_ttl_total", "TTLs of granted leases in seconds.", leaseTtls);
+  }
+
+  /**
+   * Writes a counter under both its current name and the legacy name that etcd and dashboards still
+   * use.
+   */
+  private static void counterWithLegacyName(
+      PrometheusTextWriter out, String name, String help, long value) {
+    out.counter("etcd_mvcc_" + name, help, value);
+    out.counter("etcd_debugging_mvcc_" + name, help, value);
+  }
+}

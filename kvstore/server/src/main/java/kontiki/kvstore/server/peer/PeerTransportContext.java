@@ -1,0 +1,39 @@
+package kontiki.kvstore.server.peer;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import kontiki.pki.transport.TlsIdentity;
+
+/**
+ * The settings and callbacks of the Ratis peer transport.
+ *
+ * @param listen the addresses of the peer listener
+ * @param cluster the ID of the cluster whose requests are served
+ * @param member the ID of this member
+ * @param connections the connections to the other members
+ * @param commits notifies followers of commits
+ * @param requestHandler handles non-Raft requests, given the sender's ID; must not block
+ * @param onConnectionClosed called whenever an incoming peer connection closes
+ * @param participating whether this member participates in Raft; until then it only serves non-Raft
+ *     requests and cannot win an election
+ * @param syncVote makes a vote durable; called before the vote is sent to another member
+ * @param background runs blocking work
+ */
+public record PeerTransportContext(
+    List<InetSocketAddress> listen,
+    TlsIdentity identity,
+    PeerLimits limits,
+    long cluster,
+    long member,
+    PeerConnectionPool connections,
+    CommitNotifier commits,
+    BiFunction<Long, ByteBuffer, CompletableFuture<byte[]>> requestHandler,
+    Runnable onConnectionClosed,
+    BooleanSupplier participating,
+    Runnable syncVote,
+    Executor background) {}

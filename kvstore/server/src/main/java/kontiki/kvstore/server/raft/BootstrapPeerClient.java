@@ -1,0 +1,125 @@
+package kontiki.kvstore.server.raft;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import kontiki.kvstore.server.peer.PeerConnectionPool;
+import kontiki.pki.transport.TlsIdentity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Queries members by address before this member has joined, and uses the first response. A member
+ * that accepts connections is retried until it responds, which can be slow on a busy host.
+ * Thread-safe; every call blocks.
+ */
+public final class BootstrapPeerClient {
+  private static final Logger LOG = LoggerFactory.getLogger(BootstrapPeerClient.class);
+
+  /** Addresses the request to whichever member listens at the address. */
+  private static final long ANY_MEMBER = 0;
+
+  private static final int CONNECT_MILLIS = 500;
+  private static final long RETRY_MILLIS = 50;
+
+  private final TlsIdentity identity;
+  private final RaftSettings settings;
+
+  public BootstrapPeerClient(TlsIdentity identity, RaftSettings settings) {
+    this.identity = identity;
+    this.settings = settings;
+  }
+
+  /** Returns the cluster ID, or empty if no member responded in time. */
+  public Optional<Long> fetchClusterId(List<URI> members, Duration timeout) {
+    return firstResponse(members, timeout, PeerConnectionPool::clusterOf);
+  }
+
+  /**
+   * Returns the response to {@link PeerMessage.GetMembershipStatus}, or empty if no member
+   * responded in time.
+   */
+  public Optional<ByteBuffer> fetchMembershipStatus(
+      long clusterId, long member, List<URI> members, Duration timeout) {
+    byte[] request = new PeerMessage.GetMembershipStatus(member).encode();
+    return firstResponse(
+        members,
+        timeout,
+        (connections, position) -> connections.requestAt(position, clusterId, ANY_MEMBER, request));
+  }
+
+  /** Member IDs are not known yet, so connections are keyed by list position. */
+  private <T> Optional<T> firstResponse(
+      List<URI> members,
+      Duration timeout,
+      BiFunction<PeerConnectionPool, Long, CompletableFuture<T>> request) {
+    CompletableFuture<Optional<T>> found = new CompletableFuture<>();
+    try (PeerConnectionPool connections =
+        new PeerConnectionPool(0, identity, settings.peerLimits())) {
+      List<CompletableFuture<Void>> attempts = new ArrayList<>();
+      for (int i = 0; i < members.size(); i++) {
+        long position = i;
+        URI member = members.get(i);
+        connections.setAddress(position, member.getHost() + ":" + member.getPort());
+        attempts.add(
+            CompletableFuture.runAsync(
+                () -> requestWithRetry(member, () -> request.apply(connections, position), found),
+                Thread::startVirtualThread));
+      }
+      var _ =
+          CompletableFuture.allOf(attempts.toArray(CompletableFuture[]::new))
+              .thenRun(() -> found.complete(Optional.empty()));
+      return found
+          .completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
+  }
+
+  /** Gives up silently on a member that is not running, because another member may respond. */
+  private <T> void requestWithRetry(
+      URI member, Supplier<CompletableFuture<T>> request, CompletableFuture<Optional<T>> found) {
+    long timeout = settings.peerLimits().idle().toMillis();
+    while (!found.isDone()) {
+      try {
+        T response = request.get().orTimeout(timeout, TimeUnit.MILLISECONDS).join();
+        found.complete(Optional.of(response));
+      } catch (CompletionException failure) {
+        LOG.debug("no response member={}", member, failure);
+        if (!acceptsConnections(member) || !pause()) {
+          return;
+        }
+      }
+    }
+  }
+
+  private static boolean pause() {
+    try {
+      Thread.sleep(RETRY_MILLIS);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Returns whether the address accepts connections, in which case a retry is worthwhile. */
+  private static boolean acceptsConnections(URI member) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(member.getHost(), member.getPort()), CONNECT_MILLIS);
+      return true;
+    } catch (IOException unreachable) {
+      return false;
+    }
+  }
+}

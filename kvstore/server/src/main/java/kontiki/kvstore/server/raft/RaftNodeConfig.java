@@ -1,0 +1,47 @@
+package kontiki.kvstore.server.raft;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import kontiki.kvstore.mvcc.HeaderIds;
+import kontiki.kvstore.mvcc.rocks.RocksSettings;
+import kontiki.kvstore.server.raft.proposal.ProposerLimits;
+import kontiki.pki.transport.TlsIdentity;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+
+/**
+ * The configuration of a {@link RaftNode}.
+ *
+ * @param members the initial members, including this one, used until the log has a configuration
+ * @param joining whether this member is joining and has no vote yet
+ * @param directory holds the Raft log and the storage engine's files
+ * @param listen the addresses of the peer listener
+ * @param identity the TLS identity presented to other members
+ * @param background runs blocking work
+ */
+public record RaftNodeConfig(
+    HeaderIds ids,
+    List<RaftMember> members,
+    boolean joining,
+    Path directory,
+    List<InetSocketAddress> listen,
+    RaftSettings raft,
+    RocksSettings rocks,
+    ProposerLimits limits,
+    TlsIdentity identity,
+    Executor background,
+    InstantSource clock) {
+
+  RaftGroup group() {
+    return RaftGroup.valueOf(
+        RaftGroupId.valueOf(new UUID(ids.clusterId(), 0)),
+        members.stream()
+            .map(member ->
+                joining && member.id() == ids.memberId() ? member.joiningPeer() : member.peer())
+            .toList());
+  }
+}

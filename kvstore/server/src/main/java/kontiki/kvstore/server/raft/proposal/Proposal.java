@@ -1,0 +1,36 @@
+package kontiki.kvstore.server.raft.proposal;
+
+import java.util.concurrent.CompletableFuture;
+import kontiki.kvstore.mvcc.Command;
+import kontiki.kvstore.mvcc.Entry;
+import kontiki.kvstore.mvcc.Outcome;
+import kontiki.kvstore.server.telemetry.RequestTrace;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client request that is being replicated through the log.
+ *
+ * @param size the encoded size in bytes
+ * @param onlyTerm if not 0, the command may be proposed only by this member as the leader of that
+ *     term
+ * @param deadlineNanos the deadline, based on {@link System#nanoTime}
+ * @param trace records the request's steps; null for internal requests
+ */
+record Proposal(
+    Command command,
+    int size,
+    long onlyTerm,
+    long deadlineNanos,
+    @Nullable RequestTrace trace,
+    CompletableFuture<Outcome> future) {
+  static Proposal of(Command command, long onlyTerm, long deadlineNanos) {
+    RequestTrace.enter(RequestTrace.Step.QUEUE);
+    return new Proposal(
+        command,
+        Entry.sizeOf(command),
+        onlyTerm,
+        deadlineNanos,
+        RequestTrace.current(),
+        new CompletableFuture<>());
+  }
+}

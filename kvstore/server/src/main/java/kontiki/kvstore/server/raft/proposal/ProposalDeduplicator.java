@@ -1,0 +1,60 @@
+package kontiki.kvstore.server.raft.proposal;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import kontiki.kvstore.mvcc.Entry;
+
+/**
+ * Remembers the entries that other members have forwarded, so that an entry resent after a lost
+ * response is not appended twice. Retries are always safe, because an entry is bound to one term
+ * and that term's leader has tracked entries since its election. Thread-safe.
+ */
+public final class ProposalDeduplicator {
+  /** Far more than a member has in flight at once. Older entries are rejected, never appended. */
+  static final int WINDOW_SIZE = 256;
+
+  private final Map<Long, Window> members = new HashMap<>();
+
+  private static final class Window {
+    private final TreeMap<Long, CompletableFuture<ProposalResult>> results = new TreeMap<>();
+    private long term;
+    private long lastEvicted = Long.MIN_VALUE;
+  }
+
+  /**
+   * Appends the entry and returns the result. For a duplicate, returns the result of the first
+   * attempt.
+   */
+  public CompletableFuture<ProposalResult> accept(
+      Entry.Origin origin, Supplier<CompletableFuture<ProposalResult>> append) {
+    CompletableFuture<ProposalResult> pending = new CompletableFuture<>();
+    synchronized (this) {
+      Window window = members.computeIfAbsent(origin.member(), _ -> new Window());
+      if (origin.term() != window.term) {
+        window.results.clear();
+        window.term = origin.term();
+        window.lastEvicted = Long.MIN_VALUE;
+      }
+      if (origin.sequence() <= window.lastEvicted) {
+        return CompletableFuture.completedFuture(ProposalResult.UNKNOWN);
+      }
+      CompletableFuture<ProposalResult> known =
+          window.results.putIfAbsent(origin.sequence(), pending);
+      if (known != null) {
+        return known;
+      }
+      if (window.results.size() > WINDOW_SIZE) {
+        window.lastEvicted = window.results.pollFirstEntry().getKey();
+      }
+    }
+    var unused =
+        append
+            .get()
+            .whenComplete((result, failure) ->
+                pending.complete(failure == null ? result : ProposalResult.UNKNOWN));
+    return pending;
+  }
+}

@@ -1,0 +1,56 @@
+package kontiki.kvstore.server.raft.storage;
+
+import java.nio.file.Path;
+import kontiki.kvstore.mvcc.Engine;
+import kontiki.kvstore.mvcc.EngineView;
+import kontiki.kvstore.mvcc.WriteSet;
+import kontiki.kvstore.server.telemetry.Histogram;
+
+/**
+ * A storage engine wrapper that measures write latency.
+ *
+ * @param writes records the duration of each write
+ */
+record TimedStorageEngine(Engine engine, Histogram writes) implements Engine {
+  @Override
+  public void write(WriteSet changes) {
+    long startNanos = System.nanoTime();
+    engine.write(changes);
+    writes.record(System.nanoTime() - startNanos);
+  }
+
+  @Override
+  public EngineView view() {
+    return engine.view();
+  }
+
+  @Override
+  public void flush() {
+    engine.flush();
+  }
+
+  @Override
+  public void checkpoint(Path directory) {
+    engine.checkpoint(directory);
+  }
+
+  @Override
+  public void reclaim() {
+    engine.reclaim();
+  }
+
+  @Override
+  public long sizeBytes() {
+    return engine.sizeBytes();
+  }
+
+  @Override
+  public long sizeInUseBytes() {
+    return engine.sizeInUseBytes();
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+  }
+}

@@ -1,0 +1,123 @@
+package kontiki.kvstore.server.takeover;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import kontiki.kvstore.api.wal.WalDirectory;
+import kontiki.kvstore.mvcc.HeaderIds;
+import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.auth.PasswordHasher;
+import kontiki.kvstore.server.membership.MemberBootstrap;
+import kontiki.kvstore.server.raft.storage.DurableFiles;
+import kontiki.kvstore.server.raft.storage.StateDirectories;
+import kontiki.kvstore.server.snapshot.SnapshotRestorer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Migrates the data directory of a stopped etcd member. The new state is built in a staging
+ * directory and takes effect only when complete, so the migration restarts after a crash. The
+ * caller must hold the directory's lock.
+ */
+public final class EtcdDataMigration {
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdDataMigration.class);
+
+  /** Relative to {@code member/}. */
+  private static final String STAGING_DIRECTORY = "db.taken";
+
+  /**
+   * Settings that etcd uses at apply time, and this store before proposing.
+   *
+   * @param passwords hashes the plaintext passwords in an etcd 3.4 log
+   * @param minLeaseTtlSeconds the minimum lease TTL
+   */
+  public record Settings(PasswordHasher passwords, long minLeaseTtlSeconds) {}
+
+  private final Path root;
+  private final Path member;
+  private final Settings settings;
+
+  /**
+   * @param root the data directory
+   */
+  public EtcdDataMigration(Path root, Settings settings) {
+    this.root = root;
+    this.member = root.resolve("member");
+    this.settings = settings;
+  }
+
+  /**
+   * Returns whether the directory has etcd data that has not been migrated.
+   *
+   * @throws StartException if it has data from both etcd and this store, and either may be current
+   */
+  public static boolean isNeeded(Path root) throws IOException {
+    Path member = root.resolve("member");
+    if (!Files.isDirectory(member.resolve("wal")) && !Files.isDirectory(member.resolve("snap"))) {
+      return false;
+    }
+    if (!StateDirectories.exist(member)) {
+      return true;
+    }
+    if (!MigrationMarker.exists(member) || MigrationMarker.isStale(member)) {
+      throw MigrationErrors.conflictingData(root, MigrationMarker.exists(member));
+    }
+    return false;
+  }
+
+  /**
+   * @throws StartException if the directory cannot be migrated; the message says why and what to do
+   */
+  public void run() throws IOException {
+    long startNanos = System.nanoTime();
+    StoppedEtcdMember etcdMember = read();
+    LOG.info("migrating etcd data directory={} entries={}", root, etcdMember.last());
+    Path staging = member.resolve(STAGING_DIRECTORY);
+    DurableFiles.deleteTree(staging);
+    SnapshotRestorer.Summary restored = restore(etcdMember, staging);
+    long revision =
+        new EtcdLogReplayer(etcdMember, settings)
+            .run(staging, new HeaderIds(etcdMember.clusterId(), etcdMember.id()));
+    MemberBootstrap.takeOver(member, etcdMember.clusterId(), etcdMember.id(), etcdMember.members());
+    MigrationMarker.of(etcdMember.logFiles().getLast(), etcdMember.log().end()).write(member);
+    StateDirectories.add(staging, member);
+    LOG.info(
+        "migrated etcd data versions={} revision={} seconds={}",
+        restored.versions(),
+        revision,
+        (System.nanoTime() - startNanos) / 1_000_000_000);
+  }
+
+  private StoppedEtcdMember read() throws IOException {
+    try {
+      requireStopped();
+      return StoppedEtcdMember.read(root);
+    } catch (IOException e) {
+      throw MigrationErrors.damaged(root, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private SnapshotRestorer.Summary restore(StoppedEtcdMember etcdMember, Path staging)
+      throws IOException {
+    try {
+      return SnapshotRestorer.run(
+          etcdMember.database().file(), staging, new SnapshotRestorer.Options(0, false));
+    } catch (StartException | IOException e) {
+      DurableFiles.deleteTree(staging);
+      throw MigrationErrors.damaged(root, etcdMember.database().file() + ": " + e.getMessage());
+    }
+  }
+
+  /** etcd locks its WAL files while it runs. */
+  private void requireStopped() throws IOException {
+    for (Path file : WalDirectory.files(member.resolve("wal"))) {
+      try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+        if (channel.tryLock(0, Long.MAX_VALUE, true) == null) {
+          throw MigrationErrors.etcdRunning(root, file);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package kontiki.kvstore.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class IdleGcTriggerTest {
+  private static final long START = 96 << 20;
+  private static final long GROWN = START + IdleGcTrigger.GROWTH_BYTES + 1;
+
+  private long heap = START;
+  private final IdleGcTrigger idle = new IdleGcTrigger(() -> heap, this::collect);
+  private long applied;
+  private int collections;
+
+  private void collect() {
+    collections++;
+    heap = START;
+  }
+
+  private void ticks(int count, long entriesBetween) {
+    for (int i = 0; i < count; i++) {
+      applied += entriesBetween;
+      idle.tick(applied);
+    }
+  }
+
+  @Test
+  void collectsOnceAfterLoadGrowsHeap() {
+    heap = GROWN;
+    ticks(100, IdleGcTrigger.MAX_IDLE_ENTRIES + 1);
+    assertThat(collections).isZero();
+
+    ticks(IdleGcTrigger.IDLE_TICKS - 1, IdleGcTrigger.MAX_IDLE_ENTRIES);
+    assertThat(collections).isZero();
+    ticks(1, 0);
+    assertThat(collections).isEqualTo(1);
+
+    ticks(10 * IdleGcTrigger.IDLE_TICKS, 0);
+    assertThat(collections).isEqualTo(1);
+  }
+
+  @Test
+  void doesNotCollectSmallHeap() {
+    heap = GROWN - 1;
+    ticks(10 * IdleGcTrigger.IDLE_TICKS, 0);
+    assertThat(collections).isZero();
+  }
+}

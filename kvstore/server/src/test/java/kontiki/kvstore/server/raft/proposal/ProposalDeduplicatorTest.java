@@ -1,0 +1,55 @@
+package kontiki.kvstore.server.raft.proposal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import kontiki.kvstore.mvcc.Entry;
+import org.junit.jupiter.api.Test;
+
+class ProposalDeduplicatorTest {
+  private final ProposalDeduplicator forwards = new ProposalDeduplicator();
+  private final AtomicInteger appended = new AtomicInteger();
+  private CompletableFuture<ProposalResult> log =
+      CompletableFuture.completedFuture(ProposalResult.COMMITTED);
+
+  @Test
+  void appendsDuplicateOnceWithSameResult() {
+    log = new CompletableFuture<>();
+    var first = accept(1, 10, 3);
+    var again = accept(1, 10, 3);
+    assertThat(again).isNotDone();
+    log.complete(ProposalResult.COMMITTED);
+    assertThat(first).isCompletedWithValue(ProposalResult.COMMITTED);
+    assertThat(again).isCompletedWithValue(ProposalResult.COMMITTED);
+    assertThat(accept(1, 10, 3)).isCompletedWithValue(ProposalResult.COMMITTED);
+    assertThat(appended).hasValue(1);
+  }
+
+  @Test
+  void distinguishesMembersSequencesAndTerms() {
+    for (long[] one : new long[][] {{1, 10, 3}, {1, 11, 3}, {2, 10, 3}, {1, 10, 4}}) {
+      assertThat(accept(one[0], one[1], one[2])).isCompletedWithValue(ProposalResult.COMMITTED);
+    }
+    assertThat(appended).hasValue(4);
+  }
+
+  @Test
+  void doesNotAppendEvictedEntryAgain() {
+    for (int i = 0; i <= ProposalDeduplicator.WINDOW_SIZE; i++) {
+      assertThat(accept(1, i, 3)).isCompletedWithValue(ProposalResult.COMMITTED);
+    }
+    assertThat(accept(1, 0, 3)).isCompletedWithValue(ProposalResult.UNKNOWN);
+    assertThat(accept(1, 1, 3)).isCompletedWithValue(ProposalResult.COMMITTED);
+    assertThat(appended).hasValue(ProposalDeduplicator.WINDOW_SIZE + 1);
+  }
+
+  private CompletableFuture<ProposalResult> accept(long member, long sequence, long term) {
+    return forwards.accept(
+        new Entry.Origin(member, sequence, term),
+        () -> {
+          appended.incrementAndGet();
+          return log;
+        });
+  }
+}
