@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
     description = "Compact the history before a revision.",
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv compaction 1234")
-final class CompactionCommand extends StoreCommand {
+final class CompactionCommand extends AbstractKvCommand {
 
   @Parameters(paramLabel = "REVISION", description = "The oldest revision to keep.")
   private long revision;
@@ -22,7 +22,7 @@ final class CompactionCommand extends StoreCommand {
   private boolean physical;
 
   @Override
-  void ask() {
+  public void execute() {
     try (var store = options().connection().open()) {
       store.call(
           KVGrpc.getCompactMethod(),

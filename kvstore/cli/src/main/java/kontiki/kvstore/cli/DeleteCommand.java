@@ -4,27 +4,28 @@ import java.util.List;
 import java.util.function.Supplier;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
+import kontiki.kvstore.cli.output.OutputFormat;
 
 /** The {@code del} command. */
-final class DeleteCommand extends StoreCommand {
-  private final Words words =
-      words("del", "Delete a key or a range of keys, and print how many were deleted.");
+final class DeleteCommand extends AbstractKvCommand {
+  private final CommandSpecBuilder builder =
+      specBuilder("del", "Delete a key or a range of keys, and print how many were deleted.");
   private final Supplier<List<String>> arguments =
-      words.arguments("KEY [END]", "The key, and an optional range end.");
+      builder.arguments("KEY [END]", "The key, and an optional range end.");
   private final Supplier<Boolean> prefix =
-      words.flag("--prefix", "Delete all keys with the prefix KEY.");
+      builder.flag("--prefix", "Delete all keys with the prefix KEY.");
   private final Supplier<Boolean> fromKey =
-      words.flag("--from-key", "Delete all keys >= KEY, in byte order.");
-  private final Supplier<Boolean> previous =
-      words.flag("--prev-kv", "Print the deleted key-value pairs.");
+      builder.flag("--from-key", "Delete all keys >= KEY, in byte order.");
+  private final Supplier<Boolean> prevKv =
+      builder.flag("--prev-kv", "Print the deleted key-value pairs.");
 
   DeleteCommand() {
-    words.examples("  kontiki kv del greeting", "  kontiki kv del --prefix /old/ --prev-kv");
+    builder.examples("  kontiki kv del greeting", "  kontiki kv del --prefix /old/ --prev-kv");
   }
 
   @Override
-  void ask() {
-    var printer = printer(Format.Answer.MESSAGE);
+  public void execute() {
+    var printer = printer(OutputFormat.ResponseKind.MESSAGE);
     var request = request();
     try (var store = options().connection().open()) {
       printer.delete(store.call(KVGrpc.getDeleteRangeMethod(), request));
@@ -33,14 +34,14 @@ final class DeleteCommand extends StoreCommand {
 
   DeleteRangeRequest request() {
     if (arguments.get().isEmpty()) {
-      throw KvFailure.badArguments(
+      throw KvCommandException.badArguments(
           "del command needs one argument as key and an optional argument as range_end");
     }
-    var range = GetCommand.Ranges.of("del", arguments.get(), prefix.get(), fromKey.get());
+    var range = GetCommand.KeyRangeParser.of("del", arguments.get(), prefix.get(), fromKey.get());
     return DeleteRangeRequest.newBuilder()
         .setKey(range.key())
         .setRangeEnd(range.end())
-        .setPrevKv(previous.get())
+        .setPrevKv(prevKv.get())
         .build();
   }
 }

@@ -7,34 +7,36 @@ import java.util.function.Supplier;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
+import kontiki.kvstore.cli.output.OutputFormat;
 
 /** The {@code get} command. */
-final class GetCommand extends StoreCommand {
-  private final Words words = words("get", "Get a key or a range of keys.");
+final class GetCommand extends AbstractKvCommand {
+  private final CommandSpecBuilder builder = specBuilder("get", "Get a key or a range of keys.");
   private final Supplier<List<String>> arguments =
-      words.arguments("KEY [END]", "The key, and an optional range end.");
+      builder.arguments("KEY [END]", "The key, and an optional range end.");
   private final Supplier<Boolean> prefix =
-      words.flag("--prefix", "Get all keys with the prefix KEY.");
+      builder.flag("--prefix", "Get all keys with the prefix KEY.");
   private final Supplier<Boolean> fromKey =
-      words.flag("--from-key", "Get all keys >= KEY, in byte order.");
+      builder.flag("--from-key", "Get all keys >= KEY, in byte order.");
   private final Supplier<Long> limit =
-      words.number("--limit", "N", "Maximum number of results (0: no limit).");
+      builder.longOption("--limit", "N", "Maximum number of results (0: no limit).");
   private final Supplier<Long> revision =
-      words.number("--rev", "REVISION", "Read at this revision.");
-  private final Supplier<String> order = words.text("--order", "ORDER", "", "ASCEND or DESCEND.");
+      builder.longOption("--rev", "REVISION", "Read at this revision.");
+  private final Supplier<String> order =
+      builder.stringOption("--order", "ORDER", "", "ASCEND or DESCEND.");
   private final Supplier<String> sortBy =
-      words.text("--sort-by", "TARGET", "", "CREATE, KEY, MODIFY, VALUE or VERSION.");
-  private final Supplier<Boolean> keysOnly = words.flag("--keys-only", "Get only the keys.");
+      builder.stringOption("--sort-by", "TARGET", "", "CREATE, KEY, MODIFY, VALUE or VERSION.");
+  private final Supplier<Boolean> keysOnly = builder.flag("--keys-only", "Get only the keys.");
   private final Supplier<Boolean> countOnly =
-      words.flag("--count-only", "Get only the count (with -w fields).");
+      builder.flag("--count-only", "Get only the count (with -w fields).");
   private final Supplier<Boolean> valuesOnly =
-      words.flag("--print-value-only", "Print only the values (with -w simple).");
+      builder.flag("--print-value-only", "Print only the values (with -w simple).");
   private final Supplier<String> consistency =
-      words.text(
+      builder.stringOption(
           "--consistency", "l|s", "l", "l: linearizable (default), s: serializable, may be stale.");
 
   GetCommand() {
-    words.examples(
+    builder.examples(
         "  kontiki kv get greeting",
         "  kontiki kv get a z                  all keys from a up to, but excluding, z",
         "  kontiki kv get --prefix /registry/pods --keys-only --limit 10",
@@ -42,16 +44,17 @@ final class GetCommand extends StoreCommand {
   }
 
   @Override
-  void ask() {
-    var format = Format.named(options().format());
-    if (countOnly.get() && format != Format.FIELDS) {
-      throw KvFailure.badArguments("--count-only is only for `--write-out=fields`");
+  public void execute() {
+    var format = OutputFormat.parse(options().format());
+    if (countOnly.get() && format != OutputFormat.FIELDS) {
+      throw KvCommandException.badArguments("--count-only is only for `--write-out=fields`");
     }
-    if (valuesOnly.get() && format != Format.SIMPLE) {
-      throw KvFailure.badArguments("print-value-only is only for `--write-out=simple`");
+    if (valuesOnly.get() && format != OutputFormat.SIMPLE) {
+      throw KvCommandException.badArguments("print-value-only is only for `--write-out=simple`");
     }
     var request = request();
-    var printer = format.printer(Format.Answer.MESSAGE, options().hex(), valuesOnly.get(), out());
+    var printer =
+        format.printer(OutputFormat.ResponseKind.MESSAGE, options().hex(), valuesOnly.get(), out());
     try (var store = options().connection().open()) {
       printer.get(store.call(KVGrpc.getRangeMethod(), request));
     }
@@ -59,10 +62,10 @@ final class GetCommand extends StoreCommand {
 
   RangeRequest request() {
     if (arguments.get().isEmpty()) {
-      throw KvFailure.badArguments(
+      throw KvCommandException.badArguments(
           "get command needs one argument as key and an optional argument as range_end");
     }
-    var range = Ranges.of("get", arguments.get(), prefix.get(), fromKey.get());
+    var range = KeyRangeParser.of("get", arguments.get(), prefix.get(), fromKey.get());
     return RangeRequest.newBuilder()
         .setKey(range.key())
         .setRangeEnd(range.end())
@@ -81,8 +84,9 @@ final class GetCommand extends StoreCommand {
       case "l" -> false;
       case "s" -> true;
       default ->
-          throw new KvFailure(
-              KvFailure.Exit.BAD_FEATURE, "unknown consistency flag \"" + consistency.get() + "\"");
+          throw new KvCommandException(
+              KvCommandException.ExitCode.BAD_FEATURE,
+              "unknown consistency flag \"" + consistency.get() + "\"");
     };
   }
 
@@ -96,7 +100,9 @@ final class GetCommand extends StoreCommand {
       case "ASCEND" -> byKey ? RangeRequest.SortOrder.NONE : RangeRequest.SortOrder.ASCEND;
       case "DESCEND" -> RangeRequest.SortOrder.DESCEND;
       case "" -> byKey ? RangeRequest.SortOrder.NONE : RangeRequest.SortOrder.ASCEND;
-      default -> throw new KvFailure(KvFailure.Exit.BAD_FEATURE, "bad sort order " + order.get());
+      default ->
+          throw new KvCommandException(
+              KvCommandException.ExitCode.BAD_FEATURE, "bad sort order " + order.get());
     };
   }
 
@@ -107,7 +113,9 @@ final class GetCommand extends StoreCommand {
       case "MODIFY" -> RangeRequest.SortTarget.MOD;
       case "VALUE" -> RangeRequest.SortTarget.VALUE;
       case "VERSION" -> RangeRequest.SortTarget.VERSION;
-      default -> throw new KvFailure(KvFailure.Exit.BAD_FEATURE, "bad sort target " + sortBy.get());
+      default ->
+          throw new KvCommandException(
+              KvCommandException.ExitCode.BAD_FEATURE, "bad sort target " + sortBy.get());
     };
   }
 
@@ -115,20 +123,20 @@ final class GetCommand extends StoreCommand {
    * Builds a key range from the KEY and END arguments and the {@code --prefix} and {@code
    * --from-key} flags.
    */
-  static final class Ranges {
-    private Ranges() {}
+  static final class KeyRangeParser {
+    private KeyRangeParser() {}
 
     static KeyRange of(String command, List<String> arguments, boolean prefix, boolean fromKey) {
       if (prefix && fromKey) {
-        throw KvFailure.badArguments(
+        throw KvCommandException.badArguments(
             "`--prefix` and `--from-key` cannot be set at the same time, choose one");
       }
       if (arguments.size() > 1 && (prefix || fromKey)) {
-        throw KvFailure.badArguments(
+        throw KvCommandException.badArguments(
             "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
       }
       if (arguments.size() > 2) {
-        throw KvFailure.badArguments(command + " takes one key and one range end");
+        throw KvCommandException.badArguments(command + " takes one key and one range end");
       }
       var key = ByteString.copyFromUtf8(arguments.getFirst());
       if (prefix) {

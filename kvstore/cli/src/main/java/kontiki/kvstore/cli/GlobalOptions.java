@@ -5,18 +5,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import kontiki.kvstore.cli.output.CommandOutput;
+import kontiki.kvstore.cli.output.GoFormat;
+import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.ResponsePrinter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The flags shared by all commands, with etcdctl's names and environment variables. */
-final class GlobalOptions {
+public final class GlobalOptions {
   private final Supplier<List<String>> endpoints;
   private final Supplier<@Nullable Path> cacert;
   private final Supplier<@Nullable Path> cert;
   private final Supplier<@Nullable Path> key;
-  private final Supplier<Boolean> plain;
-  private final Supplier<Boolean> unverified;
+  private final Supplier<Boolean> insecureTransport;
+  private final Supplier<Boolean> skipTlsVerify;
   private final Supplier<Path> dataDirectory;
   private final Supplier<Duration> dialTimeout;
   private final Supplier<Duration> commandTimeout;
@@ -25,12 +29,12 @@ final class GlobalOptions {
   private final Supplier<@Nullable String> user;
   private final Supplier<@Nullable String> password;
   private InputStream in = InputStream.nullInputStream();
-  private @Nullable Login login;
-  private boolean loginRead;
+  private @Nullable UserCredentials credentials;
+  private boolean credentialsRead;
 
-  GlobalOptions(Words words) {
+  GlobalOptions(CommandSpecBuilder builder) {
     endpoints =
-        words.shared(
+        builder.inheritedOption(
             OptionSpec.builder("--endpoints")
                 .type(List.class)
                 .auxiliaryTypes(String.class)
@@ -39,64 +43,68 @@ final class GlobalOptions {
                 .defaultValue("${env:ETCDCTL_ENDPOINTS:-127.0.0.1:2379}"),
             "The members to connect to (ETCDCTL_ENDPOINTS; default: 127.0.0.1:2379).");
     cacert =
-        words.shared(
-            file("--cacert", "${env:ETCDCTL_CACERT}"),
+        builder.inheritedOption(
+            fileOption("--cacert", "${env:ETCDCTL_CACERT}"),
             "CA bundle for verifying server certificates (ETCDCTL_CACERT).");
     cert =
-        words.shared(file("--cert", "${env:ETCDCTL_CERT}"), "Client certificate (ETCDCTL_CERT).");
-    key = words.shared(file("--key", "${env:ETCDCTL_KEY}"), "Client key (ETCDCTL_KEY).");
-    plain =
-        words.shared(
-            yes("--insecure-transport", "${env:ETCDCTL_INSECURE_TRANSPORT:-true}"),
+        builder.inheritedOption(
+            fileOption("--cert", "${env:ETCDCTL_CERT}"), "Client certificate (ETCDCTL_CERT).");
+    key =
+        builder.inheritedOption(
+            fileOption("--key", "${env:ETCDCTL_KEY}"), "Client key (ETCDCTL_KEY).");
+    insecureTransport =
+        builder.inheritedOption(
+            booleanOption("--insecure-transport", "${env:ETCDCTL_INSECURE_TRANSPORT:-true}"),
             "Set to false to use TLS even if no certificate is given"
                 + " (ETCDCTL_INSECURE_TRANSPORT).");
-    unverified =
-        words.shared(
-            yes("--insecure-skip-tls-verify", "${env:ETCDCTL_INSECURE_SKIP_TLS_VERIFY:-false}"),
+    skipTlsVerify =
+        builder.inheritedOption(
+            booleanOption(
+                "--insecure-skip-tls-verify", "${env:ETCDCTL_INSECURE_SKIP_TLS_VERIFY:-false}"),
             "Skip server certificate verification. Insecure: allows eavesdropping and impersonation"
                 + " (ETCDCTL_INSECURE_SKIP_TLS_VERIFY).");
     dataDirectory =
-        words.shared(
-            file("--data-dir", "${env:KONTIKI_DATA_DIR:-/var/lib/kontiki}").paramLabel("DIR"),
+        builder.inheritedOption(
+            fileOption("--data-dir", "${env:KONTIKI_DATA_DIR:-/var/lib/kontiki}").paramLabel("DIR"),
             "Data directory of the local cluster, whose certificates are used if none are given"
                 + " (default: /var/lib/kontiki).");
     dialTimeout =
-        words.shared(
-            time("--dial-timeout", "${env:ETCDCTL_DIAL_TIMEOUT:-2s}"),
+        builder.inheritedOption(
+            durationOption("--dial-timeout", "${env:ETCDCTL_DIAL_TIMEOUT:-2s}"),
             "How long to wait for a connection (ETCDCTL_DIAL_TIMEOUT; default: 2s).");
     commandTimeout =
-        words.shared(
-            time("--command-timeout", "${env:ETCDCTL_COMMAND_TIMEOUT:-5s}"),
+        builder.inheritedOption(
+            durationOption("--command-timeout", "${env:ETCDCTL_COMMAND_TIMEOUT:-5s}"),
             "How long to wait for a response (ETCDCTL_COMMAND_TIMEOUT; default: 5s).");
     format =
-        words.shared(
+        builder.inheritedOption(
             OptionSpec.builder("-w", "--write-out")
                 .type(String.class)
                 .paramLabel("FORMAT")
                 .defaultValue("${env:ETCDCTL_WRITE_OUT:-simple}"),
             "Output format: simple, fields, json, table or protobuf (ETCDCTL_WRITE_OUT).");
     hex =
-        words.shared(
+        builder.inheritedOption(
             OptionSpec.builder("--hex")
                 .type(boolean.class)
                 .defaultValue("${env:ETCDCTL_HEX:-false}"),
             "Print keys and values as hexadecimal.");
     user =
-        words.shared(
-            text("--user", "NAME[:PASSWORD]", "${env:ETCDCTL_USER}"),
+        builder.inheritedOption(
+            stringOption("--user", "NAME[:PASSWORD]", "${env:ETCDCTL_USER}"),
             "User to authenticate as. A missing password is prompted for, or read as one line from"
                 + " standard input (ETCDCTL_USER).");
     password =
-        words.shared(
-            text("--password", "PASSWORD", "${env:ETCDCTL_PASSWORD}"),
+        builder.inheritedOption(
+            stringOption("--password", "PASSWORD", "${env:ETCDCTL_PASSWORD}"),
             "The user's password. Visible in the process list (ETCDCTL_PASSWORD).");
   }
 
-  private static OptionSpec.Builder file(String name, String value) {
+  private static OptionSpec.Builder fileOption(String name, String value) {
     return OptionSpec.builder(name).type(Path.class).paramLabel("FILE").defaultValue(value);
   }
 
-  private static OptionSpec.Builder yes(String name, String value) {
+  private static OptionSpec.Builder booleanOption(String name, String value) {
     return OptionSpec.builder(name)
         .type(boolean.class)
         .arity("0..1")
@@ -105,20 +113,20 @@ final class GlobalOptions {
         .defaultValue(value);
   }
 
-  private static OptionSpec.Builder text(String name, String label, String value) {
+  private static OptionSpec.Builder stringOption(String name, String label, String value) {
     return OptionSpec.builder(name).type(String.class).paramLabel(label).defaultValue(value);
   }
 
-  private static OptionSpec.Builder time(String name, String value) {
+  private static OptionSpec.Builder durationOption(String name, String value) {
     return OptionSpec.builder(name)
         .type(Duration.class)
         .paramLabel("TIME")
-        .converters(new GoDuration())
+        .converters(new GoDurationConverter())
         .defaultValue(value);
   }
 
   /** Sets the stream that a missing password is read from when there is no terminal. */
-  void readsFrom(InputStream input) {
+  void setInput(InputStream input) {
     in = input;
   }
 
@@ -126,40 +134,40 @@ final class GlobalOptions {
    * Returns the user's credentials, or null if no user is set. Prompts for the password at most
    * once.
    */
-  @Nullable Login login() {
-    if (!loginRead) {
-      loginRead = true;
-      login = readLogin();
+  public @Nullable UserCredentials credentials() {
+    if (!credentialsRead) {
+      credentialsRead = true;
+      credentials = readCredentials();
     }
-    return login;
+    return credentials;
   }
 
-  private @Nullable Login readLogin() {
+  private @Nullable UserCredentials readCredentials() {
     String name = user.get();
     if (name == null || name.isEmpty()) {
       return null;
     }
-    String given = password.get();
-    if (given != null && !given.isEmpty()) {
-      return new Login(name, given);
+    String flagPassword = password.get();
+    if (flagPassword != null && !flagPassword.isEmpty()) {
+      return new UserCredentials(name, flagPassword);
     }
     int colon = name.indexOf(':');
     return colon >= 0
-        ? new Login(name.substring(0, colon), name.substring(colon + 1))
-        : new Login(name, PasswordInput.read("Password: ", in));
+        ? new UserCredentials(name.substring(0, colon), name.substring(colon + 1))
+        : new UserCredentials(name, PasswordReader.read("Password: ", in));
   }
 
-  List<String> endpoints() {
+  public List<String> endpoints() {
     return endpoints.get();
   }
 
   /** Returns whether to use TLS even if no certificate files are given. */
   boolean isTls() {
-    return !plain.get();
+    return !insecureTransport.get();
   }
 
-  boolean isUnverified() {
-    return unverified.get();
+  boolean skipsTlsVerify() {
+    return skipTlsVerify.get();
   }
 
   @Nullable Path cacert() {
@@ -174,7 +182,7 @@ final class GlobalOptions {
     return key.get();
   }
 
-  Path dataDirectory() {
+  public Path dataDirectory() {
     return dataDirectory.get();
   }
 
@@ -195,18 +203,18 @@ final class GlobalOptions {
   }
 
   /** Parses durations such as 5s, 200ms or 1m30s. */
-  static final class GoDuration implements ITypeConverter<Duration> {
+  static final class GoDurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      return GoText.parseDuration(text);
+      return GoFormat.parseDuration(text);
     }
   }
 
-  Printer printer(Format.Answer answer, Output out) {
-    return Format.named(format()).printer(answer, hex(), false, out);
+  ResponsePrinter printer(OutputFormat.ResponseKind kind, CommandOutput out) {
+    return OutputFormat.parse(format()).printer(kind, hex(), false, out);
   }
 
-  Connection connection() {
-    return Connection.of(this);
+  public ConnectionConfig connection() {
+    return ConnectionConfig.of(this);
   }
 }

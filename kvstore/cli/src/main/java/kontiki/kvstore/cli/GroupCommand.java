@@ -6,7 +6,7 @@ import picocli.CommandLine.Spec;
 /**
  * Base class for commands that only group subcommands. Prints the usage if no subcommand is given.
  */
-abstract class GroupCommand implements Runnable {
+public abstract class GroupCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override

@@ -10,11 +10,27 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
+import kontiki.kvstore.cli.auth.AuthCommand;
+import kontiki.kvstore.cli.auth.RoleCommand;
+import kontiki.kvstore.cli.auth.UserCommand;
 import kontiki.kvstore.cli.backup.BackupCommand;
-import kontiki.kvstore.cli.bench.BenchCommand;
 import kontiki.kvstore.cli.bench.CheckCommand;
-import kontiki.kvstore.cli.direct.DirectStore;
-import kontiki.kvstore.cli.top.TopCommand;
+import kontiki.kvstore.cli.bench.KvBenchCommand;
+import kontiki.kvstore.cli.cluster.AlarmCommand;
+import kontiki.kvstore.cli.cluster.DefragCommand;
+import kontiki.kvstore.cli.cluster.DowngradeCommand;
+import kontiki.kvstore.cli.cluster.EndpointCommand;
+import kontiki.kvstore.cli.cluster.MemberCommand;
+import kontiki.kvstore.cli.cluster.MoveLeaderCommand;
+import kontiki.kvstore.cli.concurrency.ElectCommand;
+import kontiki.kvstore.cli.concurrency.LockCommand;
+import kontiki.kvstore.cli.direct.DirectKvClient;
+import kontiki.kvstore.cli.output.CommandOutput;
+import kontiki.kvstore.cli.snapshot.HashKvCommand;
+import kontiki.kvstore.cli.snapshot.KvHistoryHash;
+import kontiki.kvstore.cli.snapshot.OfflineStore;
+import kontiki.kvstore.cli.snapshot.SnapshotCommand;
+import kontiki.kvstore.cli.top.KvTopCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -29,13 +45,13 @@ public final class KvCommand implements Runnable {
   /**
    * A subcommand's help entry and its factory, which returns a command spec or an annotated object.
    */
-  private record Row(String name, String description, Supplier<Object> command) {
-    CommandLine line() {
+  private record Subcommand(String name, String description, Supplier<Object> command) {
+    CommandLine commandLine() {
       return new CommandLine(command.get());
     }
 
     /** Returns a stub with only the name and description, for the help. */
-    CommandLine mention() {
+    CommandLine helpStub() {
       var spec = CommandSpec.create().name(name);
       spec.usageMessage().description(description);
       return new CommandLine(spec);
@@ -43,82 +59,90 @@ public final class KvCommand implements Runnable {
   }
 
   /** The subcommands, in the order the help lists them. */
-  private static final List<Row> ROWS =
+  private static final List<Subcommand> SUBCOMMANDS =
       List.of(
-          new Row("get", "Get a key or a range of keys.", () -> new GetCommand().spec()),
-          new Row("put", "Write a key.", () -> new PutCommand().spec()),
-          new Row(
+          new Subcommand("get", "Get a key or a range of keys.", () -> new GetCommand().spec()),
+          new Subcommand("put", "Write a key.", () -> new PutCommand().spec()),
+          new Subcommand(
               "del",
               "Delete a key or a range of keys, and print how many were deleted.",
               () -> new DeleteCommand().spec()),
-          new Row(
+          new Subcommand(
               "txn",
               "Run a transaction: compare, then apply one of two request lists atomically.",
               TxnCommand::new),
-          new Row("watch", "Watch a key or a range of keys until Ctrl-C.", WatchCommand::new),
-          new Row("compaction", "Compact the history before a revision.", CompactionCommand::new),
-          new Row(
+          new Subcommand(
+              "watch", "Watch a key or a range of keys until Ctrl-C.", WatchCommand::new),
+          new Subcommand(
+              "compaction", "Compact the history before a revision.", CompactionCommand::new),
+          new Subcommand(
               "lease",
               "Manage leases, which delete their keys when they expire.",
               LeaseCommand::new),
-          new Row("lock", "Hold a lock until Ctrl-C, or while a command runs.", LockCommand::new),
-          new Row(
+          new Subcommand(
+              "lock", "Hold a lock until Ctrl-C, or while a command runs.", LockCommand::new),
+          new Subcommand(
               "elect",
               "Campaign in an election until Ctrl-C, or observe the leader.",
               ElectCommand::new),
-          new Row(
+          new Subcommand(
               "endpoint",
               "Show the health, status or hash of each endpoint.",
               EndpointCommand::new),
-          new Row("top", "Monitor the load, latency and size of all members.", TopCommand::new),
-          new Row("member", "List and change the cluster members.", MemberCommand::new),
-          new Row("alarm", "List and disarm alarms, such as NOSPACE.", AlarmCommand::new),
-          new Row(
+          new Subcommand(
+              "top", "Monitor the load, latency and size of all members.", KvTopCommand::new),
+          new Subcommand("member", "List and change the cluster members.", MemberCommand::new),
+          new Subcommand("alarm", "List and disarm alarms, such as NOSPACE.", AlarmCommand::new),
+          new Subcommand(
               "defrag", "Defragment the storage to release unused disk space.", DefragCommand::new),
-          new Row(
+          new Subcommand(
               "hashkv",
               "Show the key-value hash of a snapshot or a stopped member.",
               HashKvCommand::new),
-          new Row("move-leader", "Transfer leadership to another member.", MoveLeaderCommand::new),
-          new Row(
+          new Subcommand(
+              "move-leader", "Transfer leadership to another member.", MoveLeaderCommand::new),
+          new Subcommand(
               "downgrade",
               "Prepare an etcd cluster for a downgrade to the previous minor version.",
               DowngradeCommand::new),
-          new Row("auth", "Enable or disable authentication.", AuthCommand::new),
-          new Row("user", "Manage users.", UserCommand::new),
-          new Row("role", "Manage roles and their permissions.", RoleCommand::new),
-          new Row("snapshot", "Save, inspect and restore snapshots.", SnapshotCommand::new),
-          new Row(
+          new Subcommand("auth", "Enable or disable authentication.", AuthCommand::new),
+          new Subcommand("user", "Manage users.", UserCommand::new),
+          new Subcommand("role", "Manage roles and their permissions.", RoleCommand::new),
+          new Subcommand("snapshot", "Save, inspect and restore snapshots.", SnapshotCommand::new),
+          new Subcommand(
               "backup",
               "Back up every change continuously, for point-in-time recovery.",
               BackupCommand::new),
-          new Row(
+          new Subcommand(
               "version", "Show the client version and the etcd API version.", VersionCommand::new),
-          new Row(
+          new Subcommand(
               "make-mirror",
               "Mirror keys and their changes to another cluster.",
               MakeMirrorCommand::new),
-          new Row(
+          new Subcommand(
               "check", "Check the performance and memory usage of a cluster.", CheckCommand::new),
-          new Row(
-              "bench", "Benchmark an etcd-compatible server, or compare two.", BenchCommand::new));
+          new Subcommand(
+              "bench",
+              "Benchmark an etcd-compatible server, or compare two.",
+              KvBenchCommand::new));
 
-  private final Words words =
-      new Words(this, "kv", "Work with the key-value store, using etcdctl's flags and output.");
+  private final CommandSpecBuilder words =
+      new CommandSpecBuilder(
+          this, "kv", "Work with the key-value store, using etcdctl's flags and output.");
   private final GlobalOptions options = new GlobalOptions(words);
   private final InputStream in;
-  private final Output out;
-  private StoppedStore stopped = new NoFiles();
+  private final CommandOutput out;
+  private OfflineStore offlineStore = new UnsupportedOfflineStore();
 
   /** The default for programs that do not include the server code. */
-  private static final class NoFiles implements StoppedStore {
+  private static final class UnsupportedOfflineStore implements OfflineStore {
     @Override
     public boolean isDataDirectory(Path directory) {
       return false;
     }
 
     @Override
-    public HistoryHash hash(Path dataDirectory, long revision) throws IOException {
+    public KvHistoryHash hash(Path dataDirectory, long revision) throws IOException {
       throw new IOException(dataDirectory + " is a directory: specify a snapshot file");
     }
 
@@ -133,14 +157,14 @@ public final class KvCommand implements Runnable {
     this(
         new FileInputStream(FileDescriptor.in),
         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES));
-    DirectStore.warmUp();
+    DirectKvClient.warmUp();
   }
 
   public KvCommand(InputStream in, OutputStream out) {
     this.in = in;
-    this.out = new Output(out);
-    options.readsFrom(in);
-    words.shared(
+    this.out = new CommandOutput(out);
+    options.setInput(in);
+    words.inheritedOption(
         OptionSpec.builder("-h", "--help").type(boolean.class).usageHelp(true), "Show this help.");
     words.examples(
         "  kontiki kv put greeting hello",
@@ -161,11 +185,11 @@ public final class KvCommand implements Runnable {
   public CommandSpec spec(String... arguments) {
     var words = List.of(arguments);
     boolean help = isHelp(words);
-    for (Row row : ROWS) {
-      if (words.isEmpty() || words.contains(row.name)) {
-        this.words.spec().addSubcommand(row.name, row.line());
+    for (Subcommand subcommand : SUBCOMMANDS) {
+      if (words.isEmpty() || words.contains(subcommand.name)) {
+        this.words.spec().addSubcommand(subcommand.name, subcommand.commandLine());
       } else if (help) {
-        this.words.spec().addSubcommand(row.name, row.mention());
+        this.words.spec().addSubcommand(subcommand.name, subcommand.helpStub());
       }
     }
     return this.words.spec();
@@ -180,7 +204,7 @@ public final class KvCommand implements Runnable {
       if (argument.equals("-h") || argument.equals("--help")) {
         return true;
       }
-      if (ROWS.stream().anyMatch(row -> row.name.equals(argument))) {
+      if (SUBCOMMANDS.stream().anyMatch(subcommand -> subcommand.name.equals(argument))) {
         return false;
       }
     }
@@ -191,13 +215,13 @@ public final class KvCommand implements Runnable {
    * Enables offline access to data directories. Without it, commands work only with running
    * members.
    */
-  public KvCommand with(StoppedStore files) {
-    stopped = files;
+  public KvCommand withOfflineStore(OfflineStore store) {
+    offlineStore = store;
     return this;
   }
 
-  StoppedStore stopped() {
-    return stopped;
+  OfflineStore offlineStore() {
+    return offlineStore;
   }
 
   GlobalOptions options() {
@@ -208,7 +232,7 @@ public final class KvCommand implements Runnable {
     return in;
   }
 
-  Output out() {
+  CommandOutput out() {
     return out;
   }
 

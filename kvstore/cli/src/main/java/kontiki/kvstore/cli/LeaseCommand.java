@@ -12,6 +12,9 @@ import kontiki.kvstore.api.pb.LeaseKeepAliveResponse;
 import kontiki.kvstore.api.pb.LeaseLeasesRequest;
 import kontiki.kvstore.api.pb.LeaseRevokeRequest;
 import kontiki.kvstore.api.pb.LeaseTimeToLiveRequest;
+import kontiki.kvstore.cli.output.GoFormat;
+import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.ResponsePrinter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,12 +33,12 @@ import picocli.CommandLine.Parameters;
 final class LeaseCommand extends GroupCommand {
 
   /** Parses a hexadecimal lease ID. */
-  static long id(String text, String problem) {
+  static long parseId(String text, String errorPrefix) {
     try {
       return Long.parseLong(text, 16);
     } catch (NumberFormatException e) {
-      throw KvFailure.badArguments(
-          problem + " (" + GoText.quote(text) + " is not a number), expecting ID in Hex");
+      throw KvCommandException.badArguments(
+          errorPrefix + " (" + GoFormat.quote(text) + " is not a number), expecting ID in Hex");
     }
   }
 
@@ -44,15 +47,15 @@ final class LeaseCommand extends GroupCommand {
       description = "Create a lease.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv lease grant 60")
-  static final class Grant extends StoreCommand {
+  static final class Grant extends AbstractKvCommand {
     @Parameters(
         paramLabel = "SECONDS",
         description = "The lease's TTL, after which it expires unless kept alive.")
     private long seconds;
 
     @Override
-    void ask() {
-      var printer = printer(Format.Answer.MESSAGE);
+    public void execute() {
+      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
       try (var store = options().connection().open()) {
         var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
         printer.grant(store.call(LeaseGrpc.getLeaseGrantMethod(), request));
@@ -65,21 +68,21 @@ final class LeaseCommand extends GroupCommand {
       description = "Revoke a lease and delete its keys.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv lease revoke 32695410dcc0ca06")
-  static final class Revoke extends StoreCommand {
+  static final class Revoke extends AbstractKvCommand {
     @Parameters(paramLabel = "ID", description = "The lease ID, in hexadecimal.")
     private String lease = "";
 
     @Override
-    void ask() {
-      var printer = printer(Format.Answer.MESSAGE);
-      long id = id(lease, "bad lease ID arg");
+    public void execute() {
+      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      long id = parseId(lease, "bad lease ID arg");
       try (var store = options().connection().open()) {
         var request = LeaseRevokeRequest.newBuilder().setID(id).build();
         printer.revoke(id, store.call(LeaseGrpc.getLeaseRevokeMethod(), request));
       } catch (StatusRuntimeException e) {
-        throw new KvFailure(
-            KvFailure.Exit.ERROR,
-            "failed to revoke lease (" + KvFailure.text(e.getStatus()) + ")",
+        throw new KvCommandException(
+            KvCommandException.ExitCode.ERROR,
+            "failed to revoke lease (" + KvCommandException.statusMessage(e.getStatus()) + ")",
             e);
       }
     }
@@ -90,7 +93,7 @@ final class LeaseCommand extends GroupCommand {
       description = "Show the remaining TTL of a lease.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv lease timetolive 32695410dcc0ca06 --keys")
-  static final class TimeToLive extends StoreCommand {
+  static final class TimeToLive extends AbstractKvCommand {
     @Parameters(paramLabel = "ID", description = "The lease ID, in hexadecimal.")
     private String lease = "";
 
@@ -98,9 +101,9 @@ final class LeaseCommand extends GroupCommand {
     private boolean keys;
 
     @Override
-    void ask() {
-      var printer = printer(Format.Answer.MESSAGE);
-      long id = id(lease, "bad lease ID arg");
+    public void execute() {
+      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      long id = parseId(lease, "bad lease ID arg");
       try (var store = options().connection().open()) {
         var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
         printer.timeToLive(store.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request), keys);
@@ -113,10 +116,10 @@ final class LeaseCommand extends GroupCommand {
       description = "List all leases.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv lease list")
-  static final class ListLeases extends StoreCommand {
+  static final class ListLeases extends AbstractKvCommand {
     @Override
-    void ask() {
-      var printer = printer(Format.Answer.MESSAGE);
+    public void execute() {
+      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
       try (var store = options().connection().open()) {
         printer.leases(
             store.call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()));
@@ -129,7 +132,7 @@ final class LeaseCommand extends GroupCommand {
       description = "Keep a lease alive until it expires or is revoked, or until Ctrl-C.",
       footerHeading = "%nExample:%n",
       footer = "  kontiki kv lease keep-alive 32695410dcc0ca06")
-  static final class KeepAlive extends StoreCommand {
+  static final class KeepAlive extends AbstractKvCommand {
     @Parameters(paramLabel = "ID", description = "The lease ID, in hexadecimal.")
     private String lease = "";
 
@@ -137,58 +140,61 @@ final class LeaseCommand extends GroupCommand {
     private boolean once;
 
     @Override
-    void ask() throws InterruptedException, StatusException {
-      var printer = printer(Format.Answer.MESSAGE);
-      long id = id(lease, "bad lease ID arg");
+    public void execute() throws InterruptedException, StatusException {
+      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      long id = parseId(lease, "bad lease ID arg");
       var connection = options().connection();
       var channel = connection.channel();
       try {
-        var stream = LeaseGrpc.newBlockingV2Stub(connection.calls(channel)).leaseKeepAlive();
-        keep(stream, id, printer, connection.command().toNanos());
+        var stream = LeaseGrpc.newBlockingV2Stub(connection.authenticate(channel)).leaseKeepAlive();
+        keepAlive(stream, id, printer, connection.commandTimeout().toNanos());
       } finally {
         channel.shutdownNow();
       }
     }
 
-    private void keep(
+    private void keepAlive(
         BlockingClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream,
         long id,
-        Printer printer,
+        ResponsePrinter printer,
         long timeoutNanos)
         throws InterruptedException, StatusException {
       while (true) {
         stream.write(LeaseKeepAliveRequest.newBuilder().setID(id).build());
-        var answer = answer(stream, timeoutNanos);
-        if (answer.getTTL() <= 0) {
-          ended(id);
+        var response = readResponse(stream, timeoutNanos);
+        if (response.getTTL() <= 0) {
+          reportExpired(id);
           return;
         }
-        printer.keepAlive(answer);
+        printer.keepAlive(response);
         out().flush();
         if (once) {
           return;
         }
-        TimeUnit.MILLISECONDS.sleep(answer.getTTL() * 1000 / 3);
+        TimeUnit.MILLISECONDS.sleep(response.getTTL() * 1000 / 3);
       }
     }
 
-    private static LeaseKeepAliveResponse answer(
+    private static LeaseKeepAliveResponse readResponse(
         BlockingClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, long timeoutNanos)
         throws InterruptedException, StatusException {
       try {
-        var answer = stream.read(timeoutNanos, TimeUnit.NANOSECONDS);
-        if (answer != null) {
-          return answer;
+        var response = stream.read(timeoutNanos, TimeUnit.NANOSECONDS);
+        if (response != null) {
+          return response;
         }
       } catch (TimeoutException e) {
-        throw new KvFailure(KvFailure.Exit.BAD_CONNECTION, "context deadline exceeded", e);
+        throw new KvCommandException(
+            KvCommandException.ExitCode.BAD_CONNECTION, "context deadline exceeded", e);
       }
-      throw new KvFailure(KvFailure.Exit.BAD_CONNECTION, "the store closed the stream");
+      throw new KvCommandException(
+          KvCommandException.ExitCode.BAD_CONNECTION, "the store closed the stream");
     }
 
-    private void ended(long id) {
+    private void reportExpired(long id) {
       if (once) {
-        throw new KvFailure(KvFailure.Exit.BAD_CONNECTION, "etcdserver: requested lease not found");
+        throw new KvCommandException(
+            KvCommandException.ExitCode.BAD_CONNECTION, "etcdserver: requested lease not found");
       }
       out().line("lease %016x expired or revoked.".formatted(id));
     }

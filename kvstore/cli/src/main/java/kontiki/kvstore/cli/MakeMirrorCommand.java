@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
       "  kontiki kv make-mirror 10.0.0.9:2379 --prefix /config/ \\",
       "    --dest-cacert other-ca.crt --dest-cert other.crt --dest-key other.key"
     })
-final class MakeMirrorCommand extends ConnectedCommand {
+final class MakeMirrorCommand extends KvSubcommand {
   @Parameters(arity = "0..*", paramLabel = "HOST:PORT", description = "The destination cluster.")
   private List<String> arguments = List.of();
 
@@ -80,7 +80,7 @@ final class MakeMirrorCommand extends ConnectedCommand {
 
   @Override
   protected void perform() throws InterruptedException {
-    require(arguments, 1, "make-mirror takes one destination argument");
+    requireArgumentCount(arguments, 1, "make-mirror takes one destination argument");
     if (noPrefix && !destinationPrefix.isEmpty()) {
       throw badArguments(
           "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
@@ -89,17 +89,18 @@ final class MakeMirrorCommand extends ConnectedCommand {
       throw badArguments(
           "--dest-insecure-transport is not supported: the connection always uses TLS");
     }
-    Connection from = connection();
-    Connection to = destination();
-    String there = noPrefix ? "" : destinationPrefix.isEmpty() ? prefix : destinationPrefix;
+    ConnectionConfig from = connection();
+    ConnectionConfig to = destination();
+    String targetPrefix = noPrefix ? "" : destinationPrefix.isEmpty() ? prefix : destinationPrefix;
     ManagedChannel source = from.channel();
     ManagedChannel destination = to.channel();
     try {
-      new Mirror(
-              from.calls(source),
-              to.calls(destination),
-              new Mirror.Prefixes(ByteString.copyFromUtf8(prefix), ByteString.copyFromUtf8(there)),
-              from.command(),
+      new MirrorSyncer(
+              from.authenticate(source),
+              to.authenticate(destination),
+              new MirrorSyncer.PrefixMapping(
+                  ByteString.copyFromUtf8(prefix), ByteString.copyFromUtf8(targetPrefix)),
+              from.commandTimeout(),
               total -> print(total + "\n"))
           .run();
     } finally {
@@ -108,20 +109,25 @@ final class MakeMirrorCommand extends ConnectedCommand {
     }
   }
 
-  private Connection destination() {
-    Connection same = connection(arguments, cacert, cert, key);
-    Login login = null;
+  private ConnectionConfig destination() {
+    ConnectionConfig base = connection(arguments, cacert, cert, key);
+    UserCredentials credentials = null;
     if (!user.isEmpty()) {
       int colon = user.indexOf(':');
       if (!password.isEmpty()) {
-        login = new Login(user, password);
+        credentials = new UserCredentials(user, password);
       } else if (colon >= 0) {
-        login = new Login(user.substring(0, colon), user.substring(colon + 1));
+        credentials = new UserCredentials(user.substring(0, colon), user.substring(colon + 1));
       } else {
-        login = new Login(user, PasswordInput.read("Destination Password: ", in()));
+        credentials =
+            new UserCredentials(user, PasswordReader.read("Destination Password: ", in()));
       }
     }
-    return new Connection(
-        same.endpoints(), same.certificates(), same.dial(), same.command(), login);
+    return new ConnectionConfig(
+        base.endpoints(),
+        base.certificates(),
+        base.dialTimeout(),
+        base.commandTimeout(),
+        credentials);
   }
 }

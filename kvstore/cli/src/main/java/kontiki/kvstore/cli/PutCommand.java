@@ -6,24 +6,25 @@ import java.util.List;
 import java.util.function.Supplier;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.PutRequest;
+import kontiki.kvstore.cli.output.OutputFormat;
 
 /** The {@code put} command. */
-final class PutCommand extends StoreCommand {
-  private final Words words = words("put", "Write a key.");
+final class PutCommand extends AbstractKvCommand {
+  private final CommandSpecBuilder builder = specBuilder("put", "Write a key.");
   private final Supplier<List<String>> arguments =
-      words.arguments(
+      builder.arguments(
           "KEY [VALUE]", "The key and its value (default: read the value from standard input).");
   private final Supplier<String> lease =
-      words.text("--lease", "ID", "0", "Attach the key to this lease.");
-  private final Supplier<Boolean> previous =
-      words.flag("--prev-kv", "Print the previous key-value pair.");
+      builder.stringOption("--lease", "ID", "0", "Attach the key to this lease.");
+  private final Supplier<Boolean> prevKv =
+      builder.flag("--prev-kv", "Print the previous key-value pair.");
   private final Supplier<Boolean> ignoreValue =
-      words.flag("--ignore-value", "Keep the key's current value.");
+      builder.flag("--ignore-value", "Keep the key's current value.");
   private final Supplier<Boolean> ignoreLease =
-      words.flag("--ignore-lease", "Keep the key's current lease.");
+      builder.flag("--ignore-lease", "Keep the key's current lease.");
 
   PutCommand() {
-    words.examples(
+    builder.examples(
         "  kontiki kv put greeting hello",
         "  kontiki kv put config < config.json    read the value from standard input",
         "  kontiki kv put -- key -value           a value that begins with '-'",
@@ -31,10 +32,10 @@ final class PutCommand extends StoreCommand {
   }
 
   @Override
-  void ask() throws IOException {
-    var printer = printer(Format.Answer.MESSAGE);
+  public void execute() throws IOException {
+    var printer = printer(OutputFormat.ResponseKind.MESSAGE);
     // Read the password first, because it may precede the value on standard input.
-    var unused = options().login();
+    var unused = options().credentials();
     var request = request(arguments.get().size() == 1 && !ignoreValue.get());
     try (var store = options().connection().open()) {
       printer.put(store.call(KVGrpc.getPutMethod(), request));
@@ -47,17 +48,18 @@ final class PutCommand extends StoreCommand {
    */
   PutRequest request(boolean valueFromInput) throws IOException {
     if (arguments.get().isEmpty() || arguments.get().size() > 2) {
-      throw KvFailure.badArguments(
+      throw KvCommandException.badArguments(
           "put command needs 1 argument and input from stdin or 2 arguments");
     }
     if (ignoreValue.get() && arguments.get().size() > 1) {
-      throw KvFailure.badArguments("put command needs only 1 argument when 'ignore-value' is set");
+      throw KvCommandException.badArguments(
+          "put command needs only 1 argument when 'ignore-value' is set");
     }
     var request =
         PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(arguments.get().getFirst()))
-            .setLease(LeaseCommand.id(lease.get(), "bad lease ID"))
-            .setPrevKv(previous.get())
+            .setLease(LeaseCommand.parseId(lease.get(), "bad lease ID"))
+            .setPrevKv(prevKv.get())
             .setIgnoreValue(ignoreValue.get())
             .setIgnoreLease(ignoreLease.get());
     if (arguments.get().size() == 2) {

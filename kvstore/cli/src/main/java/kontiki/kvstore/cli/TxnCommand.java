@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import kontiki.kvstore.api.pb.KVGrpc;
+import kontiki.kvstore.cli.output.OutputFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
       "",
       "Comparisons: mod, create, ver, lease or value of (\"KEY\"); <, =, != or >; a \"VALUE\".",
     })
-final class TxnCommand extends StoreCommand {
+final class TxnCommand extends AbstractKvCommand {
 
   @Option(
       names = {"-i", "--interactive"},
@@ -32,10 +33,10 @@ final class TxnCommand extends StoreCommand {
   private boolean interactive;
 
   @Override
-  void ask() throws IOException {
-    var printer = printer(Format.Answer.MESSAGE);
+  public void execute() throws IOException {
+    var printer = printer(OutputFormat.ResponseKind.MESSAGE);
     // Read the password first, because it may be the first line of standard input.
-    var unused = options().login();
+    var unused = options().credentials();
     var input = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8));
     var request = new TxnReader(input, interactive ? this::prompt : _ -> {}).read();
     try (var store = options().connection().open()) {

@@ -33,21 +33,21 @@ final class TxnReader {
   TxnRequest read() throws IOException {
     var request = TxnRequest.newBuilder();
     prompt.accept("compares:");
-    for (String line : part()) {
-      request.addCompare(comparison(line));
+    for (String line : readSection()) {
+      request.addCompare(parseComparison(line));
     }
     prompt.accept("success requests (get, put, del):");
-    for (String line : part()) {
-      request.addSuccess(operation(line));
+    for (String line : readSection()) {
+      request.addSuccess(parseOperation(line));
     }
     prompt.accept("\nfailure requests (get, put, del):");
-    for (String line : part()) {
-      request.addFailure(operation(line));
+    for (String line : readSection()) {
+      request.addFailure(parseOperation(line));
     }
     return request.build();
   }
 
-  private List<String> part() throws IOException {
+  private List<String> readSection() throws IOException {
     var lines = new ArrayList<String>();
     while (true) {
       String line = input.readLine();
@@ -61,7 +61,7 @@ final class TxnReader {
     }
   }
 
-  static Compare comparison(String line) {
+  static Compare parseComparison(String line) {
     Matcher parts = COMPARISON.matcher(line);
     if (!parts.matches()) {
       throw invalid("malformed comparison: " + line);
@@ -79,23 +79,23 @@ final class TxnReader {
     String value = unquote(parts.group(4));
     switch (parts.group(1)) {
       case "ver", "version" ->
-          compare.setTarget(Compare.CompareTarget.VERSION).setVersion(number(line, value, 10));
+          compare.setTarget(Compare.CompareTarget.VERSION).setVersion(parseNumber(line, value, 10));
       case "c", "create" ->
           compare
               .setTarget(Compare.CompareTarget.CREATE)
-              .setCreateRevision(number(line, value, 10));
+              .setCreateRevision(parseNumber(line, value, 10));
       case "m", "mod" ->
-          compare.setTarget(Compare.CompareTarget.MOD).setModRevision(number(line, value, 10));
+          compare.setTarget(Compare.CompareTarget.MOD).setModRevision(parseNumber(line, value, 10));
       case "val", "value" ->
           compare.setTarget(Compare.CompareTarget.VALUE).setValue(ByteString.copyFromUtf8(value));
       case "lease" ->
-          compare.setTarget(Compare.CompareTarget.LEASE).setLease(number(line, value, 16));
+          compare.setTarget(Compare.CompareTarget.LEASE).setLease(parseNumber(line, value, 16));
       default -> throw invalid("malformed comparison: " + line + " (unknown target)");
     }
     return compare.build();
   }
 
-  private static long number(String line, String value, int radix) {
+  private static long parseNumber(String line, String value, int radix) {
     try {
       return Long.parseLong(value, radix);
     } catch (NumberFormatException e) {
@@ -103,8 +103,8 @@ final class TxnReader {
     }
   }
 
-  static RequestOp operation(String line) throws IOException {
-    var words = words(line);
+  static RequestOp parseOperation(String line) throws IOException {
+    var words = splitWords(line);
     String[] arguments = words.subList(1, words.size()).toArray(String[]::new);
     try {
       return switch (words.getFirst()) {
@@ -131,7 +131,7 @@ final class TxnReader {
   }
 
   /** Splits a line into words as a shell does, honoring single and double quotes. */
-  static List<String> words(String line) {
+  static List<String> splitWords(String line) {
     var words = new ArrayList<String>();
     Matcher word = WORD.matcher(line);
     while (word.find()) {
@@ -153,7 +153,7 @@ final class TxnReader {
     }
   }
 
-  private static KvFailure invalid(String message) {
-    return new KvFailure(KvFailure.Exit.INVALID_INPUT, message);
+  private static KvCommandException invalid(String message) {
+    return new KvCommandException(KvCommandException.ExitCode.INVALID_INPUT, message);
   }
 }

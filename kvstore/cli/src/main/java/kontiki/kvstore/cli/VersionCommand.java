@@ -5,12 +5,12 @@ import java.util.Properties;
 import picocli.CommandLine.Command;
 
 @Command(name = "version", description = "Show the client version and the etcd API version.")
-final class VersionCommand extends StoreCommand {
+final class VersionCommand extends AbstractKvCommand {
   /** The etcd release whose flags and output these commands follow. */
   private static final String API_VERSION = "3.4";
 
   @Override
-  void ask() throws IOException {
+  public void execute() throws IOException {
     var properties = new Properties();
     try (var in = VersionCommand.class.getResourceAsStream("version.properties")) {
       if (in != null) {

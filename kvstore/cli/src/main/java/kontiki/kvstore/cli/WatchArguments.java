@@ -17,20 +17,23 @@ record WatchArguments(List<String> range, List<String> command) {
    * Splits the arguments at the double dash.
    *
    * @param positional all arguments except flags and the double dash
-   * @param words the command line as typed
+   * @param rawArguments the command line as typed
    * @param key the key from the environment, or empty
    * @param end the range end from the environment, or empty
    */
-  static WatchArguments of(List<String> positional, List<String> words, String key, String end) {
-    int separator = words.indexOf(SEPARATOR);
-    int behind = separator < 0 ? 0 : words.size() - separator - 1;
-    if (separator >= 0 && behind == 0) {
-      throw KvFailure.badArguments("bad number of arguments (found separator --, but no commands)");
+  static WatchArguments of(
+      List<String> positional, List<String> rawArguments, String key, String end) {
+    int separator = rawArguments.indexOf(SEPARATOR);
+    int commandLength = separator < 0 ? 0 : rawArguments.size() - separator - 1;
+    if (separator >= 0 && commandLength == 0) {
+      throw KvCommandException.badArguments(
+          "bad number of arguments (found separator --, but no commands)");
     }
-    var range = new ArrayList<>(positional.subList(0, positional.size() - behind));
+    var range = new ArrayList<>(positional.subList(0, positional.size() - commandLength));
     if (!key.isEmpty()) {
       if (!range.isEmpty()) {
-        throw KvFailure.badArguments("bad number of arguments (found conflicting environment key)");
+        throw KvCommandException.badArguments(
+            "bad number of arguments (found conflicting environment key)");
       }
       range.add(key);
       if (!end.isEmpty()) {
@@ -38,9 +41,11 @@ record WatchArguments(List<String> range, List<String> command) {
       }
     }
     if (range.isEmpty()) {
-      throw KvFailure.badArguments("bad number of arguments: watch needs a key, or a prefix");
+      throw KvCommandException.badArguments(
+          "bad number of arguments: watch needs a key, or a prefix");
     }
     return new WatchArguments(
-        range, List.copyOf(positional.subList(positional.size() - behind, positional.size())));
+        range,
+        List.copyOf(positional.subList(positional.size() - commandLength, positional.size())));
   }
 }

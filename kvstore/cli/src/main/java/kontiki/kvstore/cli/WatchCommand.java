@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
+import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.ResponsePrinter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,9 +29,9 @@ import picocli.CommandLine.Parameters;
       "(the last three in double quotes). With -i, each input line is either 'watch KEY ...' or",
       "'progress'."
     })
-final class WatchCommand extends StoreCommand {
-  private static final String KEY = "ETCDCTL_WATCH_KEY";
-  private static final String END = "ETCDCTL_WATCH_RANGE_END";
+final class WatchCommand extends AbstractKvCommand {
+  private static final String KEY_ENV = "ETCDCTL_WATCH_KEY";
+  private static final String RANGE_END_ENV = "ETCDCTL_WATCH_RANGE_END";
 
   @Parameters(
       arity = "0..*",
@@ -42,7 +44,7 @@ final class WatchCommand extends StoreCommand {
   private boolean prefix;
 
   @Option(names = "--prev-kv", description = "Also print the previous key-value pair.")
-  private boolean previous;
+  private boolean prevKv;
 
   @Option(
       names = "--rev",
@@ -61,19 +63,20 @@ final class WatchCommand extends StoreCommand {
   private boolean interactive;
 
   @Override
-  void ask() throws InterruptedException, IOException {
-    if (variable(KEY).isEmpty() && !variable(END).isEmpty()) {
-      throw KvFailure.badArguments(KEY + " is empty but got " + END + "=" + variable(END));
+  public void execute() throws InterruptedException, IOException {
+    if (env(KEY_ENV).isEmpty() && !env(RANGE_END_ENV).isEmpty()) {
+      throw KvCommandException.badArguments(
+          KEY_ENV + " is empty but got " + RANGE_END_ENV + "=" + env(RANGE_END_ENV));
     }
-    var printer = printer(Format.Answer.MESSAGE);
-    Watching.Wish wish = interactive ? null : wish(typed());
+    var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+    WatchRunner.WatchSpec watchSpec = interactive ? null : watchSpec(originalArgs());
     var connection = options().connection();
     var channel = connection.channel();
     try {
-      if (wish == null) {
-        converse(connection.calls(channel), printer);
+      if (watchSpec == null) {
+        runInteractive(connection.authenticate(channel), printer);
       } else {
-        new Watching(wish, printer, out()).run(connection.calls(channel));
+        new WatchRunner(watchSpec, printer, out()).run(connection.authenticate(channel));
       }
     } finally {
       channel.shutdownNow();
@@ -81,97 +84,100 @@ final class WatchCommand extends StoreCommand {
   }
 
   /** Returns the arguments as typed, starting at {@code watch}. */
-  private List<String> typed() {
+  private List<String> originalArgs() {
     return spec().commandLine().getParseResult().originalArgs();
   }
 
-  private static String variable(String name) {
+  private static String env(String name) {
     return System.getenv().getOrDefault(name, "");
   }
 
-  private Watching.Wish wish(List<String> words) {
-    var given = WatchArguments.of(arguments, words, variable(KEY), variable(END));
-    var range = GetCommand.Ranges.of("watch", given.range(), prefix, false);
-    return new Watching.Wish(
+  private WatchRunner.WatchSpec watchSpec(List<String> words) {
+    var parsed = WatchArguments.of(arguments, words, env(KEY_ENV), env(RANGE_END_ENV));
+    var range = GetCommand.KeyRangeParser.of("watch", parsed.range(), prefix, false);
+    return new WatchRunner.WatchSpec(
         WatchCreateRequest.newBuilder()
             .setKey(range.key())
             .setRangeEnd(range.end())
-            .setPrevKv(previous)
+            .setPrevKv(prevKv)
             .setProgressNotify(progress)
             .setStartRevision(revision)
             .build(),
-        given.command());
+        parsed.command());
   }
 
   /** Runs until the input ends or a command fails. */
-  private void converse(Channel channel, Printer printer) throws InterruptedException {
+  private void runInteractive(Channel channel, ResponsePrinter printer)
+      throws InterruptedException {
     // Read the password first, because it may be the first line of standard input.
-    var unused = options().login();
-    var ended = new CompletableFuture<Void>();
+    var unused = options().credentials();
+    var done = new CompletableFuture<Void>();
     Thread.ofVirtual()
         .name("watch-input")
         .start(() -> {
           try {
-            read(channel, printer, ended);
+            readRequests(channel, printer, done);
           } catch (IOException | InterruptedException | RuntimeException e) {
-            ended.completeExceptionally(e);
+            done.completeExceptionally(e);
           }
         });
     try {
-      ended.get();
+      done.get();
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof KvFailure failure
+      throw e.getCause() instanceof KvCommandException failure
           ? failure
-          : new KvFailure(KvFailure.Exit.ERROR, String.valueOf(e.getMessage()), e);
+          : new KvCommandException(
+              KvCommandException.ExitCode.ERROR, String.valueOf(e.getMessage()), e);
     }
   }
 
   /** Reads requests from standard input. Each {@code watch} line starts a separate watch. */
-  private void read(Channel channel, Printer printer, CompletableFuture<Void> ended)
+  private void readRequests(Channel channel, ResponsePrinter printer, CompletableFuture<Void> done)
       throws IOException, InterruptedException {
     var input = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8));
-    var watches = new ArrayList<Watching>();
+    var watchers = new ArrayList<WatchRunner>();
     for (String line = input.readLine(); line != null; line = input.readLine()) {
-      List<String> words = TxnReader.words(line);
+      List<String> words = TxnReader.splitWords(line);
       switch (words.isEmpty() ? "" : words.getFirst()) {
         case "watch" -> {
-          var watching = new Watching(parse(words), printer, out());
-          watches.add(watching);
-          Thread.ofVirtual().name("watch").start(() -> run(watching, channel, ended));
+          var watcher = new WatchRunner(parse(words), printer, out());
+          watchers.add(watcher);
+          Thread.ofVirtual().name("watch").start(() -> run(watcher, channel, done));
         }
         case "progress" -> {
-          for (Watching watching : watches) {
-            watching.askProgress();
+          for (WatchRunner watcher : watchers) {
+            watcher.requestProgress();
           }
         }
         default ->
             System.err.println("Invalid command: " + line + " (watch and progress supported)");
       }
     }
-    throw new KvFailure(KvFailure.Exit.INVALID_INPUT, "error reading watch request line: EOF");
+    throw new KvCommandException(
+        KvCommandException.ExitCode.INVALID_INPUT, "error reading watch request line: EOF");
   }
 
-  private static void run(Watching watching, Channel channel, CompletableFuture<Void> ended) {
+  private static void run(WatchRunner watcher, Channel channel, CompletableFuture<Void> done) {
     try {
-      watching.run(channel);
-    } catch (KvFailure e) {
+      watcher.run(channel);
+    } catch (KvCommandException e) {
       // A watch canceled by the server has already printed the reason, and the others continue.
-      if (e.getExitCode() != KvFailure.Exit.INTERRUPTED.code()) {
-        ended.completeExceptionally(e);
+      if (e.getExitCode() != KvCommandException.ExitCode.INTERRUPTED.code()) {
+        done.completeExceptionally(e);
       }
     } catch (InterruptedException | RuntimeException e) {
-      ended.completeExceptionally(e);
+      done.completeExceptionally(e);
     }
   }
 
-  private static Watching.Wish parse(List<String> words) {
+  private static WatchRunner.WatchSpec parse(List<String> words) {
     var command = new WatchCommand();
     List<String> rest = words.subList(1, words.size());
     try {
       new CommandLine(command).parseArgs(rest.toArray(String[]::new));
     } catch (CommandLine.ParameterException e) {
-      throw KvFailure.badArguments(String.valueOf(e.getMessage()));
+      throw KvCommandException.badArguments(String.valueOf(e.getMessage()));
     }
-    return command.wish(rest);
+    return command.watchSpec(rest);
   }
 }

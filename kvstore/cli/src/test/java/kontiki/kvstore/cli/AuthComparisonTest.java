@@ -101,9 +101,9 @@ class AuthComparisonTest {
   @TempDir Path directory;
 
   @Test
-  void bothSayTheSame() throws Exception {
-    assumeTrue(RealEtcd.isInstalled(), "etcd and etcdctl are not installed");
-    try (RealEtcd etcd = RealEtcd.start(directory)) {
+  void outputMatchesEtcdctl() throws Exception {
+    assumeTrue(EtcdProcess.isInstalled(), "etcd and etcdctl are not installed");
+    try (EtcdProcess etcd = EtcdProcess.start(directory)) {
       var theirs = transcript((input, words) -> etcdctl(etcd, input, words));
       var ours = transcript((input, words) -> EtcdctlComparisonTest.kv(etcd, input, words));
       assertThat(ours).containsExactlyElementsOf(theirs);
@@ -111,9 +111,9 @@ class AuthComparisonTest {
   }
 
   @Test
-  void aPasswordIsALineOfTheInputAndTheRestIsTheCommands() throws Exception {
-    assumeTrue(RealEtcd.isInstalled(), "etcd and etcdctl are not installed");
-    try (RealEtcd etcd = RealEtcd.start(directory)) {
+  void readsPasswordFromFirstInputLineAndLeavesTheRest() throws Exception {
+    assumeTrue(EtcdProcess.isInstalled(), "etcd and etcdctl are not installed");
+    try (EtcdProcess etcd = EtcdProcess.start(directory)) {
       for (String command : List.of("user add root:toor", "user add ann", "auth enable")) {
         var result = EtcdctlComparisonTest.kv(etcd, "s3cret word\n", List.of(command.split(" ")));
         assertThat(result.code()).as(result.err()).isZero();
@@ -139,7 +139,8 @@ class AuthComparisonTest {
     }
   }
 
-  private static List<String> transcript(BiFunction<String, List<String>, RealEtcd.Result> tool) {
+  private static List<String> transcript(
+      BiFunction<String, List<String>, EtcdProcess.Result> tool) {
     List<String> transcript = new ArrayList<>();
     for (String line : SCRIPT) {
       String[] parts = line.split(" < ", 2);
@@ -157,7 +158,7 @@ class AuthComparisonTest {
     return text.replaceAll("(?i)(revision\"? ?: ?)\\d+", "$1N");
   }
 
-  private static RealEtcd.Result etcdctl(RealEtcd etcd, String input, List<String> words) {
+  private static EtcdProcess.Result etcdctl(EtcdProcess etcd, String input, List<String> words) {
     try {
       return etcd.etcdctl(input, words);
     } catch (Exception e) {

@@ -30,12 +30,12 @@ class EtcdctlComparisonTest {
   private static final String ANY_VALUE = "a\tü\"\\\u0001\u00ff \u2028x\u00a0é<>&";
 
   @TempDir static Path directory;
-  private static RealEtcd etcd;
+  private static EtcdProcess etcd;
 
   @BeforeAll
   static void start() throws Exception {
-    assumeTrue(RealEtcd.isInstalled(), "etcd and etcdctl are not installed");
-    etcd = RealEtcd.start(directory);
+    assumeTrue(EtcdProcess.isInstalled(), "etcd and etcdctl are not installed");
+    etcd = EtcdProcess.start(directory);
     for (String key : List.of("k1", "k2", "k3", "k4")) {
       etcdctl("put", key, "value of " + key);
     }
@@ -52,19 +52,19 @@ class EtcdctlComparisonTest {
     }
   }
 
-  private static RealEtcd.Result etcdctl(String... arguments) throws Exception {
+  private static EtcdProcess.Result etcdctl(String... arguments) throws Exception {
     return etcd.etcdctl("", List.of(arguments));
   }
 
-  static RealEtcd.Result kv(String input, List<String> arguments) {
+  static EtcdProcess.Result kv(String input, List<String> arguments) {
     return kv(etcd, input, arguments);
   }
 
-  static RealEtcd.Result kv(RealEtcd etcd, String input, List<String> arguments) {
+  static EtcdProcess.Result kv(EtcdProcess etcd, String input, List<String> arguments) {
     return kv(input, arguments, etcd.flags());
   }
 
-  static RealEtcd.Result kv(String input, List<String> arguments, List<String> flags) {
+  static EtcdProcess.Result kv(String input, List<String> arguments, List<String> flags) {
     var out = new ByteArrayOutputStream();
     var err = new StringWriter();
     var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.ISO_8859_1));
@@ -79,7 +79,7 @@ class EtcdctlComparisonTest {
     var all = new ArrayList<>(arguments);
     all.addAll(flags);
     int code = line.execute(all.toArray(String[]::new));
-    return new RealEtcd.Result(out.toString(StandardCharsets.ISO_8859_1), err.toString(), code);
+    return new EtcdProcess.Result(out.toString(StandardCharsets.ISO_8859_1), err.toString(), code);
   }
 
   private static void assertSame(String... arguments) throws Exception {
@@ -114,7 +114,7 @@ class EtcdctlComparisonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"simple", "fields", "json", "protobuf"})
-  void readsPrintTheSame(String format) throws Exception {
+  void readsMatchEtcdctl(String format) throws Exception {
     for (String arguments :
         List.of(
             "get k1",
@@ -146,7 +146,7 @@ class EtcdctlComparisonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"simple", "fields", "json", "table"})
-  void endpointsPrintTheSame(String format) throws Exception {
+  void endpointCommandsMatchEtcdctl(String format) throws Exception {
     assertSame("", List.of("endpoint", "status", "-w", format), true);
     assertSame("", List.of("endpoint", "status", "--cluster", "-w", format), true);
     assertSame("endpoint", "hashkv", "-w", format);
@@ -160,7 +160,7 @@ class EtcdctlComparisonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"simple", "fields", "json"})
-  void writesPrintTheSame(String format) throws Exception {
+  void writesMatchEtcdctl(String format) throws Exception {
     for (String arguments :
         List.of(
             "put w1 x",
@@ -193,7 +193,7 @@ class EtcdctlComparisonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"simple", "fields", "json"})
-  void deletionsPrintTheSame(String format) throws Exception {
+  void deletesMatchEtcdctl(String format) throws Exception {
     var words = List.of("del", "--prefix", "a", "--prev-kv", "-w", format);
     var results = new ArrayList<String>();
     for (boolean ours : new boolean[] {true, false}) {
@@ -205,7 +205,7 @@ class EtcdctlComparisonTest {
   }
 
   @Test
-  void leasesPrintTheSame() throws Exception {
+  void leaseCommandsMatchEtcdctl() throws Exception {
     String id = etcdctl("lease", "grant", "1000").out().split(" ")[1];
     etcdctl("put", "leased", "x", "--lease", id);
     for (String format : List.of("simple", "fields", "json")) {
@@ -221,7 +221,7 @@ class EtcdctlComparisonTest {
   }
 
   @Test
-  void careOfMembersPrintsTheSame() throws Exception {
+  void maintenanceCommandsMatchEtcdctl() throws Exception {
     String member = etcdctl("member", "list").out().split(",")[0];
     for (String format : List.of("simple", "json", "fields", "table")) {
       assertSame("move-leader", member, "-w", format);
@@ -238,7 +238,7 @@ class EtcdctlComparisonTest {
   }
 
   @Test
-  void aSavedSnapshotIsWhatEtcdctlReads() throws Exception {
+  void etcdctlReadsSavedSnapshot() throws Exception {
     String file = directory.resolve("saved.db").toString();
     assertThat(kv("", List.of("snapshot", "save", file)).out())
         .isEqualTo("Snapshot saved at " + file + "\n");
@@ -274,7 +274,7 @@ class EtcdctlComparisonTest {
   }
 
   @Test
-  void errorsHaveTheSameExitCode() throws Exception {
+  void exitCodesMatchEtcdctl() throws Exception {
     for (String arguments :
         List.of(
             "get",
@@ -325,7 +325,7 @@ class EtcdctlComparisonTest {
   }
 
   @Test
-  void errorsSayWhatTheStoreSaid() {
+  void errorsIncludeServerMessage() {
     assertThat(kv("", List.of("get", "a", "--rev", "99999")).err())
         .isEqualTo("error: etcdserver: mvcc: required revision is a future revision\n");
   }

@@ -16,13 +16,13 @@ class KvCommandTest {
   }
 
   @Test
-  void makesOnlyTheNamedCommand() {
+  void createsOnlyNamedSubcommands() {
     assertThat(spec("kv", "get", "key").subcommands()).containsOnlyKeys("get");
     assertThat(spec("kv", "get", "put").subcommands()).containsOnlyKeys("get", "put");
   }
 
   @Test
-  void mentionsEachCommandInTheHelpAsItDescribesItself() {
+  void helpStubsMatchSubcommandDescriptions() {
     String whole = new CommandLine(spec()).getUsageMessage();
     assertThat(whole).contains("get ", "bench ");
     assertThat(new CommandLine(spec("kv", "--help")).getUsageMessage()).isEqualTo(whole);

@@ -17,11 +17,11 @@ class MakeMirrorTest {
 
   @TempDir Path directory;
 
-  private static String keys(RealEtcd etcd, String prefix) throws Exception {
+  private static String keys(EtcdProcess etcd, String prefix) throws Exception {
     return etcd.etcdctl("", List.of("get", "--prefix", prefix)).out();
   }
 
-  private static void await(RealEtcd etcd, String prefix, String expected) throws Exception {
+  private static void await(EtcdProcess etcd, String prefix, String expected) throws Exception {
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     while (!keys(etcd, prefix).equals(expected)) {
       assertThat(System.nanoTime() - end).as(() -> "mirrored: " + expected).isNegative();
@@ -30,16 +30,16 @@ class MakeMirrorTest {
   }
 
   @Test
-  void copiesKeysAndFollowsThem() throws Exception {
-    assumeTrue(RealEtcd.isInstalled(), "etcd and etcdctl are not installed");
-    try (RealEtcd here = RealEtcd.start(Files.createDirectory(directory.resolve("here")));
-        RealEtcd there = RealEtcd.start(Files.createDirectory(directory.resolve("there")))) {
+  void copiesKeysAndReplicatesChanges() throws Exception {
+    assumeTrue(EtcdProcess.isInstalled(), "etcd and etcdctl are not installed");
+    try (EtcdProcess here = EtcdProcess.start(Files.createDirectory(directory.resolve("here")));
+        EtcdProcess there = EtcdProcess.start(Files.createDirectory(directory.resolve("there")))) {
       for (String key : List.of("a/1", "a/2", "b/1")) {
         here.etcdctl("", List.of("put", key, "value of " + key));
       }
       List<String> other = there.flags();
-      try (Tool mirror =
-          Tool.kv(
+      try (CliProcess mirror =
+          CliProcess.kv(
               here,
               "make-mirror",
               there.endpoint(),

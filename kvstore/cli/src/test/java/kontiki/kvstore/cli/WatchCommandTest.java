@@ -16,12 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class WatchCommandTest {
   @TempDir static Path directory;
-  private static RealEtcd etcd;
+  private static EtcdProcess etcd;
 
   @BeforeAll
   static void start() throws Exception {
-    assumeTrue(RealEtcd.isInstalled(), "etcd and etcdctl are not installed");
-    etcd = RealEtcd.start(directory);
+    assumeTrue(EtcdProcess.isInstalled(), "etcd and etcdctl are not installed");
+    etcd = EtcdProcess.start(directory);
     // Creates revisions 2 to 5.
     etcdctl("put", "w/1", "one \"quoted\"");
     etcdctl("put", "w/2", "two");
@@ -41,15 +41,15 @@ class WatchCommandTest {
   }
 
   private static void assertSame(int lines, int code, String... arguments) throws Exception {
-    try (Tool theirs = Tool.etcdctl(etcd, arguments);
-        Tool ours = Tool.kv(etcd, arguments)) {
-      assertThat(ours.lines(lines)).isEqualTo(theirs.lines(lines));
-      assertThat(ours.ended()).isEqualTo(code).isEqualTo(theirs.ended());
+    try (CliProcess theirs = CliProcess.etcdctl(etcd, arguments);
+        CliProcess ours = CliProcess.kv(etcd, arguments)) {
+      assertThat(ours.readLines(lines)).isEqualTo(theirs.readLines(lines));
+      assertThat(ours.awaitExit()).isEqualTo(code).isEqualTo(theirs.awaitExit());
     }
   }
 
   @Test
-  void aCommandRunsForEachEvent() throws Exception {
+  void runsCommandForEachEvent() throws Exception {
     String shown = "env | grep ^ETCD_WATCH | sort; [ $ETCD_WATCH_EVENT_TYPE != '\"DELETE\"' ]";
     // Three puts and one delete print 3 lines each, plus 4 variables per event.
     assertSame(28, 1, "watch", "w/", "--prefix", "--rev", "2", "--", "sh", "-c", shown);
@@ -57,17 +57,18 @@ class WatchCommandTest {
   }
 
   @Test
-  void linesAreWatchesOfTheirOwn() throws Exception {
+  void interactiveModeStartsOneWatchPerLine() throws Exception {
     for (boolean ours : new boolean[] {false, true}) {
-      try (Tool tool = ours ? Tool.kv(etcd, "watch", "-i") : Tool.etcdctl(etcd, "watch", "-i")) {
-        tool.type("watch w/2 --rev 3\n");
-        assertThat(tool.lines(6)).containsExactly("PUT", "w/2", "two", "PUT", "w/2", "three");
-        tool.type("watch w/1 --rev=2 -- echo seen\n");
-        assertThat(tool.lines(8))
+      try (CliProcess tool =
+          ours ? CliProcess.kv(etcd, "watch", "-i") : CliProcess.etcdctl(etcd, "watch", "-i")) {
+        tool.writeInput("watch w/2 --rev 3\n");
+        assertThat(tool.readLines(6)).containsExactly("PUT", "w/2", "two", "PUT", "w/2", "three");
+        tool.writeInput("watch w/1 --rev=2 -- echo seen\n");
+        assertThat(tool.readLines(8))
             .containsExactly("PUT", "w/1", "one \"quoted\"", "DELETE", "w/1", "", "seen", "seen");
-        tool.type("watch new\n");
+        tool.writeInput("watch new\n");
         tool.process().getOutputStream().close();
-        assertThat(tool.ended()).isEqualTo(3);
+        assertThat(tool.awaitExit()).isEqualTo(3);
       }
     }
   }

@@ -62,14 +62,14 @@ final class BackupProcess implements AutoCloseable {
         "revision " + revision + " in the backup",
         () -> {
           if (!process.isAlive()) {
-            throw new AssertionError("the backup ended: " + said());
+            throw new AssertionError("the backup ended: " + output());
           }
-          return newest(backup) >= revision;
+          return latestRevision(backup) >= revision;
         });
   }
 
   /** Returns the latest recorded revision, or 0 if there is none yet. */
-  private static long newest(Backup backup) {
+  private static long latestRevision(Backup backup) {
     try {
       return backup.newest().revision();
     } catch (BackupException | NoSuchFileException e) {
@@ -87,18 +87,18 @@ final class BackupProcess implements AutoCloseable {
   /** Stops the process with SIGTERM and returns its exit code. */
   int stop() throws InterruptedException {
     process.destroy();
-    return ended();
+    return awaitExit();
   }
 
-  int ended() throws InterruptedException {
+  int awaitExit() throws InterruptedException {
     if (!process.waitFor(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-      throw new AssertionError("the backup does not end: " + said());
+      throw new AssertionError("the backup does not end: " + output());
     }
     return process.exitValue();
   }
 
   /** Returns the output of all backup processes that used this directory. */
-  String said() {
+  String output() {
     try {
       return Files.readString(log);
     } catch (IOException e) {

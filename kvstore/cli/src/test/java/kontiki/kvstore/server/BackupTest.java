@@ -58,23 +58,24 @@ class BackupTest {
   @TempDir Path directory;
 
   @Test
-  void ofThisStore() throws Exception {
+  void backsUpKontikiStore() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
         KvClient client = cluster.client(1)) {
-      outlastsKills(cluster, cluster.endpoint(1).toString(), client.channel());
+      assertSurvivesKills(cluster, cluster.endpoint(1).toString(), client.channel());
     }
   }
 
   @Test
-  void ofEtcd() throws Exception {
+  void backsUpEtcd() throws Exception {
     Assumptions.assumeTrue(RealEtcd.isInstalled(), "etcd is not installed (etcd-server)");
     try (TestCluster names = new TestCluster(directory.resolve("store"), 1);
         RealEtcd etcd = RealEtcd.startSecure(directory, names)) {
-      outlastsKills(names, etcd.endpoint(), etcd.channel());
+      assertSurvivesKills(names, etcd.endpoint(), etcd.channel());
     }
   }
 
-  private void outlastsKills(TestCluster names, String endpoint, Channel store) throws Exception {
+  private void assertSurvivesKills(TestCluster names, String endpoint, Channel store)
+      throws Exception {
     long seed = new Random().nextLong();
     System.out.println("seed " + seed);
     Random random = new Random(seed);
@@ -91,8 +92,8 @@ class BackupTest {
     }
     try (BackupProcess last =
         BackupProcess.start(directory, names.pki(), endpoint, "--once", SMALL[0], SMALL[2])) {
-      assertThat(last.ended()).as(last::said).isZero();
-      assertThat(last.said()).as("nothing to tell but problems").isEmpty();
+      assertThat(last.awaitExit()).as(last::output).isZero();
+      assertThat(last.output()).as("nothing to tell but problems").isEmpty();
     }
     assertThat(backup.newest().revision()).isEqualTo(revision);
     assertThat(backup.chains()).as("new snapshots, as their limit says").hasSizeGreaterThan(1);
@@ -103,24 +104,28 @@ class BackupTest {
     while (some.size() < 4) {
       some.add(random.nextLong(2, revision));
     }
-    for (long wanted : some) {
-      assertRestored(wanted, store, "--to-revision=" + wanted, "--keep-revision");
+    for (long targetRevision : some) {
+      assertRestored(targetRevision, store, "--to-revision=" + targetRevision, "--keep-revision");
     }
   }
 
-  private void assertRestored(long wanted, Channel store, String... flags) throws Exception {
-    try (TestCluster restored = new TestCluster(directory.resolve("restored-" + wanted), 1)) {
+  private void assertRestored(long targetRevision, Channel store, String... flags)
+      throws Exception {
+    try (TestCluster restored =
+        new TestCluster(directory.resolve("restored-" + targetRevision), 1)) {
       assertThat(RestoreTest.restore(restored, 1, directory.resolve("backup"), flags))
-          .contains("restored the state of revision " + wanted);
+          .contains("restored the state of revision " + targetRevision);
       restored.startAll();
       try (KvClient client = restored.client(1)) {
-        var then = KVGrpc.newBlockingStub(store).range(ALL.toBuilder().setRevision(wanted).build());
+        var then =
+            KVGrpc.newBlockingStub(store)
+                .range(ALL.toBuilder().setRevision(targetRevision).build());
         var now = client.range(ALL);
         assertThat(now.getKvsList()).isEqualTo(then.getKvsList());
-        assertThat(now.getHeader().getRevision()).isEqualTo(wanted);
-        HashKVRequest history = HashKVRequest.newBuilder().setRevision(wanted).build();
+        assertThat(now.getHeader().getRevision()).isEqualTo(targetRevision);
+        HashKVRequest history = HashKVRequest.newBuilder().setRevision(targetRevision).build();
         assertThat(client.maintenance().hashKV(history).getHash())
-            .as("every version up to revision %d", wanted)
+            .as("every version up to revision %d", targetRevision)
             .isEqualTo(MaintenanceGrpc.newBlockingStub(store).hashKV(history).getHash());
       }
     }
@@ -184,7 +189,7 @@ class BackupTest {
 
   /** Covers a time between two changes, a lease granted after the snapshot, and a compaction. */
   @Test
-  void timesLeasesAndCompactions() throws Exception {
+  void handlesTimestampsLeasesAndCompaction() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
         KvClient client = cluster.client(1)) {
       Backup backup = new Backup(directory.resolve("backup"));
@@ -198,7 +203,7 @@ class BackupTest {
         long good = client.put(leased).getHeader().getRevision();
         process.awaitRevision(backup, good);
         before = Instant.now();
-        TestCluster.await("time to be recorded", () -> recorded(backup).isAfter(before));
+        TestCluster.await("time to be recorded", () -> lastRecordedTime(backup).isAfter(before));
         wrong =
             client
                 .delete(DeleteRangeRequest.newBuilder().setKey(bytes("a")).build())
@@ -213,21 +218,25 @@ class BackupTest {
           .isTrue();
       try (BackupProcess process =
           BackupProcess.start(directory, cluster.pki(), endpoint, "--once")) {
-        assertThat(process.ended()).isZero();
-        assertThat(process.said())
+        assertThat(process.awaitExit()).isZero();
+        assertThat(process.output())
             .contains("revisions " + (wrong + 1) + " to " + last + " are missing: the store had");
       }
       assertThat(backup.chains()).hasSize(2);
       assertThat(backup.newest().revision()).isEqualTo(last);
       assertStateBefore(before, "restored");
-      assertThat(said("changes", "a")).contains(wrong + " ").contains(" DELETE \"a\"\n0");
-      assertThat(said("list")).endsWith("\n0").hasLineCount(4);
-      assertThat(said("verify")).contains("valid from revision 1 to " + wrong).endsWith("\n0");
+      assertThat(runBackupCommand("changes", "a"))
+          .contains(wrong + " ")
+          .contains(" DELETE \"a\"\n0");
+      assertThat(runBackupCommand("list")).endsWith("\n0").hasLineCount(4);
+      assertThat(runBackupCommand("verify"))
+          .contains("valid from revision 1 to " + wrong)
+          .endsWith("\n0");
       Path changes = backup.chains().getFirst().directory().resolve("changes-000001");
       byte[] content = Files.readAllBytes(changes);
       content[content.length - 1] ^= 1;
       Files.write(changes, content);
-      assertThat(said("verify"))
+      assertThat(runBackupCommand("verify"))
           .contains("changes-000001 is damaged at byte")
           .contains("can be restored")
           .endsWith("\n1");
@@ -237,7 +246,7 @@ class BackupTest {
 
   /** User changes produce no watch events and no revisions. */
   @Test
-  void usersAreThoseOfTheTime() throws Exception {
+  void restoresUsersAsOfTargetTime() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
         KvClient client = cluster.client(1)) {
       Backup backup = new Backup(directory.resolve("backup"));
@@ -249,7 +258,7 @@ class BackupTest {
         assertThat(add(auth, "ann").hasHeader()).isTrue();
         TestCluster.await("ann to be recorded", () -> users(backup).equals(List.of("ann")));
         before = Instant.now();
-        TestCluster.await("time to go by", () -> recorded(backup).isAfter(before));
+        TestCluster.await("time to go by", () -> lastRecordedTime(backup).isAfter(before));
         assertThat(add(auth, "bob").hasHeader()).isTrue();
         AuthUserDeleteRequest ann = AuthUserDeleteRequest.newBuilder().setName("ann").build();
         assertThat(auth.userDelete(ann).hasHeader()).isTrue();
@@ -264,29 +273,29 @@ class BackupTest {
 
   /** The restore warns if the user changes at the target time are unknown. */
   @Test
-  void missingChangesOfUsersAreNamed() throws Exception {
+  void warnsAboutMissingUserChanges() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
         KvClient client = cluster.client(1)) {
       Backup backup = new Backup(directory.resolve("backup"));
       var auth = AuthGrpc.newBlockingStub(client.channel());
       backUpOnce(cluster);
-      Instant heard = recorded(backup);
+      Instant lastRecorded = lastRecordedTime(backup);
       assertThat(add(auth, "ann").hasHeader()).isTrue();
       TestCluster.await(
-          "a time without the backup", () -> Instant.now().isAfter(heard.plusSeconds(4)));
+          "a time without the backup", () -> Instant.now().isAfter(lastRecorded.plusSeconds(4)));
       backUpOnce(cluster);
       assertThat(users(backup)).containsExactly("ann");
-      assertThat(restored("unheard", "--to-time=" + heard.plusSeconds(1)))
+      assertThat(restore("unheard", "--to-time=" + lastRecorded.plusSeconds(1)))
           .contains("warning: users and roles changed between ")
           .contains("restored as they were before");
-      assertThat(restored("heard", "--to-time=" + heard)).doesNotContain("warning");
-      assertThat(restored("newest")).doesNotContain("warning");
+      assertThat(restore("heard", "--to-time=" + lastRecorded)).doesNotContain("warning");
+      assertThat(restore("newest")).doesNotContain("warning");
 
       Path changes = backup.chains().getLast().directory().resolve("changes-000001");
       byte[] content = Files.readAllBytes(changes);
       content[content.length - 1] ^= 1;
       Files.write(changes, content);
-      assertThat(restored("damaged"))
+      assertThat(restore("damaged"))
           .contains("warning: " + changes + " is damaged at byte ")
           .contains("later changes to them are missing");
     }
@@ -295,11 +304,11 @@ class BackupTest {
   private void backUpOnce(TestCluster cluster) throws Exception {
     try (BackupProcess process =
         BackupProcess.start(directory, cluster.pki(), cluster.endpoint(1).toString(), "--once")) {
-      assertThat(process.ended()).as(process::said).isZero();
+      assertThat(process.awaitExit()).as(process::output).isZero();
     }
   }
 
-  private String restored(String name, String... flags) throws Exception {
+  private String restore(String name, String... flags) throws Exception {
     try (TestCluster restored = new TestCluster(directory.resolve(name), 1)) {
       return RestoreTest.restore(restored, 1, directory.resolve("backup"), flags);
     }
@@ -346,20 +355,20 @@ class BackupTest {
   }
 
   /** Runs a backup subcommand and returns its output followed by its exit code. */
-  private String said(String command, String... more) {
+  private String runBackupCommand(String command, String... more) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    List<String> words = new ArrayList<>(List.of("backup", command));
-    words.add(directory.resolve("backup").toString());
-    words.addAll(List.of(more));
+    List<String> arguments = new ArrayList<>(List.of("backup", command));
+    arguments.add(directory.resolve("backup").toString());
+    arguments.addAll(List.of(more));
     KvCommand kv = new KvCommand(InputStream.nullInputStream(), out);
     int code =
         new CommandLine(kv.spec("backup"))
             .setExecutionExceptionHandler((_, _, _) -> 1)
-            .execute(words.toArray(String[]::new));
+            .execute(arguments.toArray(String[]::new));
     return out.toString(StandardCharsets.UTF_8) + code;
   }
 
-  private static Instant recorded(Backup backup) {
+  private static Instant lastRecordedTime(Backup backup) {
     try {
       return Instant.ofEpochMilli(backup.chains().getLast().read((_, _) -> {}).timeMillis());
     } catch (IOException e) {

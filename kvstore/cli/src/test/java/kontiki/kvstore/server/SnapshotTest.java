@@ -27,7 +27,7 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.SnapshotRequest;
 import kontiki.kvstore.api.pb.SnapshotResponse;
-import kontiki.kvstore.cli.SnapshotDownload;
+import kontiki.kvstore.cli.snapshot.SnapshotDownloader;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +44,7 @@ class SnapshotTest {
   @TempDir Path directory;
 
   @Test
-  void etcdRestoresIt() throws IOException, InterruptedException {
+  void etcdRestoresSnapshot() throws IOException, InterruptedException {
     Assumptions.assumeTrue(
         RealEtcd.isInstalled() && Etcdctl.isInstalled(),
         "etcd and etcdctl are not installed (etcd-server, etcd-client)");
@@ -56,7 +56,7 @@ class SnapshotTest {
       assertThat(etcdctl.run("snapshot", "save", saved)).contains("Snapshot saved at " + saved);
       // The same steps as 'kontiki kv snapshot save'.
       Path own = directory.resolve("snapshot.db");
-      SnapshotDownload.receive(client.channel(), own, (_, _) -> {});
+      SnapshotDownloader.download(client.channel(), own, (_, _) -> {});
       String file = own.toString();
       long revision = client.range(KeyRange.all()).getHeader().getRevision();
       assertThat(etcdctl.run("snapshot", "status", file, "-w", "json"))
@@ -88,7 +88,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aClientThatGoesAwayLeavesNoFile() throws IOException, InterruptedException {
+  void clientDisconnectLeavesNoFile() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1)) {
       client.put(ByteString.copyFromUtf8("large"), ByteString.copyFrom(new byte[1_000_000]));

@@ -54,7 +54,7 @@ final class Commands {
     private static CommandSpec spec(KvCommand kv, String... arguments) {
       CommandSpec spec = kv.spec(arguments);
       if (Commands.class.getResource(RESTORE) != null) {
-        kv.with(new StoppedMembers());
+        kv.withOfflineStore(new StoppedMembers());
         CommandLine snapshot = spec.subcommands().get("snapshot");
         if (snapshot != null) {
           snapshot.addSubcommand(new RestoreCommand());

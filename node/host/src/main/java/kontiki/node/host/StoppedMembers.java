@@ -2,8 +2,8 @@ package kontiki.node.host;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import kontiki.kvstore.cli.HistoryHash;
-import kontiki.kvstore.cli.StoppedStore;
+import kontiki.kvstore.cli.snapshot.KvHistoryHash;
+import kontiki.kvstore.cli.snapshot.OfflineStore;
 import kontiki.kvstore.mvcc.Checksum;
 import kontiki.kvstore.server.OfflineMaintenance;
 
@@ -11,16 +11,16 @@ import kontiki.kvstore.server.OfflineMaintenance;
  * Gives the kv commands access to the data directory of a stopped member, using the server's
  * classes.
  */
-final class StoppedMembers implements StoppedStore {
+final class StoppedMembers implements OfflineStore {
   @Override
   public boolean isDataDirectory(Path directory) {
     return OfflineMaintenance.isDataDirectory(directory);
   }
 
   @Override
-  public HistoryHash hash(Path dataDirectory, long revision) throws IOException {
+  public KvHistoryHash hash(Path dataDirectory, long revision) throws IOException {
     Checksum checksum = OfflineMaintenance.checksum(dataDirectory, revision);
-    return new HistoryHash(checksum.history(), checksum.revision(), checksum.compactRevision());
+    return new KvHistoryHash(checksum.history(), checksum.revision(), checksum.compactRevision());
   }
 
   @Override

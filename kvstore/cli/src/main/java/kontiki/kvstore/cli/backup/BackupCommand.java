@@ -15,10 +15,10 @@ import java.util.concurrent.TimeoutException;
 import kontiki.kvstore.api.backup.BackupException;
 import kontiki.kvstore.api.backup.BackupWriter;
 import kontiki.kvstore.api.backup.Position;
-import kontiki.kvstore.cli.ConnectedCommand;
-import kontiki.kvstore.cli.Connection;
-import kontiki.kvstore.cli.Signal;
-import kontiki.kvstore.cli.Terminal;
+import kontiki.kvstore.cli.ConnectionConfig;
+import kontiki.kvstore.cli.KvSubcommand;
+import kontiki.kvstore.cli.ShutdownSignal;
+import kontiki.kvstore.cli.output.TerminalDetector;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
       "Works with any etcd. Prints only errors unless it runs on a terminal."
     },
     synopsisSubcommandLabel = "[COMMAND]",
-    subcommands = {ListCommand.class, ChangesCommand.class, VerifyCommand.class},
+    subcommands = {BackupListCommand.class, BackupChangesCommand.class, BackupVerifyCommand.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki kv backup --dir /backup              run until Ctrl-C or SIGTERM",
@@ -43,8 +43,8 @@ import picocli.CommandLine.Option;
       "  kontiki kv backup list /backup               show the restorable revisions and times",
       "  kontiki kv snapshot restore /backup --to-time 2026-05-04T03:12:00Z --name m1 ..."
     })
-public final class BackupCommand extends ConnectedCommand {
-  private static final int LONGEST_PAUSE_SECONDS = 30;
+public final class BackupCommand extends KvSubcommand {
+  private static final int MAX_BACKOFF_SECONDS = 30;
 
   @Option(
       names = "--dir",
@@ -66,7 +66,7 @@ public final class BackupCommand extends ConnectedCommand {
       names = "--base-every",
       paramLabel = "TIME",
       defaultValue = "24h",
-      converter = Time.class,
+      converter = DurationConverter.class,
       description =
           "Take a new snapshot when the last one is this old (default: ${DEFAULT-VALUE}).")
   private Duration baseEvery = Duration.ofDays(1);
@@ -95,24 +95,24 @@ public final class BackupCommand extends ConnectedCommand {
     if (keep < 1 || baseBytes < 1 || segmentBytes < 1 || baseEvery.toMillis() < 1) {
       throw badArguments("--keep, --base-every, --base-bytes and --segment-bytes must be positive");
     }
-    Connection connection = connection();
-    Console console = new Console(System.err, Terminal.hasErrors());
-    try (Signal signal = Signal.install();
+    ConnectionConfig connection = connection();
+    BackupConsole console = new BackupConsole(System.err, TerminalDetector.isStderrTerminal());
+    try (ShutdownSignal signal = ShutdownSignal.install();
         BackupWriter writer = BackupWriter.open(target, segmentBytes)) {
-      Following following =
-          new Following(
+      BackupRecorder recorder =
+          new BackupRecorder(
               writer,
-              new Settings(once, baseEvery, baseBytes, keep),
+              new BackupSettings(once, baseEvery, baseBytes, keep),
               console,
               InstantSource.system(),
               signal::hasArrived);
-      record(following, connection, console, signal);
+      recordWithRetry(recorder, connection, console, signal);
       Position.Tip tip = writer.tip();
-      console.news(
+      console.info(
           tip == null
               ? "nothing has been recorded yet"
               : "recorded up to revision " + tip.revision() + " in " + target);
-      signal.exitCode(0);
+      signal.setExitCode(0);
     } catch (FileSystemException e) {
       throw failed(e.getMessage() + ": cannot write the backup");
     } catch (BackupException e) {
@@ -123,34 +123,39 @@ public final class BackupCommand extends ConnectedCommand {
   }
 
   /** Records changes, and reconnects with backoff after retryable errors. */
-  private void record(Following following, Connection connection, Console console, Signal signal)
+  private void recordWithRetry(
+      BackupRecorder recorder,
+      ConnectionConfig connection,
+      BackupConsole console,
+      ShutdownSignal signal)
       throws IOException, InterruptedException, ExecutionException {
     int failures = 0;
     while (!signal.hasArrived()) {
       ManagedChannel channel = connection.channel();
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       try {
-        following.run(connection.calls(channel), Math.max(1, connection.command().toSeconds()));
+        recorder.run(
+            connection.authenticate(channel), Math.max(1, connection.commandTimeout().toSeconds()));
         return;
       } catch (StatusException | StatusRuntimeException e) {
         Status status = Status.fromThrowable(e);
-        failures = System.nanoTime() - began > TimeUnit.MINUTES.toNanos(1) ? 0 : failures;
+        failures = System.nanoTime() - startNanos > TimeUnit.MINUTES.toNanos(1) ? 0 : failures;
         if (signal.hasArrived()) {
           return;
         }
-        if (once || !passes(status, following.wasConnected())) {
+        if (once || !isRetryable(status, recorder.wasConnected())) {
           throw status.asRuntimeException();
         }
-        int pause = Math.min(LONGEST_PAUSE_SECONDS, 1 << Math.min(failures++, 5));
-        console.problem(text(status) + "; retrying in " + pause + " s");
-        pause(signal, pause);
+        int backoffSeconds = Math.min(MAX_BACKOFF_SECONDS, 1 << Math.min(failures++, 5));
+        console.warn(statusMessage(status) + "; retrying in " + backoffSeconds + " s");
+        backOff(signal, backoffSeconds);
       } finally {
         channel.shutdownNow();
       }
     }
   }
 
-  private static void pause(Signal signal, int seconds)
+  private static void backOff(ShutdownSignal signal, int seconds)
       throws InterruptedException, ExecutionException {
     try {
       signal.arrived().get(seconds, TimeUnit.SECONDS);
@@ -163,9 +168,10 @@ public final class BackupCommand extends ConnectedCommand {
   /**
    * Returns whether reconnecting may fix the error.
    *
-   * @param worked whether an earlier request succeeded, in which case the token may have expired
+   * @param wasConnected whether an earlier request succeeded, in which case the token may have
+   *     expired
    */
-  private static boolean passes(Status status, boolean worked) {
+  private static boolean isRetryable(Status status, boolean wasConnected) {
     return switch (status.getCode()) {
       case UNAVAILABLE,
           DEADLINE_EXCEEDED,
@@ -175,7 +181,7 @@ public final class BackupCommand extends ConnectedCommand {
           RESOURCE_EXHAUSTED,
           ABORTED ->
           true;
-      case UNAUTHENTICATED -> worked;
+      case UNAUTHENTICATED -> wasConnected;
       case OK,
           INVALID_ARGUMENT,
           NOT_FOUND,

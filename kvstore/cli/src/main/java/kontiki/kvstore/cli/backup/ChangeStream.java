@@ -25,33 +25,33 @@ final class ChangeStream implements AutoCloseable {
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
   /** Responses that arrive within this time are written to disk as one batch. */
-  private static final long GATHER_MILLIS = 2;
+  private static final long BATCH_WAIT_MILLIS = 2;
 
-  private static final int MAX_GATHERED_BYTES = 4 << 20;
+  private static final int MAX_BATCH_BYTES = 4 << 20;
 
   /** An update received from the store. */
-  sealed interface News {
+  sealed interface Update {
     /**
      * A batch of events, in order.
      *
      * @param unfinished whether the last revision continues in the next batch
      */
-    record Changes(List<Event> events, boolean unfinished) implements News {}
+    record Changes(List<Event> events, boolean unfinished) implements Update {}
 
     /** Nothing arrived before the timeout. */
-    record Quiet() implements News {}
+    record Idle() implements Update {}
 
     /** A progress notification: all events up to this revision have been delivered. */
-    record Reached(long revision) implements News {}
+    record Progress(long revision) implements Update {}
 
     /** The requested revision has been compacted. The history before this revision is gone. */
-    record Compacted(long revision) implements News {}
+    record Compacted(long revision) implements Update {}
   }
 
   private final BlockingClientCall<WatchRequest, WatchResponse> stream;
 
   /** A response that was read while batching events, and is returned after that batch. */
-  private @Nullable WatchResponse kept;
+  private @Nullable WatchResponse pending;
 
   /**
    * @param revision the first revision to watch, at least 1
@@ -74,8 +74,8 @@ final class ChangeStream implements AutoCloseable {
             .build());
   }
 
-  /** Requests a progress notification, which arrives as {@link News.Reached}. */
-  void ask() throws StatusException, InterruptedException {
+  /** Requests a progress notification, which arrives as {@link Update.Progress}. */
+  void requestProgress() throws StatusException, InterruptedException {
     stream.write(
         WatchRequest.newBuilder()
             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
@@ -87,10 +87,10 @@ final class ChangeStream implements AutoCloseable {
    *
    * @throws StatusException if the connection is lost or the store cancels the watch
    */
-  News next(long patienceMillis) throws StatusException, InterruptedException {
-    WatchResponse first = read(patienceMillis);
+  Update next(long timeoutMillis) throws StatusException, InterruptedException {
+    WatchResponse first = read(timeoutMillis);
     if (first == null) {
-      return new News.Quiet();
+      return new Update.Idle();
     }
     if (first.getEventsCount() == 0) {
       return withoutEvents(first);
@@ -98,45 +98,45 @@ final class ChangeStream implements AutoCloseable {
     List<Event> events = new ArrayList<>(first.getEventsList());
     boolean unfinished = first.getFragment();
     int bytes = first.getSerializedSize();
-    while (bytes < MAX_GATHERED_BYTES) {
-      WatchResponse more = read(GATHER_MILLIS);
+    while (bytes < MAX_BATCH_BYTES) {
+      WatchResponse more = read(BATCH_WAIT_MILLIS);
       if (more == null) {
         break;
       }
       if (more.getEventsCount() == 0) {
-        kept = more;
+        pending = more;
         break;
       }
       events.addAll(more.getEventsList());
       unfinished = more.getFragment();
       bytes += more.getSerializedSize();
     }
-    return new News.Changes(events, unfinished);
+    return new Update.Changes(events, unfinished);
   }
 
-  private static News withoutEvents(WatchResponse response) throws StatusException {
+  private static Update withoutEvents(WatchResponse response) throws StatusException {
     if (response.getCanceled()) {
       if (response.getCompactRevision() > 0) {
-        return new News.Compacted(response.getCompactRevision());
+        return new Update.Compacted(response.getCompactRevision());
       }
       throw Status.CANCELLED
           .withDescription("the store canceled the watch: " + response.getCancelReason())
           .asException();
     }
     return response.getCreated()
-        ? new News.Quiet()
-        : new News.Reached(response.getHeader().getRevision());
+        ? new Update.Idle()
+        : new Update.Progress(response.getHeader().getRevision());
   }
 
-  private @Nullable WatchResponse read(long patienceMillis)
+  private @Nullable WatchResponse read(long timeoutMillis)
       throws StatusException, InterruptedException {
-    WatchResponse next = kept;
+    WatchResponse next = pending;
     if (next != null) {
-      kept = null;
+      pending = null;
       return next;
     }
     try {
-      next = stream.read(patienceMillis, TimeUnit.MILLISECONDS);
+      next = stream.read(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return null;
     }

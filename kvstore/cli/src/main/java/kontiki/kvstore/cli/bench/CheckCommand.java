@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
     name = "check",
     description = "Check the performance and memory usage of a cluster.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {CheckPerf.class, CheckDatascale.class})
+    subcommands = {CheckPerfCommand.class, CheckDatascaleCommand.class})
 public final class CheckCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -9,13 +9,13 @@ enum LoadModel {
   LARGE("l", 8_000, 500, 1_000_000),
   XLARGE("xl", 15_000, 1_000, 3_000_000);
 
-  private final String letters;
+  private final String abbreviation;
   private final int rate;
   private final int clients;
   private final long pairs;
 
-  LoadModel(String letters, int rate, int clients, long pairs) {
-    this.letters = letters;
+  LoadModel(String abbreviation, int rate, int clients, long pairs) {
+    this.abbreviation = abbreviation;
     this.rate = rate;
     this.clients = clients;
     this.pairs = pairs;
@@ -25,9 +25,9 @@ enum LoadModel {
    * Returns the model with this abbreviation or name, such as {@code xl} or {@code xLarge}, or null
    * if there is none.
    */
-  static @Nullable LoadModel named(String name) {
+  static @Nullable LoadModel parse(String name) {
     for (LoadModel model : values()) {
-      if (name.equals(model.letters) || name.equalsIgnoreCase(model.name())) {
+      if (name.equals(model.abbreviation) || name.equalsIgnoreCase(model.name())) {
         return model;
       }
     }

@@ -12,12 +12,12 @@ final class RoundOrder {
    * as last, so drift such as heat or a growing store affects all targets equally.
    */
   static List<Integer> of(int rounds, int targets) {
-    var turns = new ArrayList<Integer>();
+    var order = new ArrayList<Integer>();
     for (int round = 0; round < rounds; round++) {
       for (int i = 0; i < targets; i++) {
-        turns.add(round % 2 == 0 ? i : targets - 1 - i);
+        order.add(round % 2 == 0 ? i : targets - 1 - i);
       }
     }
-    return List.copyOf(turns);
+    return List.copyOf(order);
   }
 }

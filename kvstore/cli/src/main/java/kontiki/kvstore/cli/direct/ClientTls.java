@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Sets up the JDK's TLS from PEM files, optimized for a short-lived command. */
 final class ClientTls {
-  private static final String ONLY = "client";
+  private static final String KEY_ALIAS = "client";
 
   /**
    * The groups offered first. The JDK generates a key for every offered group, and a NIST curve
-   * needs the precomputed table that {@link P256} avoids. Nearly all servers accept X25519.
+   * needs the precomputed table that {@link P256SignatureProvider} avoids. Nearly all servers
+   * accept X25519.
    */
-  static final List<String> QUICK_GROUPS = List.of("x25519");
+  static final List<String> FAST_GROUPS = List.of("x25519");
 
   /** The fallback for servers that do not accept X25519. */
   static final List<String> ALL_GROUPS = List.of("x25519", "secp256r1", "secp384r1");
@@ -58,10 +59,10 @@ final class ClientTls {
   }
 
   private static void load() {
-    keepProviders();
-    Security.insertProviderAt(new P256(), 1);
+    trimProviders();
+    Security.insertProviderAt(new P256SignatureProvider(), 1);
     try {
-      rehearse();
+      warmUpHandshake();
     } catch (GeneralSecurityException | SSLException e) {
       // The real handshake reports a more useful error.
       return;
@@ -69,28 +70,28 @@ final class ClientTls {
   }
 
   /** Generates a ClientHello and a dummy signature, neither of which is sent, to load the code. */
-  private static void rehearse() throws GeneralSecurityException, SSLException {
+  private static void warmUpHandshake() throws GeneralSecurityException, SSLException {
     var context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[0], null);
     var engine = context.createSSLEngine();
     engine.setUseClientMode(true);
-    engine.setSSLParameters(parameters(context, QUICK_GROUPS));
+    engine.setSSLParameters(parameters(context, FAST_GROUPS));
     engine.wrap(
         ByteBuffer.allocate(0), ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
-    P256.rehearse();
+    P256SignatureProvider.warmUp();
   }
 
   /** Truncates the provider list after the last required provider. */
-  private static void keepProviders() {
+  private static void trimProviders() {
     var missing = new HashSet<>(PROVIDERS);
     for (int i = 1; ; i++) {
-      String place = "security.provider." + i;
-      String name = Security.getProperty(place);
+      String property = "security.provider." + i;
+      String name = Security.getProperty(property);
       if (name == null) {
         return;
       }
       if (missing.isEmpty()) {
-        Security.setProperty(place, "");
+        Security.setProperty(property, "");
         return;
       }
       missing.remove(name);
@@ -102,18 +103,21 @@ final class ClientTls {
    *
    * @throws kontiki.pki.ca.PkiException if a file contains no certificate or key
    */
-  static SSLContext context(Certificates files) throws IOException {
+  static SSLContext context(ClientTlsConfig files) throws IOException {
     Path cert = files.cert();
     Path key = files.key();
-    KeyManager[] mine = {};
+    KeyManager[] keyManagers = {};
     if (cert != null && key != null) {
-      var own = Holding.settled(cert, key);
-      mine = new KeyManager[] {new OneIdentity(own.chain(), own.key())};
+      var keyPair = Holding.settled(cert, key);
+      keyManagers = new KeyManager[] {new SingleCertKeyManager(keyPair.chain(), keyPair.key())};
     }
     try {
-      var trust = files.unverified() ? new EveryServer() : serverTrust(authorities(files.cacert()));
+      var trust =
+          files.skipVerify()
+              ? new InsecureTrustManager()
+              : serverTrust(trustManagerFactory(files.cacert()));
       var context = SSLContext.getInstance("TLS");
-      context.init(mine, new TrustManager[] {trust}, null);
+      context.init(keyManagers, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IOException("failed to set up TLS: " + e.getMessage(), e);
@@ -121,15 +125,15 @@ final class ClientTls {
   }
 
   /** Trusts the CAs in the file, or the JDK's default CAs if the file is null. */
-  private static TrustManagerFactory authorities(@Nullable Path file)
+  private static TrustManagerFactory trustManagerFactory(@Nullable Path file)
       throws IOException, GeneralSecurityException {
     KeyStore trusted = null;
     if (file != null) {
       trusted = KeyStore.getInstance("PKCS12");
       trusted.load(null, null);
-      var authorities = Pem.certificates(TextFiles.readPem(file), file.toString());
-      for (int i = 0; i < authorities.size(); i++) {
-        trusted.setCertificateEntry("ca" + i, authorities.get(i));
+      var caCerts = Pem.certificates(TextFiles.readPem(file), file.toString());
+      for (int i = 0; i < caCerts.size(); i++) {
+        trusted.setCertificateEntry("ca" + i, caCerts.get(i));
       }
     }
     var trust = TrustManagerFactory.getInstance("PKIX");
@@ -137,10 +141,11 @@ final class ClientTls {
     return trust;
   }
 
-  private static ServerTrust serverTrust(TrustManagerFactory factory) throws KeyStoreException {
+  private static ExactNameTrustManager serverTrust(TrustManagerFactory factory)
+      throws KeyStoreException {
     for (TrustManager manager : factory.getTrustManagers()) {
       if (manager instanceof X509ExtendedTrustManager jdk) {
-        return new ServerTrust(jdk);
+        return new ExactNameTrustManager(jdk);
       }
     }
     throw new KeyStoreException("the JDK provides no X.509 trust manager");
@@ -154,30 +159,30 @@ final class ClientTls {
     var parameters = context.getDefaultSSLParameters();
     parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
     parameters.setApplicationProtocols(new String[] {"h2"});
-    parameters.setEndpointIdentificationAlgorithm(ServerTrust.NAME_CHECK);
+    parameters.setEndpointIdentificationAlgorithm(ExactNameTrustManager.IDENTIFICATION_ALGORITHM);
     parameters.setNamedGroups(groups.toArray(String[]::new));
     return parameters;
   }
 
   /** Presents the same client certificate to every server. */
-  private static final class OneIdentity extends X509ExtendedKeyManager {
+  private static final class SingleCertKeyManager extends X509ExtendedKeyManager {
     private final X509Certificate[] chain;
     private final PrivateKey key;
 
-    OneIdentity(List<X509Certificate> chain, PrivateKey key) {
+    SingleCertKeyManager(List<X509Certificate> chain, PrivateKey key) {
       this.chain = chain.toArray(X509Certificate[]::new);
       this.key = key;
     }
 
     @Override
     public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
-      return new String[] {ONLY};
+      return new String[] {KEY_ALIAS};
     }
 
     @Override
     public String chooseClientAlias(
         String[] keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
-      return ONLY;
+      return KEY_ALIAS;
     }
 
     @Override

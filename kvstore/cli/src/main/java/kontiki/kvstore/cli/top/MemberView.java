@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param status null if the member is unreachable
  * @param alarms the member's alarms or errors
  */
-record MemberView(String name, @Nullable Standing status, List<String> alarms) {
+record MemberView(String name, @Nullable MemberStats status, List<String> alarms) {
   /**
    * A member's state, and its activity since the previous poll.
    *
@@ -21,7 +21,7 @@ record MemberView(String name, @Nullable Standing status, List<String> alarms) {
    * @param p99 the 99th percentile of KV request latency, in seconds
    * @param syncP99 the 99th percentile of WAL fsync latency, in seconds
    */
-  record Standing(
+  record MemberStats(
       String id,
       String role,
       long term,
@@ -37,22 +37,23 @@ record MemberView(String name, @Nullable Standing status, List<String> alarms) {
       long slowWatchers,
       long pendingEvents) {}
 
-  private static final double SHARE = 0.99;
+  private static final double QUANTILE = 0.99;
 
   /**
-   * @param before the previous sample, or null on the first poll
+   * @param previous the previous sample, or null on the first poll
    * @param committed the highest commit index of any member
    */
-  static MemberView of(String name, @Nullable Sample before, Sample now, long committed) {
-    var status = now.status();
-    var scrape = now.scrape();
+  static MemberView of(
+      String name, @Nullable MemberSample previous, MemberSample current, long committed) {
+    var status = current.status();
+    var scrape = current.metrics();
     long id = status.getHeader().getMemberId();
     String role =
         status.getLeader() == id ? "leader" : status.getIsLearner() ? "learner" : "follower";
-    var old = before == null ? scrape : before.scrape();
-    double seconds = before == null ? Double.NaN : (now.nanos() - before.nanos()) / 1e9;
-    var standing =
-        new Standing(
+    var old = previous == null ? scrape : previous.metrics();
+    double seconds = previous == null ? Double.NaN : (current.nanos() - previous.nanos()) / 1e9;
+    var stats =
+        new MemberStats(
             Long.toHexString(id),
             role,
             status.getRaftTerm(),
@@ -62,11 +63,11 @@ record MemberView(String name, @Nullable Standing status, List<String> alarms) {
             status.getDbSizeInUse(),
             (scrape.requests() - old.requests()) / seconds,
             (scrape.puts() - old.puts()) / seconds,
-            Scrape.quantile(SHARE, old.handling(), scrape.handling()),
-            Scrape.quantile(SHARE, old.syncs(), scrape.syncs()),
+            MemberMetrics.quantile(QUANTILE, old.requestBuckets(), scrape.requestBuckets()),
+            MemberMetrics.quantile(QUANTILE, old.fsyncBuckets(), scrape.fsyncBuckets()),
             scrape.watchers(),
             scrape.slowWatchers(),
             scrape.pendingEvents());
-    return new MemberView(name, standing, List.copyOf(status.getErrorsList()));
+    return new MemberView(name, stats, List.copyOf(status.getErrorsList()));
   }
 }

@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 
 class RoundOrderTest {
   @Test
-  void twoTargetsTakeTurnsForthAndBack() {
+  void twoTargetsAlternateOrder() {
     assertThat(RoundOrder.of(5, 2)).isEqualTo(List.of(0, 1, 1, 0, 0, 1, 1, 0, 0, 1));
   }
 
   @Test
-  void oneTargetHasAllRounds() {
+  void singleTargetGetsAllRounds() {
     assertThat(RoundOrder.of(3, 1)).isEqualTo(List.of(0, 0, 0));
   }
 }

@@ -22,7 +22,7 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.backup.OwnerOnly;
-import kontiki.kvstore.cli.SnapshotDownload;
+import kontiki.kvstore.cli.snapshot.SnapshotDownloader;
 import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -132,7 +132,7 @@ public final class ClusterBackup {
                 + (room >> 20)
                 + " MiB free");
       }
-      SnapshotDownload.receive(client.channel(), snapshot, (_, _) -> {});
+      SnapshotDownloader.download(client.channel(), snapshot, (_, _) -> {});
     } catch (StatusRuntimeException silent) {
       throw new IOException(
           "cannot take an etcd snapshot ("

@@ -1,0 +1,139 @@
+package kontiki.kvstore.cli.bench;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import kontiki.kvstore.api.pb.CompactionRequest;
+import kontiki.kvstore.api.pb.DefragmentRequest;
+import kontiki.kvstore.api.pb.KVGrpc;
+import kontiki.kvstore.api.pb.MaintenanceGrpc;
+import kontiki.kvstore.cli.KvSubcommand;
+import kontiki.kvstore.cli.output.TerminalDetector;
+import picocli.CommandLine.Option;
+
+/**
+ * Base class for the {@code check} commands. Writes under a prefix that must be empty, deletes the
+ * keys afterwards, and prints the result.
+ */
+abstract class AbstractCheckCommand extends KvSubcommand {
+  private static final int CLIENTS_PER_CONNECTION = 50;
+
+  @Option(
+      names = "--load",
+      paramLabel = "s|m|l|xl",
+      defaultValue = "s",
+      description = "The workload size (default: ${DEFAULT-VALUE}).")
+  private String load = "s";
+
+  @Option(names = "--auto-compact", description = "Compact the history after the check.")
+  private boolean compact;
+
+  @Option(names = "--auto-defrag", description = "Defragment the storage after the check.")
+  private boolean defragment;
+
+  abstract String prefix();
+
+  /** Runs the check. */
+  abstract CheckResult check(KvBenchTarget target, LoadModel model, BenchProgress progress)
+      throws IOException, InterruptedException;
+
+  /**
+   * The result of a check.
+   *
+   * @param lines the text to print
+   */
+  record CheckResult(boolean passed, List<String> lines) {}
+
+  @Override
+  protected final void perform() throws IOException, InterruptedException {
+    LoadModel model = LoadModel.parse(load);
+    if (model == null) {
+      throw unsupported("unknown load option " + load);
+    }
+    var connection = connection();
+    int connections =
+        Math.max(connection.endpoints().size(), model.clients() / CLIENTS_PER_CONNECTION);
+    CheckResult result;
+    try (var interrupt = InterruptHandler.install();
+        var target = KvBenchTarget.open("the store", connection, connections)) {
+      var keys = new BenchKeySpace(prefix(), prefix().length() + 1, 1, true);
+      if (target.count(keys.prefix()) > 0) {
+        throw invalid(
+            "prefix \"%s\" has keys. Delete with 'kontiki kv del --prefix %s' first"
+                .formatted(prefix(), prefix()));
+      }
+      var progress = new BenchProgress(System.err, TerminalDetector.isStderrTerminal(), interrupt);
+      try {
+        result = check(target, model, progress);
+      } finally {
+        progress.clear();
+      }
+      compactAndDefragment(target);
+    }
+    result.lines().forEach(line -> print(line + "\n"));
+    if (!result.passed()) {
+      throw failed("the check failed");
+    }
+  }
+
+  /** Runs one round of puts and then deletes the keys. */
+  final RoundResult put(
+      KvBenchTarget target,
+      LoadModel model,
+      BenchKeySpace keys,
+      int valueBytes,
+      WriteLoad writeLoad,
+      BenchProgress progress)
+      throws InterruptedException {
+    var values = new RandomValuePool(valueBytes);
+    var requests =
+        IntStream.range(0, model.clients())
+            .mapToObj(client -> new PutOperation(target, client, keys, values))
+            .toList();
+    progress.begin("writing");
+    try {
+      return new ClosedLoopDriver(
+              requests,
+              target.connections(),
+              new RoundLimits(writeLoad.time(), writeLoad.total(), target.timeout()),
+              RequestPacer.of(writeLoad.perSecond(), model.clients()),
+              progress)
+          .run();
+    } finally {
+      target.delete(keys);
+    }
+  }
+
+  /**
+   * The duration, number and rate of the writes.
+   *
+   * @param perSecond the rate limit, or 0 for none
+   */
+  record WriteLoad(Duration time, long total, double perSecond) {}
+
+  private void compactAndDefragment(KvBenchTarget target) {
+    if (compact) {
+      long revision = target.revision();
+      print("Compacting with revision " + revision + "\n");
+      var unused =
+          KVGrpc.newBlockingStub(target.channel(0))
+              .withDeadlineAfter(target.timeout().toMillis(), TimeUnit.MILLISECONDS)
+              .compact(
+                  CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+      print("Compacted with revision " + revision + "\n");
+    }
+    if (defragment) {
+      for (int i = 0; i < target.endpoints().size(); i++) {
+        String endpoint = "\"" + target.endpoints().get(i) + "\"\n";
+        print("Defragmenting " + endpoint);
+        var unused =
+            MaintenanceGrpc.newBlockingStub(target.channel(i))
+                .withDeadlineAfter(target.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                .defragment(DefragmentRequest.getDefaultInstance());
+        print("Defragmented " + endpoint);
+      }
+    }
+  }
+}

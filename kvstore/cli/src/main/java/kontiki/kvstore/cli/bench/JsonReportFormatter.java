@@ -1,0 +1,80 @@
+package kontiki.kvstore.cli.bench;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.Map;
+import kontiki.kvstore.cli.output.GoJsonWriter;
+
+/**
+ * Formats a benchmark report as one line of JSON that includes every round. No value is null or
+ * NaN.
+ */
+final class JsonReportFormatter {
+  private static final int DIGITS = 3;
+
+  private JsonReportFormatter() {}
+
+  static String format(KvBenchReport report) {
+    var json = new GoJsonWriter().open('{');
+    json.name("benchmark").string(report.name()).name("unit").string(report.unit());
+    json.name("settings").open('{');
+    report.settings().forEach((name, value) -> json.name(name).string(value));
+    json.close('}').field("rounds", report.rounds()).name("targets").open('[');
+    report.targets().forEach(target -> target(json, target));
+    json.close(']');
+    if (report.isComparison()) {
+      json.name("ratios").open('{');
+      for (var metric : KvBenchReport.Metric.COMPARED) {
+        spread(json, metric.jsonName.replace("Millis", ""), report.ratio(metric));
+      }
+      json.close('}');
+    }
+    return json.close('}') + "\n";
+  }
+
+  private static void target(GoJsonWriter json, KvBenchReport.TargetResult target) {
+    json.open('{').name("name").string(target.name()).name("endpoints").open('[');
+    target.endpoints().forEach(json::string);
+    json.close(']').field("operations", target.operations());
+    errors(json, target.errors());
+    if (!target.rounds().isEmpty()) {
+      json.name("median").open('{');
+      for (var metric : KvBenchReport.Metric.values()) {
+        spread(json, metric.jsonName, target.spread(metric));
+      }
+      json.close('}');
+    }
+    json.name("rounds").open('[');
+    target.rounds().forEach(round -> round(json, round));
+    json.close(']').close('}');
+  }
+
+  private static void round(GoJsonWriter json, RoundResult round) {
+    json.open('{').field("operations", round.operations());
+    for (var metric : KvBenchReport.Metric.values()) {
+      json.name(metric.jsonName).literal(number(metric.extractor.applyAsDouble(round)));
+    }
+    errors(json, round.errors());
+    json.close('}');
+  }
+
+  private static void errors(GoJsonWriter json, Map<String, Long> errors) {
+    json.name("errors").open('{');
+    errors.forEach(json::field);
+    json.close('}');
+  }
+
+  private static void spread(GoJsonWriter json, String name, MedianRange spread) {
+    if (Double.isFinite(spread.median())) {
+      json.name(name).open('{');
+      json.name("median").literal(number(spread.median()));
+      json.name("min").literal(number(spread.min()));
+      json.name("max").literal(number(spread.max())).close('}');
+    }
+  }
+
+  private static String number(double value) {
+    var number = BigDecimal.valueOf(value).setScale(DIGITS, RoundingMode.HALF_UP);
+    return number.signum() == 0 ? "0" : number.stripTrailingZeros().toPlainString();
+  }
+}

@@ -1,0 +1,151 @@
+package kontiki.kvstore.cli.bench;
+
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SequencedMap;
+import kontiki.kvstore.cli.ConnectionConfig;
+
+/**
+ * Runs a benchmark against its targets in interleaved rounds. Connects, rejects a prefix that is in
+ * use, prepares and warms up each target, runs the rounds, and deletes the keys, even after an
+ * interrupt or a failure.
+ */
+final class KvBenchmarkRunner {
+
+  /** A target as specified on the command line. */
+  record TargetSpec(String name, ConnectionConfig connection) {}
+
+  /**
+   * The settings that are independent of the workload.
+   *
+   * @param keep whether to keep the keys afterwards
+   * @param overwrite whether existing keys under the prefix may be overwritten and deleted
+   */
+  record Plan(
+      int rounds,
+      RoundLimits limits,
+      Duration warmUp,
+      int connections,
+      boolean keep,
+      boolean overwrite) {}
+
+  private final KvWorkload workload;
+  private final Plan plan;
+  private final SequencedMap<String, String> settings;
+  private final BenchProgress progress;
+  private final List<KvBenchTarget> targets = new ArrayList<>();
+  private final List<List<RoundResult>> rounds = new ArrayList<>();
+
+  KvBenchmarkRunner(
+      KvWorkload workload,
+      Plan plan,
+      SequencedMap<String, String> settings,
+      BenchProgress progress) {
+    this.workload = workload;
+    this.plan = plan;
+    this.settings = settings;
+    this.progress = progress;
+  }
+
+  /**
+   * Runs the benchmark.
+   *
+   * @throws StatusRuntimeException if a target is unreachable or rejects a request
+   * @throws BenchmarkException if the benchmark cannot be run
+   */
+  KvBenchReport run(List<TargetSpec> specs) throws InterruptedException {
+    try {
+      for (var spec : specs) {
+        progress.begin("connecting to " + spec.name());
+        int connections = plan.connections() + workload.extraConnections();
+        targets.add(KvBenchTarget.open(spec.name(), spec.connection(), connections));
+        rounds.add(new ArrayList<>());
+      }
+      if (!plan.overwrite()) {
+        targets.forEach(this::checkPrefix);
+      }
+      measureAndCleanUp();
+      return report();
+    } finally {
+      targets.forEach(KvBenchTarget::close);
+      progress.clear();
+    }
+  }
+
+  private void measureAndCleanUp() throws InterruptedException {
+    try {
+      measure();
+    } finally {
+      if (!plan.keep()) {
+        workload.keys().ifPresent(this::cleanUp);
+      }
+    }
+  }
+
+  private void cleanUp(BenchKeySpace keys) {
+    for (var target : targets) {
+      progress.begin("deleting the keys of " + target.name());
+      try {
+        target.delete(keys);
+      } catch (StatusRuntimeException e) {
+        progress.warn(
+            "failed to delete the keys under '%s': %s"
+                .formatted(keys.prefix().toStringUtf8(), e.getStatus().getDescription()));
+      }
+    }
+  }
+
+  private void checkPrefix(KvBenchTarget target) {
+    workload
+        .keys()
+        .ifPresent(keys -> {
+          long found = target.count(keys.prefix());
+          if (found > 0) {
+            throw new BenchmarkException(
+                "%s: %d keys already have the prefix '%s', and the benchmark would overwrite and"
+                        .formatted(target.name(), found, keys.prefix().toStringUtf8())
+                    + " delete them: use another --prefix, or --yes");
+          }
+        });
+  }
+
+  private void measure() throws InterruptedException {
+    for (var target : targets) {
+      workload.prepare(target, progress);
+      if (!plan.warmUp().isZero() && !progress.isInterrupted()) {
+        progress.begin("warming up " + target.name());
+        var limits =
+            new RoundLimits(
+                plan.warmUp(), plan.limits().operations(), plan.limits().stallTimeout());
+        var _ = workload.run(target, limits, progress);
+      }
+    }
+    for (int index : RoundOrder.of(plan.rounds(), targets.size())) {
+      var target = targets.get(index);
+      var completed = rounds.get(index);
+      progress.begin(
+          "%s %s, round %d of %d"
+              .formatted(workload.name(), target.name(), completed.size() + 1, plan.rounds()));
+      if (progress.isInterrupted()) {
+        return;
+      }
+      var round = workload.run(target, plan.limits(), progress);
+      if (!progress.isInterrupted()) {
+        completed.add(round);
+      }
+    }
+  }
+
+  private KvBenchReport report() {
+    var measured = new ArrayList<KvBenchReport.TargetResult>();
+    for (int i = 0; i < targets.size(); i++) {
+      var target = targets.get(i);
+      measured.add(
+          new KvBenchReport.TargetResult(
+              target.name(), target.endpoints(), List.copyOf(rounds.get(i))));
+    }
+    return new KvBenchReport(workload.name(), workload.unit(), settings, plan.rounds(), measured);
+  }
+}

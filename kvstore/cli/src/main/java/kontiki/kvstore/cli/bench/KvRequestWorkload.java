@@ -1,0 +1,71 @@
+package kontiki.kvstore.cli.bench;
+
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * A workload in which all clients repeat the same kind of request.
+ *
+ * @param preloadValues the values to preload every key with, or empty to skip preloading
+ */
+record KvRequestWorkload(
+    String name,
+    Load load,
+    OperationFactory factory,
+    Optional<BenchKeySpace> keys,
+    Optional<RandomValuePool> preloadValues)
+    implements KvWorkload {
+
+  /** The number of clients that preload the keys, enough for servers to batch their writes. */
+  private static final int PRELOAD_CLIENTS = 64;
+
+  /**
+   * The load to generate.
+   *
+   * @param rate the total requests per second of all clients, or 0 for no limit
+   */
+  record Load(int clients, double rate) {}
+
+  /** Creates the operation for one client. */
+  interface OperationFactory {
+    BenchOperation create(KvBenchTarget target, int client);
+  }
+
+  @Override
+  public void prepare(KvBenchTarget target, BenchProgress progress) throws InterruptedException {
+    if (preloadValues.isEmpty() || keys.isEmpty()) {
+      return;
+    }
+    var inOrder = keys.get().inOrder();
+    progress.begin("loading keys into " + target.name());
+    var limits = new RoundLimits(RoundLimits.MAX_TIME, inOrder.size(), target.timeout());
+    OperationFactory put =
+        (to, client) -> new PutOperation(to, client, inOrder, preloadValues.get());
+    var round = run(target, limits, progress, new Load(PRELOAD_CLIENTS, 0), put);
+    if (round.failed() > 0 && !progress.isInterrupted()) {
+      throw new BenchmarkException(
+          target.name()
+              + ": failed to load the keys: "
+              + TextReportFormatter.formatErrors(round.errors()));
+    }
+  }
+
+  @Override
+  public RoundResult run(KvBenchTarget target, RoundLimits limits, BenchProgress progress)
+      throws InterruptedException {
+    return run(target, limits, progress, load, factory);
+  }
+
+  private static RoundResult run(
+      KvBenchTarget target,
+      RoundLimits limits,
+      BenchProgress progress,
+      Load load,
+      OperationFactory factory)
+      throws InterruptedException {
+    var requests =
+        IntStream.range(0, load.clients()).mapToObj(i -> factory.create(target, i)).toList();
+    var pace = RequestPacer.of(load.rate(), load.clients());
+    return new ClosedLoopDriver(requests, target.connections(), limits, pace, progress).run();
+  }
+}

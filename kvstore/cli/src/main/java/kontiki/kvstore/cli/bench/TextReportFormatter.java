@@ -1,0 +1,129 @@
+package kontiki.kvstore.cli.bench;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Formats a benchmark report as text: one column per target, with the median, minimum and maximum
+ * over the rounds.
+ */
+final class TextReportFormatter {
+  private static final int COLUMN_WIDTH = 30;
+
+  private TextReportFormatter() {}
+
+  static String format(KvBenchReport report) {
+    var text = new StringBuilder(report.name()).append(": ");
+    text.append(
+        report.settings().entrySet().stream()
+            .map(entry -> entry.getKey() + " " + entry.getValue())
+            .collect(Collectors.joining(", ")));
+    text.append("\n\n");
+    var measured = report.targets().stream().filter(result -> !result.rounds().isEmpty()).toList();
+    if (!measured.isEmpty()) {
+      rows(report, measured).forEach(row -> text.append(row.stripTrailing()).append('\n'));
+    }
+    for (var target : report.targets()) {
+      if (target.rounds().size() < report.rounds()) {
+        text.append(
+            "%s: %d of %d rounds are complete\n"
+                .formatted(target.name(), target.rounds().size(), report.rounds()));
+      }
+    }
+    if (report.isComparison()) {
+      appendRatios(report, text);
+    }
+    return text.toString();
+  }
+
+  /** Formats error counts as in {@code UNAVAILABLE 3, UNKNOWN 1}. */
+  static String formatErrors(Map<String, Long> errors) {
+    return errors.entrySet().stream()
+        .map(entry -> entry.getKey() + " " + entry.getValue())
+        .collect(Collectors.joining(", "));
+  }
+
+  private static List<String> rows(KvBenchReport report, List<KvBenchReport.TargetResult> targets) {
+    var rows = new ArrayList<String>();
+    rows.add(
+        row("median (range)", targets.stream().map(KvBenchReport.TargetResult::name).toList()));
+    for (var metric : KvBenchReport.Metric.values()) {
+      if (metric != KvBenchReport.Metric.MEGABYTES_PER_SECOND
+          || targets.stream().anyMatch(result -> result.spread(metric).max() > 0)) {
+        int digits = digits(metric);
+        rows.add(
+            row(
+                label(metric, report.unit()),
+                targets.stream().map(result -> spread(result.spread(metric), digits)).toList()));
+      }
+    }
+    rows.add(
+        row(
+            report.unit(),
+            targets.stream().map(result -> number(result.operations(), 0)).toList()));
+    rows.add(
+        row(
+            "errors",
+            targets.stream()
+                .map(result -> result.failed() == 0 ? "0" : formatErrors(result.errors()))
+                .toList()));
+    return rows;
+  }
+
+  private static String label(KvBenchReport.Metric metric, String unit) {
+    return switch (metric) {
+      case PER_SECOND -> unit + "/s";
+      case P50 -> "p50 ms";
+      case P90 -> "p90 ms";
+      case P99 -> "p99 ms";
+      case P999 -> "p99.9 ms";
+      case MAX -> "max ms";
+      case MEGABYTES_PER_SECOND -> "MB/s";
+    };
+  }
+
+  private static int digits(KvBenchReport.Metric metric) {
+    return metric == KvBenchReport.Metric.PER_SECOND ? 0 : 2;
+  }
+
+  private static String row(String label, List<String> cells) {
+    var row = new StringBuilder("%-16s".formatted(label));
+    cells.forEach(cell -> row.append(String.format(Locale.ROOT, "%-" + COLUMN_WIDTH + "s", cell)));
+    return row.toString();
+  }
+
+  private static void appendRatios(KvBenchReport report, StringBuilder text) {
+    text.append('\n')
+        .append(report.targets().getFirst().name())
+        .append(" / ")
+        .append(report.targets().getLast().name())
+        .append(": ");
+    text.append(
+        KvBenchReport.Metric.COMPARED.stream()
+            .map(metric ->
+                label(metric, report.unit()).replace(" ms", "")
+                    + " "
+                    + spread(report.ratio(metric), 2))
+            .collect(Collectors.joining(", ")));
+    text.append('\n');
+  }
+
+  private static String spread(MedianRange spread, int digits) {
+    if (Double.isNaN(spread.median())) {
+      return "-";
+    }
+    return number(spread.median(), digits)
+        + " ("
+        + number(spread.min(), digits)
+        + ".."
+        + number(spread.max(), digits)
+        + ")";
+  }
+
+  private static String number(double value, int digits) {
+    return String.format(Locale.ROOT, "%." + digits + "f", value);
+  }
+}

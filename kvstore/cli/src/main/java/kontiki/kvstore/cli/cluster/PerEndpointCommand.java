@@ -1,0 +1,34 @@
+package kontiki.kvstore.cli.cluster;
+
+import java.util.List;
+import java.util.function.BiConsumer;
+import kontiki.kvstore.cli.AbstractKvCommand;
+import kontiki.kvstore.cli.ConnectionConfig;
+import kontiki.kvstore.cli.UnaryKvClient;
+
+/** Base class for commands that send a separate request to each endpoint. */
+abstract class PerEndpointCommand extends AbstractKvCommand {
+
+  /** Returns whether to use all cluster members instead of only {@code --endpoints}. */
+  abstract boolean useAllMembers();
+
+  final void forEachEndpoint(BiConsumer<String, UnaryKvClient> action) {
+    var connection = options().connection();
+    for (String endpoint : endpoints(connection)) {
+      try (var store = connection.withEndpoints(List.of(endpoint)).open()) {
+        action.accept(endpoint, store);
+      }
+    }
+  }
+
+  private List<String> endpoints(ConnectionConfig connection) {
+    if (!useAllMembers()) {
+      return options().endpoints();
+    }
+    try (var store = connection.open()) {
+      return MemberCommand.list(store).getMembersList().stream()
+          .flatMap(member -> member.getClientURLsList().stream())
+          .toList();
+    }
+  }
+}
