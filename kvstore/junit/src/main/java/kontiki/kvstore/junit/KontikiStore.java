@@ -27,14 +27,14 @@ import org.rocksdb.RocksDB;
  */
 public final class KontikiStore
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
-  private final boolean emptied;
-  private int users;
+  private final boolean clearBeforeEach;
+  private int activeScopes;
   private int port;
-  private @Nullable StoreFolder folder;
-  private @Nullable RunningStore running;
+  private @Nullable TempStoreDirectory directory;
+  private @Nullable EmbeddedMember running;
 
-  private KontikiStore(boolean emptied) {
-    this.emptied = emptied;
+  private KontikiStore(boolean clearBeforeEach) {
+    this.clearBeforeEach = clearBeforeEach;
   }
 
   /** Creates a store that keeps its data from one test to the next. */
@@ -52,23 +52,23 @@ public final class KontikiStore
 
   /** Returns the client URL, {@code https://127.0.0.1:PORT}. It stays the same after a restart. */
   public synchronized URI endpoint() {
-    folder();
+    directory();
     return URI.create("https://127.0.0.1:" + port);
   }
 
   /** Returns the PEM file of the CA certificate that clients must trust. */
   public Path authority() {
-    return folder().authority();
+    return directory().caCertificate();
   }
 
   /** Returns the PEM file of the client certificate. */
   public Path certificate() {
-    return folder().certificate();
+    return directory().certificate();
   }
 
   /** Returns the PEM file of the private key (PKCS #8) for {@link #certificate}. */
   public Path key() {
-    return folder().key();
+    return directory().key();
   }
 
   /** Returns the contents of {@link #authority}. */
@@ -91,12 +91,12 @@ public final class KontikiStore
    * is not reset.
    */
   public synchronized void clear() {
-    running().clear();
+    requireRunning().clear();
   }
 
   /** Shuts the store down gracefully. Its data is kept for the next start. */
   public synchronized void stop() {
-    RunningStore store = running();
+    EmbeddedMember store = requireRunning();
     running = null;
     store.close();
   }
@@ -106,7 +106,7 @@ public final class KontikiStore
     if (running != null) {
       throw new IllegalStateException("the store is already running");
     }
-    running = RunningStore.start(folder(), port);
+    running = EmbeddedMember.start(directory(), port);
     port = running.port();
   }
 
@@ -118,49 +118,49 @@ public final class KontikiStore
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    enter();
+    enterScope();
   }
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    enter();
+    enterScope();
   }
 
   @Override
   public void afterEach(ExtensionContext context) {
-    leave();
+    exitScope();
   }
 
   @Override
   public void afterAll(ExtensionContext context) {
-    leave();
+    exitScope();
   }
 
   /** Nested classes and test methods enter their scope while the store is already running. */
-  private synchronized void enter() {
-    users++;
-    if (users == 1) {
+  private synchronized void enterScope() {
+    activeScopes++;
+    if (activeScopes == 1) {
       port = 0;
       // The first load extracts the native library, which takes as long as issuing the
       // certificates.
       var _ = Thread.ofPlatform().daemon().name("kontiki-engine").start(RocksDB::loadLibrary);
-      folder = StoreFolder.create();
-      folder.issueCertificates();
+      directory = TempStoreDirectory.create();
+      directory.issueCertificates();
     }
     if (running == null) {
       start();
-    } else if (emptied) {
+    } else if (clearBeforeEach) {
       clear();
     }
   }
 
-  private synchronized void leave() {
-    users--;
-    if (users > 0) {
+  private synchronized void exitScope() {
+    activeScopes--;
+    if (activeScopes > 0) {
       return;
     }
-    StoreFolder used = folder;
-    folder = null;
+    TempStoreDirectory used = directory;
+    directory = null;
     try (used) {
       if (running != null) {
         stop();
@@ -168,16 +168,16 @@ public final class KontikiStore
     }
   }
 
-  private synchronized StoreFolder folder() {
-    if (folder == null) {
+  private synchronized TempStoreDirectory directory() {
+    if (directory == null) {
       throw new IllegalStateException(
           "the store does not run outside of tests: use it in a test or in a @BeforeAll or"
               + " @BeforeEach method, and annotate its field with @RegisterExtension");
     }
-    return folder;
+    return directory;
   }
 
-  private RunningStore running() {
+  private EmbeddedMember requireRunning() {
     if (running == null) {
       throw new IllegalStateException("the store is stopped: call start() first");
     }

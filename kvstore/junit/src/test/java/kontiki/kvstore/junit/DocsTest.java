@@ -12,7 +12,7 @@ class DocsTest {
   private static final Path ROOT = Path.of(System.getProperty("kontiki.root"));
 
   @Test
-  void theExampleOfTheManualIsATestOfOurs() throws IOException {
+  void documentedExampleMatchesTest() throws IOException {
     String example =
         Files.readString(
             ROOT.resolve(

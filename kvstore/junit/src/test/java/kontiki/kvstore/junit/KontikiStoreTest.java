@@ -28,13 +28,13 @@ class KontikiStoreTest {
   private static final Queue<Path> FILES = new ConcurrentLinkedQueue<>();
 
   @AfterEach
-  void nothingIsLeft() {
+  void assertCleanedUp() {
     assertThat(FILES).isNotEmpty().noneMatch(Files::exists);
     FILES.clear();
     ENDPOINTS.clear();
   }
 
-  private static void note(KontikiStore store) {
+  private static void recordStore(KontikiStore store) {
     ENDPOINTS.add(store.endpoint());
     FILES.add(store.authority());
     assertThat(store.certificatePem()).startsWith("-----BEGIN CERTIFICATE-----");
@@ -56,37 +56,37 @@ class KontikiStoreTest {
         .testEvents();
   }
 
-  static class OneForAll {
+  static class SharedStore {
     @RegisterExtension static final KontikiStore store = KontikiStore.create();
 
     @Test
     void first() {
-      note(store);
+      recordStore(store);
     }
 
     @Nested
-    class Inside {
+    class NestedTests {
       @Test
       void second() {
-        note(store);
+        recordStore(store);
       }
     }
   }
 
   @Test
-  void aStaticFieldIsOneStoreForTheClassAndThoseInIt() {
-    run(OneForAll.class).assertStatistics(events -> events.succeeded(2));
+  void staticFieldSharesStoreWithNestedClasses() {
+    run(SharedStore.class).assertStatistics(events -> events.succeeded(2));
     assertThat(ENDPOINTS).hasSize(2);
     assertThat(ENDPOINTS.stream().distinct()).hasSize(1);
   }
 
-  static class OneForEach {
+  static class StorePerTest {
     @RegisterExtension final KontikiStore store = KontikiStore.create();
 
     @Test
     void first() throws Exception {
-      note(store);
-      try (Notes notes = new Notes(store)) {
+      recordStore(store);
+      try (JetcdTestClient notes = new JetcdTestClient(store)) {
         assertThat(notes.read("k")).isEmpty();
         notes.write("k", "first");
       }
@@ -99,21 +99,21 @@ class KontikiStoreTest {
   }
 
   @Test
-  void anInstanceFieldIsAStoreForEachTest() {
-    run(OneForEach.class).assertStatistics(events -> events.succeeded(2));
+  void instanceFieldCreatesStorePerTest() {
+    run(StorePerTest.class).assertStatistics(events -> events.succeeded(2));
     assertThat(FILES.stream().distinct()).hasSize(2);
   }
 
   /** Both classes must reach this point at the same time, each with its own store. */
-  private static final CyclicBarrier SIDE_BY_SIDE = new CyclicBarrier(2);
+  private static final CyclicBarrier BOTH_RUNNING = new CyclicBarrier(2);
 
   static class Left {
     @RegisterExtension static final KontikiStore store = KontikiStore.create();
 
     @Test
     void runs() throws Exception {
-      SIDE_BY_SIDE.await(1, TimeUnit.MINUTES);
-      note(store);
+      BOTH_RUNNING.await(1, TimeUnit.MINUTES);
+      recordStore(store);
     }
   }
 
@@ -122,13 +122,13 @@ class KontikiStoreTest {
 
     @Test
     void runs() throws Exception {
-      SIDE_BY_SIDE.await(1, TimeUnit.MINUTES);
-      note(store);
+      BOTH_RUNNING.await(1, TimeUnit.MINUTES);
+      recordStore(store);
     }
   }
 
   @Test
-  void classesRunSideBySide() {
+  void classesRunInParallel() {
     run(Left.class, Right.class).assertStatistics(events -> events.succeeded(2));
     assertThat(ENDPOINTS.stream().distinct()).hasSize(2);
   }
@@ -138,23 +138,23 @@ class KontikiStoreTest {
 
     @Test
     void fails() {
-      note(store);
+      recordStore(store);
       throw new AssertionError("on purpose");
     }
   }
 
   @Test
-  void aFailedTestLeavesNothing() {
+  void cleansUpAfterFailedTest() {
     run(Failing.class).assertStatistics(events -> events.failed(1));
   }
 
-  static class Emptied {
+  static class ClearedBeforeEach {
     @RegisterExtension static final KontikiStore store = KontikiStore.create().emptiedBeforeEach();
 
     @Test
     void first() throws Exception {
-      note(store);
-      try (Notes notes = new Notes(store)) {
+      recordStore(store);
+      try (JetcdTestClient notes = new JetcdTestClient(store)) {
         assertThat(notes.read("k")).isEmpty();
         notes.write("k", "first");
       }
@@ -167,20 +167,20 @@ class KontikiStoreTest {
   }
 
   @Test
-  void aStoreIsEmptiedOnRequest() {
-    run(Emptied.class).assertStatistics(events -> events.succeeded(2));
+  void clearsStoreOnRequest() {
+    run(ClearedBeforeEach.class).assertStatistics(events -> events.succeeded(2));
     assertThat(FILES.stream().distinct()).hasSize(1);
   }
 
-  static class Locked {
+  static class AuthEnabled {
     @RegisterExtension static final KontikiStore store = KontikiStore.create();
 
     @Test
-    void isOpenAgain() throws Exception {
-      note(store);
-      try (Notes notes = new Notes(store)) {
+    void authIsDisabledAgain() throws Exception {
+      recordStore(store);
+      try (JetcdTestClient notes = new JetcdTestClient(store)) {
         notes.write("k", "before");
-        notes.lockOut();
+        notes.enableAuth();
         store.clear();
         assertThat(notes.users()).isEmpty();
         assertThat(notes.read("k")).isEmpty();
@@ -189,17 +189,17 @@ class KontikiStoreTest {
   }
 
   @Test
-  void clearingTakesUsersToo() {
-    run(Locked.class).assertStatistics(events -> events.succeeded(1));
+  void clearDeletesUsers() {
+    run(AuthEnabled.class).assertStatistics(events -> events.succeeded(1));
   }
 
   static class Restarted {
     @RegisterExtension static final KontikiStore store = KontikiStore.create();
 
     @Test
-    void clientsComeBack() throws Exception {
-      note(store);
-      try (Notes notes = new Notes(store)) {
+    void clientsReconnect() throws Exception {
+      recordStore(store);
+      try (JetcdTestClient notes = new JetcdTestClient(store)) {
         notes.write("k", "before");
         store.stop();
         assertThatThrownBy(() -> store.stop()).hasMessageContaining("call start() first");
@@ -210,12 +210,12 @@ class KontikiStoreTest {
   }
 
   @Test
-  void aRestartKeepsTheEndpointAndTheContent() {
+  void restartKeepsEndpointAndData() {
     run(Restarted.class).assertStatistics(events -> events.succeeded(1));
   }
 
   @Test
-  void outsideOfATestItSaysWhatIsMissing() {
+  void useOutsideTestFailsWithHint() {
     FILES.add(Path.of("never made"));
     assertThatThrownBy(() -> KontikiStore.create().endpoint())
         .hasMessageContaining("annotate its field with @RegisterExtension");

@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Reads and writes string values through jetcd. */
-final class Notes implements AutoCloseable {
-  private static final int PATIENCE_SECONDS = 60;
+final class JetcdTestClient implements AutoCloseable {
+  private static final int TIMEOUT_SECONDS = 60;
 
   private final Client client;
 
-  Notes(KontikiStore store) throws IOException {
+  JetcdTestClient(KontikiStore store) throws IOException {
     client =
         Client.builder()
             .endpoints(store.endpoint())
@@ -28,7 +28,7 @@ final class Notes implements AutoCloseable {
 
   void write(String name, String text) throws Exception {
     var unused =
-        client.getKVClient().put(bytes(name), bytes(text)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        client.getKVClient().put(bytes(name), bytes(text)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Returns the key's value, if it exists. */
@@ -36,7 +36,7 @@ final class Notes implements AutoCloseable {
     return client
         .getKVClient()
         .get(bytes(name))
-        .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .getKvs()
         .stream()
         .map(found -> found.getValue().toString(StandardCharsets.UTF_8))
@@ -44,7 +44,7 @@ final class Notes implements AutoCloseable {
   }
 
   /** Enables auth with root as the only user. */
-  void lockOut() throws Exception {
+  void enableAuth() throws Exception {
     Auth auth = client.getAuthClient();
     ByteSequence root = bytes("root");
     for (var step :
@@ -53,12 +53,12 @@ final class Notes implements AutoCloseable {
             () -> auth.roleAdd(root),
             () -> auth.userGrantRole(root, root),
             auth::authEnable)) {
-      var unused = step.get().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      var unused = step.get().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
   }
 
   List<String> users() throws Exception {
-    return client.getAuthClient().userList().get(PATIENCE_SECONDS, TimeUnit.SECONDS).getUsers();
+    return client.getAuthClient().userList().get(TIMEOUT_SECONDS, TimeUnit.SECONDS).getUsers();
   }
 
   private static ByteSequence bytes(String text) {

@@ -20,24 +20,26 @@ import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
 /** A running in-process member. It records a fatal error instead of exiting the JVM. */
-final class RunningStore implements AutoCloseable {
+final class EmbeddedMember implements AutoCloseable {
   /** Generous, because startup is slow on a busy host. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(1);
 
   /** Can be short, because the only member has no competing candidates. */
-  private static final Duration FIRST_ELECTION = Duration.ofMillis(20);
+  private static final Duration FIRST_ELECTION_TIMEOUT = Duration.ofMillis(20);
 
   private static final String LOOPBACK = "https://127.0.0.1:";
 
-  private final StoreFolder folder;
+  private final TempStoreDirectory directory;
   private final EtcdServer server;
-  private final AtomicReference<@Nullable Throwable> fault;
+  private final AtomicReference<@Nullable Throwable> fatalError;
 
-  private RunningStore(
-      StoreFolder folder, EtcdServer server, AtomicReference<@Nullable Throwable> fault) {
-    this.folder = folder;
+  private EmbeddedMember(
+      TempStoreDirectory directory,
+      EtcdServer server,
+      AtomicReference<@Nullable Throwable> fatalError) {
+    this.directory = directory;
     this.server = server;
-    this.fault = fault;
+    this.fatalError = fatalError;
   }
 
   /**
@@ -45,17 +47,18 @@ final class RunningStore implements AutoCloseable {
    *
    * @param port the client port, or 0 for a free one
    */
-  static RunningStore start(StoreFolder folder, int port) {
-    AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
-    EtcdServer server = EtcdServer.start(config(folder, port), InstantSource.system(), fault::set);
-    RunningStore store = new RunningStore(folder, server, fault);
+  static EmbeddedMember start(TempStoreDirectory directory, int port) {
+    AtomicReference<@Nullable Throwable> fatalError = new AtomicReference<>();
+    EtcdServer server =
+        EtcdServer.start(config(directory, port), InstantSource.system(), fatalError::set);
+    EmbeddedMember store = new EmbeddedMember(directory, server, fatalError);
     try {
-      if (server.awaitReady(PATIENCE)) {
+      if (server.awaitReady(STARTUP_TIMEOUT)) {
         return store;
       }
       store.close();
       throw new IllegalStateException(
-          "the store did not become ready within " + PATIENCE.toSeconds() + " s");
+          "the store did not become ready within " + STARTUP_TIMEOUT.toSeconds() + " s");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       store.close();
@@ -68,10 +71,11 @@ final class RunningStore implements AutoCloseable {
   }
 
   void clear() {
-    TlsIdentity root = TlsIdentity.load(folder.certificate(), folder.key(), folder.authority());
+    TlsIdentity root =
+        TlsIdentity.load(directory.certificate(), directory.key(), directory.caCertificate());
     try (KvClient client =
         new KvClient(GrpcChannels.open(List.of(URI.create(LOOPBACK + port())), root))) {
-      Emptying.empty(client);
+      StoreCleaner.clear(client);
     }
   }
 
@@ -79,33 +83,33 @@ final class RunningStore implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    Throwable failure = fault.get();
+    Throwable failure = fatalError.get();
     if (failure != null) {
       throw new IllegalStateException("the store failed with a fatal error: " + failure, failure);
     }
   }
 
-  private static EtcdConfig config(StoreFolder folder, int port) {
+  private static EtcdConfig config(TempStoreDirectory directory, int port) {
     String client = LOOPBACK + port;
     // No peer ever connects, so any port will do, and it may change between restarts.
     String peer = LOOPBACK + 0;
     RaftSettings raft = RaftSettings.DEFAULT;
     return new EtcdConfig(
-        StoreFolder.MEMBER,
-        folder.data(),
-        InitialCluster.parse(StoreFolder.MEMBER + "=" + peer, folder.root().toString()),
+        TempStoreDirectory.MEMBER,
+        directory.data(),
+        InitialCluster.parse(TempStoreDirectory.MEMBER + "=" + peer, directory.root().toString()),
         false,
         false,
         List.of(client),
         peer,
         List.of(client),
-        folder.member(),
-        folder.member(),
+        directory.serverCertificates(),
+        directory.serverCertificates(),
         EtcdConfig.Limits.DEFAULT,
         new RaftSettings(
             raft.heartbeat(),
             raft.election(),
-            FIRST_ELECTION,
+            FIRST_ELECTION_TIMEOUT,
             raft.maxEntryBytes(),
             raft.flushEntries(),
             raft.retainedEntries()),

@@ -15,18 +15,18 @@ import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 
 /** The temporary directory of one store, with its data and its throwaway certificates. */
-record StoreFolder(Path root) implements AutoCloseable {
+record TempStoreDirectory(Path root) implements AutoCloseable {
   static final String MEMBER = "kontiki";
 
   private static final String CLIENT = "kv";
 
   /** The client certificate set is also used for peer TLS, because there is only one member. */
-  private static final CertificateSet SET = CertificateSet.STORE_CLIENT;
+  private static final CertificateSet CERTIFICATE_SET = CertificateSet.STORE_CLIENT;
 
   /** Creates an empty directory. */
-  static StoreFolder create() {
+  static TempStoreDirectory create() {
     try {
-      return new StoreFolder(Files.createTempDirectory("kontiki-junit"));
+      return new TempStoreDirectory(Files.createTempDirectory("kontiki-junit"));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot create a temporary directory for the store: " + e, e);
     }
@@ -35,37 +35,40 @@ record StoreFolder(Path root) implements AutoCloseable {
   void issueCertificates() {
     ClusterPlan.Member member = new ClusterPlan.Member(MEMBER, List.of());
     ClusterPlan plan = ClusterPlan.of(List.of(member), List.of(), List.of());
-    var unused = PkiDirectory.create(folder(), plan, EnumSet.of(SET), InstantSource.system());
+    var unused =
+        PkiDirectory.create(pkiPath(), plan, EnumSet.of(CERTIFICATE_SET), InstantSource.system());
   }
 
-  private Path folder() {
+  private Path pkiPath() {
     return root.resolve("pki");
   }
 
   private PkiDirectory pki() {
-    return PkiDirectory.open(folder());
+    return PkiDirectory.open(pkiPath());
   }
 
   Path data() {
     return root.resolve("data");
   }
 
-  Path authority() {
-    return pki().authority(SET);
+  Path caCertificate() {
+    return pki().authority(CERTIFICATE_SET);
   }
 
   Path certificate() {
-    return pki().certificate(SET, CLIENT);
+    return pki().certificate(CERTIFICATE_SET, CLIENT);
   }
 
   Path key() {
-    return pki().key(SET, CLIENT);
+    return pki().key(CERTIFICATE_SET, CLIENT);
   }
 
   /** Returns the member's own certificate, key and CA. */
-  EtcdConfig.Certificates member() {
+  EtcdConfig.Certificates serverCertificates() {
     return new EtcdConfig.Certificates(
-        pki().certificate(SET, MEMBER), pki().key(SET, MEMBER), authority());
+        pki().certificate(CERTIFICATE_SET, MEMBER),
+        pki().key(CERTIFICATE_SET, MEMBER),
+        caCertificate());
   }
 
   @Override

@@ -15,10 +15,10 @@ import kontiki.kvstore.api.pb.LeaseLeasesRequest;
 import kontiki.kvstore.api.pb.LeaseStatus;
 
 /** Deletes all users, roles, leases and keys from a store through the client API. */
-final class Emptying {
-  private Emptying() {}
+final class StoreCleaner {
+  private StoreCleaner() {}
 
-  static void empty(KvClient client) {
+  static void clear(KvClient client) {
     Channel channel = client.channel();
     AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
     auth.authDisable(AuthDisableRequest.getDefaultInstance());
