@@ -29,7 +29,7 @@ public record FieldManager(String name, boolean apply, String apiVersion, String
   }
 
   /** Compares identities. The API version distinguishes updaters, but not appliers. */
-  boolean sameAs(FieldManager other) {
+  boolean isSameManager(FieldManager other) {
     return name.equals(other.name)
         && apply == other.apply
         && subresource.equals(other.subresource)
@@ -37,7 +37,7 @@ public record FieldManager(String name, boolean apply, String apiVersion, String
   }
 
   /** Formats the manager for conflict messages. */
-  String text() {
+  String displayName() {
     String text = "\"" + name + "\"";
     if (!subresource.isEmpty()) {
       text += " with subresource \"" + subresource + "\"";

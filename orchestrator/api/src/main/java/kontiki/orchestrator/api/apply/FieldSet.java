@@ -17,20 +17,20 @@ import org.jspecify.annotations.Nullable;
  * while the set is built. It must not change afterwards, because derived sets share its nodes.
  */
 final class FieldSet {
-  private static final String KINDS = "fkvi";
+  private static final String PREFIX_ORDER = "fkvi";
 
   private static final Comparator<String> ORDER =
       (one, other) ->
           one.charAt(0) == other.charAt(0)
               ? one.compareTo(other)
-              : KINDS.indexOf(one.charAt(0)) - KINDS.indexOf(other.charAt(0));
+              : PREFIX_ORDER.indexOf(one.charAt(0)) - PREFIX_ORDER.indexOf(other.charAt(0));
 
   private static final class Node {
     boolean member;
-    @Nullable FieldSet below;
+    @Nullable FieldSet children;
 
-    boolean nothing() {
-      return !member && (below == null || below.isEmpty());
+    boolean isUnused() {
+      return !member && (children == null || children.isEmpty());
     }
   }
 
@@ -41,24 +41,24 @@ final class FieldSet {
   }
 
   void insert(List<String> path) {
-    FieldSet here = this;
+    FieldSet current = this;
     for (int i = 0; i < path.size(); i++) {
-      Node node = here.nodes.computeIfAbsent(path.get(i), step -> new Node());
+      Node node = current.nodes.computeIfAbsent(path.get(i), step -> new Node());
       if (i == path.size() - 1) {
         node.member = true;
       } else {
-        here = below(node);
+        current = childrenOf(node);
       }
     }
   }
 
-  private static FieldSet below(Node node) {
-    FieldSet below = node.below;
-    if (below == null) {
-      below = new FieldSet();
-      node.below = below;
+  private static FieldSet childrenOf(Node node) {
+    FieldSet children = node.children;
+    if (children == null) {
+      children = new FieldSet();
+      node.children = children;
     }
-    return below;
+    return children;
   }
 
   /** Returns whether the single-element path is a member of the set. */
@@ -68,7 +68,7 @@ final class FieldSet {
   }
 
   /** Returns whether any path in the set starts with this element. */
-  boolean touches(String step) {
+  boolean hasPrefix(String step) {
     return nodes.containsKey(step);
   }
 
@@ -76,9 +76,9 @@ final class FieldSet {
    * Returns the paths that start with this element, with the element stripped, or null if there are
    * none.
    */
-  @Nullable FieldSet under(String step) {
+  @Nullable FieldSet withPrefix(String step) {
     Node node = nodes.get(step);
-    return node == null ? null : node.below;
+    return node == null ? null : node.children;
   }
 
   FieldSet union(FieldSet other) {
@@ -87,17 +87,17 @@ final class FieldSet {
     }
     FieldSet union = new FieldSet();
     union.nodes.putAll(nodes);
-    other.nodes.forEach((step, node) -> union.nodes.merge(step, node, FieldSet::together));
+    other.nodes.forEach((step, node) -> union.nodes.merge(step, node, FieldSet::mergeNodes));
     return union;
   }
 
-  private static Node together(Node one, Node other) {
+  private static Node mergeNodes(Node one, Node other) {
     Node both = new Node();
     both.member = one.member || other.member;
-    both.below =
-        one.below == null || other.below == null
-            ? one.below == null ? other.below : one.below
-            : one.below.union(other.below);
+    both.children =
+        one.children == null || other.children == null
+            ? one.children == null ? other.children : one.children
+            : one.children.union(other.children);
     return both;
   }
 
@@ -120,30 +120,30 @@ final class FieldSet {
     if (other.isEmpty()) {
       return common ? other : this;
     }
-    FieldSet kept = new FieldSet();
+    FieldSet result = new FieldSet();
     nodes.forEach((step, node) -> {
-      Node there = other.nodes.get(step);
-      if (there == null) {
+      Node otherNode = other.nodes.get(step);
+      if (otherNode == null) {
         if (!common) {
-          kept.nodes.put(step, node);
+          result.nodes.put(step, node);
         }
         return;
       }
-      if (recursive && there.member) {
+      if (recursive && otherNode.member) {
         return;
       }
-      Node left = new Node();
-      left.member = node.member && there.member == common;
-      if (node.below != null) {
-        FieldSet belowThere = there.below == null ? new FieldSet() : there.below;
-        FieldSet below = node.below.filter(belowThere, common, recursive);
-        left.below = below.isEmpty() ? null : below;
+      Node filtered = new Node();
+      filtered.member = node.member && otherNode.member == common;
+      if (node.children != null) {
+        FieldSet otherChildren = otherNode.children == null ? new FieldSet() : otherNode.children;
+        FieldSet children = node.children.filter(otherChildren, common, recursive);
+        filtered.children = children.isEmpty() ? null : children;
       }
-      if (!left.nothing()) {
-        kept.nodes.put(step, left);
+      if (!filtered.isUnused()) {
+        result.nodes.put(step, filtered);
       }
     });
-    return kept;
+    return result;
   }
 
   /** Serializes the set as fieldsV1. */
@@ -151,11 +151,11 @@ final class FieldSet {
     JsonObject tree = new JsonObject(nodes.size());
     nodes.forEach((step, node) -> {
       JsonObject value = new JsonObject();
-      if (node.below != null && !node.below.isEmpty()) {
+      if (node.children != null && !node.children.isEmpty()) {
         if (node.member) {
           value.append(".", new JsonObject(0));
         }
-        node.below.toTree().forEach(value::append);
+        node.children.toTree().forEach(value::append);
       }
       tree.append(step, value);
     });
@@ -172,13 +172,13 @@ final class FieldSet {
       if (step.length() < 2 || step.charAt(1) != ':' || "fkvi".indexOf(step.charAt(0)) < 0) {
         throw new IllegalArgumentException("invalid path element: " + step);
       }
-      if (!(value instanceof JsonObject below)) {
+      if (!(value instanceof JsonObject children)) {
         throw new IllegalArgumentException("invalid fieldsV1 under " + step);
       }
       Node node = new Node();
-      node.member = below.isEmpty() || below.has(".");
-      FieldSet inner = of(below);
-      node.below = inner.isEmpty() ? null : inner;
+      node.member = children.isEmpty() || children.has(".");
+      FieldSet inner = of(children);
+      node.children = inner.isEmpty() ? null : inner;
       set.nodes.put(step, node);
     });
     return set;
@@ -188,23 +188,23 @@ final class FieldSet {
    * Visits every path, formatted as in error messages: {@code .spec.containers[name="a"].image}.
    */
   void forEachPath(Consumer<String> action) {
-    tell("", action);
+    visitPaths("", action);
   }
 
-  private void tell(String prefix, Consumer<String> action) {
+  private void visitPaths(String prefix, Consumer<String> action) {
     for (Map.Entry<String, Node> entry : nodes.entrySet()) {
-      String path = prefix + text(entry.getKey());
+      String path = prefix + formatElement(entry.getKey());
       if (entry.getValue().member) {
         action.accept(path);
       }
-      FieldSet below = entry.getValue().below;
-      if (below != null) {
-        below.tell(path, action);
+      FieldSet children = entry.getValue().children;
+      if (children != null) {
+        children.visitPaths(path, action);
       }
     }
   }
 
-  private static String text(String step) {
+  private static String formatElement(String step) {
     String content = step.substring(2);
     return switch (step.charAt(0)) {
       case 'f' -> "." + content;

@@ -29,12 +29,12 @@ public final class ItemKeys {
    */
   public static List<String> problems(@Nullable StructType type, JsonObject configuration) {
     ItemKeys keys = new ItemKeys();
-    keys.look(Shape.of(type), configuration);
+    keys.visit(MergeSchema.of(type), configuration);
     return keys.problems;
   }
 
-  private void look(Shape shape, @Nullable Object value) {
-    switch (shape.form(value, value)) {
+  private void visit(MergeSchema shape, @Nullable Object value) {
+    switch (shape.granularity(value, value)) {
       case LEAF -> {
         // Atomic values are replaced as a whole, so their items need no keys.
       }
@@ -42,39 +42,39 @@ public final class ItemKeys {
         if (value instanceof JsonObject object) {
           for (int i = 0; i < object.size(); i++) {
             path.add("." + object.keyAt(i));
-            look(shape.child(object.keyAt(i)), object.valueAt(i));
+            visit(shape.child(object.keyAt(i)), object.valueAt(i));
             path.removeLast();
           }
         }
       }
       case SET, LIST -> {
         if (value instanceof JsonArray items) {
-          items(shape, items);
+          checkItems(shape, items);
         }
       }
     }
   }
 
   /** Checks the items of a list. Stops at the first item without a key and skips the rest. */
-  private void items(Shape shape, JsonArray items) {
+  private void checkItems(MergeSchema shape, JsonArray items) {
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < items.size(); i++) {
-      String wrong = wrong(shape, items.get(i));
-      if (wrong != null) {
-        problem("element " + i + ": " + wrong);
+      String error = keyError(shape, items.get(i));
+      if (error != null) {
+        addProblem("element " + i + ": " + error);
         return;
       }
-      String step = step(shape, items.get(i));
+      String step = formatItem(shape, items.get(i));
       if (!seen.add(step)) {
-        problem("duplicate entries for key " + step);
+        addProblem("duplicate entries for key " + step);
       }
       path.add(step);
-      look(shape.item(), items.get(i));
+      visit(shape.item(), items.get(i));
       path.removeLast();
     }
   }
 
-  private static @Nullable String wrong(Shape shape, @Nullable Object item) {
+  private static @Nullable String keyError(MergeSchema shape, @Nullable Object item) {
     List<String> names = shape.listKeys();
     if (names.isEmpty()) {
       return item == null
@@ -97,7 +97,7 @@ public final class ItemKeys {
   }
 
   /** Formats an item for error messages: {@code [name="a"]}. */
-  private static String step(Shape shape, @Nullable Object item) {
+  private static String formatItem(MergeSchema shape, @Nullable Object item) {
     if (shape.listKeys().isEmpty() || !(item instanceof JsonObject object)) {
       return "[=" + Json.writeText(item) + "]";
     }
@@ -108,7 +108,7 @@ public final class ItemKeys {
         .collect(Collectors.joining(",", "[", "]"));
   }
 
-  private void problem(String words) {
-    problems.add(String.join("", path) + ": " + words);
+  private void addProblem(String message) {
+    problems.add(String.join("", path) + ": " + message);
   }
 }

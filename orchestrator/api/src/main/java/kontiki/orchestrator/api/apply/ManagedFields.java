@@ -20,8 +20,8 @@ public final class ManagedFields {
   /** The maximum number of separate Update entries. Older entries are merged. */
   public static final int MAX_UPDATERS = 10;
 
-  private static final String ANCIENT = "ancient-changes";
-  private static final String[][] NOBODYS = {
+  private static final String ANCIENT_MANAGER = "ancient-changes";
+  private static final String[][] UNOWNED_PATHS = {
     {"apiVersion"},
     {"kind"},
     {"metadata"},
@@ -36,14 +36,14 @@ public final class ManagedFields {
     {"metadata", "resourceVersion"}
   };
   private static final FieldSet UNOWNED = unowned();
-  private static final FieldSet MANAGED = new FieldSet();
+  private static final FieldSet MANAGED_FIELDS_PATH = new FieldSet();
 
   /** A status write cannot change the spec, so it never owns it, regardless of what was stored. */
   private static final FieldSet SPEC = new FieldSet();
 
   static {
     SPEC.insert(List.of("f:spec"));
-    MANAGED.insert(List.of("f:metadata", "f:managedFields"));
+    MANAGED_FIELDS_PATH.insert(List.of("f:metadata", "f:managedFields"));
   }
 
   /** A manager and the fields it owns. */
@@ -66,7 +66,7 @@ public final class ManagedFields {
 
   private static FieldSet unowned() {
     FieldSet set = new FieldSet();
-    for (String[] path : NOBODYS) {
+    for (String[] path : UNOWNED_PATHS) {
       set.insert(Arrays.stream(path).map(name -> "f:" + name).toList());
     }
     return set;
@@ -87,15 +87,16 @@ public final class ManagedFields {
       JsonObject after,
       FieldManager manager,
       Instant now) {
-    JsonArray given = after.listAt("metadata", "managedFields");
-    boolean reset = given != null && given.size() == 1 && new JsonObject().equals(given.getFirst());
+    JsonArray requested = after.listAt("metadata", "managedFields");
+    boolean reset =
+        requested != null && requested.size() == 1 && new JsonObject().equals(requested.getFirst());
     ManagedFields owners = new ManagedFields();
-    if (!reset && !owners.read(given) && before != null) {
+    if (!reset && !owners.read(requested) && before != null) {
       owners.read(before.listAt("metadata", "managedFields"));
     }
-    Comparisons comparisons = new Comparisons(versions, before, after);
-    Comparison comparison = comparisons.in(manager.apiVersion()).orElseThrow();
-    owners.takeFromOthers(manager, comparisons);
+    VersionedFieldDiffs comparisons = new VersionedFieldDiffs(versions, before, after);
+    FieldDiff comparison = comparisons.forVersion(manager.apiVersion()).orElseThrow();
+    owners.removeFromOtherManagers(manager, comparisons);
     FieldSet fields =
         owners
             .fieldsOf(manager)
@@ -107,12 +108,12 @@ public final class ManagedFields {
     owners.write(after);
   }
 
-  static FieldSet owned(FieldSet fields) {
+  static FieldSet stripUnowned(FieldSet fields) {
     return withoutManagedFields(fields.difference(UNOWNED));
   }
 
   private static FieldSet withoutManagedFields(FieldSet fields) {
-    return fields.recursiveDifference(MANAGED);
+    return fields.recursiveDifference(MANAGED_FIELDS_PATH);
   }
 
   static ManagedFields of(JsonObject object) {
@@ -126,11 +127,11 @@ public final class ManagedFields {
     if (list == null || list.isEmpty()) {
       return false;
     }
-    List<Entry> read = new ArrayList<>();
+    List<Entry> parsed = new ArrayList<>();
     try {
       for (JsonObject entry : list.objects()) {
         JsonObject fields = entry.object("fieldsV1");
-        read.add(
+        parsed.add(
             new Entry(
                 new FieldManager(
                     entry.string("manager", ""),
@@ -143,7 +144,7 @@ public final class ManagedFields {
     } catch (IllegalArgumentException malformed) {
       return false;
     }
-    entries.addAll(read);
+    entries.addAll(parsed);
     return true;
   }
 
@@ -164,7 +165,7 @@ public final class ManagedFields {
 
   private @Nullable Entry find(FieldManager manager) {
     for (Entry entry : entries) {
-      if (entry.manager.sameAs(manager)) {
+      if (entry.manager.isSameManager(manager)) {
         return entry;
       }
     }
@@ -172,7 +173,7 @@ public final class ManagedFields {
   }
 
   /** Returns the fields owned by any manager, grouped by API version. */
-  Map<String, FieldSet> everything() {
+  Map<String, FieldSet> fieldsByVersion() {
     Map<String, FieldSet> all = new LinkedHashMap<>();
     for (Entry entry : entries) {
       all.merge(entry.manager.apiVersion(), entry.fields, FieldSet::union);
@@ -186,11 +187,11 @@ public final class ManagedFields {
    * @param applied the applier's fields; a field that it set to null or to an empty value also
    *     counts as changed
    */
-  List<Entry> conflicts(FieldManager manager, FieldSet applied, Comparisons comparisons) {
+  List<Entry> conflicts(FieldManager manager, FieldSet applied, VersionedFieldDiffs comparisons) {
     List<Entry> conflicts = new ArrayList<>();
     for (Entry entry : entries) {
-      Comparison comparison = comparisons.in(entry.manager.apiVersion()).orElse(null);
-      if (comparison != null && !entry.manager.sameAs(manager)) {
+      FieldDiff comparison = comparisons.forVersion(entry.manager.apiVersion()).orElse(null);
+      if (comparison != null && !entry.manager.isSameManager(manager)) {
         FieldSet changed =
             comparison
                 .modified
@@ -209,19 +210,19 @@ public final class ManagedFields {
    * Removes the changed and deleted fields from all other managers. A manager whose API version no
    * longer exists loses all its fields.
    */
-  void takeFromOthers(FieldManager manager, Comparisons comparisons) {
+  void removeFromOtherManagers(FieldManager manager, VersionedFieldDiffs comparisons) {
     for (Entry entry : entries) {
-      if (!entry.manager.sameAs(manager)) {
-        entry.fields = left(entry, comparisons);
+      if (!entry.manager.isSameManager(manager)) {
+        entry.fields = remainingFields(entry, comparisons);
       }
     }
-    entries.removeIf(entry -> entry.fields.isEmpty() && !entry.manager.sameAs(manager));
+    entries.removeIf(entry -> entry.fields.isEmpty() && !entry.manager.isSameManager(manager));
   }
 
-  private static FieldSet left(Entry entry, Comparisons comparisons) {
-    Comparison comparison;
+  private static FieldSet remainingFields(Entry entry, VersionedFieldDiffs comparisons) {
+    FieldDiff comparison;
     try {
-      comparison = comparisons.in(entry.manager.apiVersion()).orElse(null);
+      comparison = comparisons.forVersion(entry.manager.apiVersion()).orElse(null);
     } catch (Versions.UnconvertibleException unknown) {
       // The diff cannot be computed in this version, so the manager keeps its fields.
       return entry.fields;
@@ -259,7 +260,7 @@ public final class ManagedFields {
             .thenComparing(entry -> entry.manager.subresource()));
     JsonArray list = new JsonArray(entries.size());
     for (Entry entry : entries) {
-      list.append(tree(entry));
+      list.append(serialize(entry));
     }
     JsonObject metadata = object.ensureObject("metadata");
     if (list.isEmpty()) {
@@ -269,7 +270,7 @@ public final class ManagedFields {
     }
   }
 
-  private static JsonObject tree(Entry entry) {
+  private static JsonObject serialize(Entry entry) {
     JsonObject tree =
         JsonObject.of(
             "manager",
@@ -301,17 +302,17 @@ public final class ManagedFields {
     for (int i = 0; i < updaters.size() - MAX_UPDATERS; i++) {
       Entry old = updaters.get(i);
       FieldManager ancient =
-          FieldManager.update(ANCIENT, old.manager.apiVersion(), old.manager.subresource());
-      if (old.manager.sameAs(ancient)) {
+          FieldManager.update(ANCIENT_MANAGER, old.manager.apiVersion(), old.manager.subresource());
+      if (old.manager.isSameManager(ancient)) {
         continue;
       }
       entries.remove(old);
-      Entry together = find(ancient);
-      if (together == null) {
+      Entry merged = find(ancient);
+      if (merged == null) {
         entries.add(new Entry(ancient, old.fields, old.time));
       } else {
-        together.fields = together.fields.union(old.fields);
-        together.time = old.time;
+        merged.fields = merged.fields.union(old.fields);
+        merged.time = old.time;
       }
     }
   }

@@ -21,7 +21,7 @@ public final class Overlay {
    *     because the parts that it omits would be lost
    */
   public static JsonObject lay(StructType type, JsonObject object, JsonObject configuration) {
-    Shape shape = Shape.of(type);
+    MergeSchema shape = MergeSchema.of(type);
     List<String> atomic = new ArrayList<>();
     findAtomic(shape, configuration, "", atomic);
     if (!atomic.isEmpty()) {
@@ -30,16 +30,16 @@ public final class Overlay {
               + " structs: "
               + String.join(", ", atomic));
     }
-    return StructuredMerge.merged(shape, object, configuration);
+    return StructuredMerge.merge(shape, object, configuration);
   }
 
   private static void findAtomic(
-      Shape shape, @Nullable Object value, String path, List<String> atomic) {
-    boolean hasParts = value instanceof JsonObject || value instanceof JsonArray;
-    if (hasParts && shape.form() == Shape.Form.LEAF) {
+      MergeSchema shape, @Nullable Object value, String path, List<String> atomic) {
+    boolean isContainer = value instanceof JsonObject || value instanceof JsonArray;
+    if (isContainer && shape.granularity() == MergeSchema.Granularity.LEAF) {
       atomic.add(path);
     } else if (value instanceof JsonObject object) {
-      object.forEach((key, part) -> findAtomic(shape.child(key), part, path + "." + key, atomic));
+      object.forEach((key, child) -> findAtomic(shape.child(key), child, path + "." + key, atomic));
     } else if (value instanceof JsonArray items) {
       for (int i = 0; i < items.size(); i++) {
         findAtomic(shape.item(), items.get(i), path + "[" + i + "]", atomic);

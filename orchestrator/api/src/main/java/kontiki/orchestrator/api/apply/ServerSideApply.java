@@ -90,46 +90,49 @@ public final class ServerSideApply {
       UnaryOperator<JsonObject> canonical,
       boolean force,
       Instant now) {
-    Shape shape = versions.find(manager.apiVersion()).orElseThrow().shape();
-    JsonObject wanted = wanted(config, ignored);
+    MergeSchema shape = versions.find(manager.apiVersion()).orElseThrow().shape();
+    JsonObject desired = stripIgnored(config, ignored);
     ManagedFields owners = ManagedFields.of(live == null ? new JsonObject() : live);
     if (live != null && owners.isEmpty()) {
       owners.set(
           FieldManager.update("before-first-apply", manager.apiVersion(), ""),
-          ManagedFields.owned(Comparison.allOf(shape, live)),
+          ManagedFields.stripUnowned(FieldDiff.allFields(shape, live)),
           now);
     }
     FieldSet last = owners.fieldsOf(manager);
     String lastVersion = owners.versionOf(manager);
-    FieldSet fields = ManagedFields.owned(Comparison.allOf(shape, wanted));
+    FieldSet fields = ManagedFields.stripUnowned(FieldDiff.allFields(shape, desired));
     JsonObject merged =
-        StructuredMerge.merged(shape, live == null ? new JsonObject() : live, wanted);
+        StructuredMerge.merge(shape, live == null ? new JsonObject() : live, desired);
     owners.set(manager, fields, now);
     if (!last.isEmpty()) {
-      JsonObject left = withoutUnwanted(versions, merged, last, lastVersion, owners);
-      merged = versions.find(manager.apiVersion()).orElseThrow().convert().apply(left);
+      JsonObject pruned = prune(versions, merged, last, lastVersion, owners);
+      merged = versions.find(manager.apiVersion()).orElseThrow().convert().apply(pruned);
     }
     JsonObject after = canonical.apply(merged);
-    Comparisons comparisons = new Comparisons(versions, live, after);
+    VersionedFieldDiffs comparisons = new VersionedFieldDiffs(versions, live, after);
     if (!force) {
       List<Conflict> conflicts = conflicts(owners, manager, fields, comparisons);
       if (!conflicts.isEmpty()) {
         return new Conflicts(conflicts);
       }
     }
-    owners.takeFromOthers(manager, comparisons);
+    owners.removeFromOtherManagers(manager, comparisons);
     owners.write(after);
     return new Applied(after);
   }
 
   /** Returns the conflicts with other managers, with each path in its owner's API version. */
   private static List<Conflict> conflicts(
-      ManagedFields owners, FieldManager manager, FieldSet fields, Comparisons comparisons) {
+      ManagedFields owners,
+      FieldManager manager,
+      FieldSet fields,
+      VersionedFieldDiffs comparisons) {
     List<Conflict> conflicts = new ArrayList<>();
     for (ManagedFields.Entry entry : owners.conflicts(manager, fields, comparisons)) {
       boolean sameNames = entry.manager.apiVersion().equals(manager.apiVersion());
       (sameNames ? entry.fields.intersection(fields) : entry.fields)
-          .forEachPath(path -> conflicts.add(new Conflict(entry.manager.text(), path)));
+          .forEachPath(path -> conflicts.add(new Conflict(entry.manager.displayName(), path)));
     }
     return conflicts;
   }
@@ -140,30 +143,31 @@ public final class ServerSideApply {
    *
    * @param version the API version of the previous apply; nothing is removed if it no longer exists
    */
-  private static JsonObject withoutUnwanted(
+  private static JsonObject prune(
       Versions versions, JsonObject merged, FieldSet last, String version, ManagedFields owners) {
-    Map<String, FieldSet> owned = owners.everything();
-    Versions.Version then = versions.find(version).orElse(null);
-    if (then == null) {
+    Map<String, FieldSet> owned = owners.fieldsByVersion();
+    Versions.Version lastApplied = versions.find(version).orElse(null);
+    if (lastApplied == null) {
       return merged;
     }
-    JsonObject left =
-        StructuredMerge.without(
-            then.shape(),
-            then.convert().apply(merged),
+    JsonObject pruned =
+        StructuredMerge.prune(
+            lastApplied.shape(),
+            lastApplied.convert().apply(merged),
             last,
             owned.getOrDefault(version, new FieldSet()));
     owned.remove(version);
     for (Map.Entry<String, FieldSet> each : owned.entrySet()) {
       Versions.Version other = versions.find(each.getKey()).orElse(null);
       if (other != null) {
-        JsonObject whole = other.convert().apply(merged);
-        FieldSet kept = Comparison.allOf(other.shape(), other.convert().apply(left));
-        FieldSet taken = Comparison.allOf(other.shape(), whole).difference(kept);
-        left = StructuredMerge.without(other.shape(), whole, taken, kept.union(each.getValue()));
+        JsonObject full = other.convert().apply(merged);
+        FieldSet remaining = FieldDiff.allFields(other.shape(), other.convert().apply(pruned));
+        FieldSet removed = FieldDiff.allFields(other.shape(), full).difference(remaining);
+        pruned =
+            StructuredMerge.prune(other.shape(), full, removed, remaining.union(each.getValue()));
       }
     }
-    return left;
+    return pruned;
   }
 
   /**
@@ -171,10 +175,10 @@ public final class ServerSideApply {
    * still have the same value in the live object.
    */
   public static Set<String> agreed(@Nullable StructType type, JsonObject live, JsonObject config) {
-    Shape shape = Shape.of(type);
-    Comparison comparison = Comparison.of(shape, live, config);
+    MergeSchema shape = MergeSchema.of(type);
+    FieldDiff comparison = FieldDiff.of(shape, live, config);
     Set<String> fields = new HashSet<>();
-    Comparison.allOf(shape, config)
+    FieldDiff.allFields(shape, config)
         .difference(comparison.modified)
         .difference(comparison.added)
         .forEachPath(fields::add);
@@ -182,12 +186,12 @@ public final class ServerSideApply {
   }
 
   /** Returns the configuration without the fields that the request cannot change. */
-  private static JsonObject wanted(JsonObject config, List<List<String>> ignored) {
+  private static JsonObject stripIgnored(JsonObject config, List<List<String>> ignored) {
     FieldSet paths = new FieldSet();
     paths.insert(List.of("f:metadata", "f:managedFields"));
     for (List<String> path : ignored) {
       paths.insert(path.stream().map(name -> "f:" + name).toList());
     }
-    return StructuredMerge.dropped(config, paths);
+    return StructuredMerge.dropPaths(config, paths);
   }
 }

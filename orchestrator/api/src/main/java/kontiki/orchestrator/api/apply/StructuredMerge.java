@@ -16,32 +16,34 @@ final class StructuredMerge {
   private StructuredMerge() {}
 
   /** Returns the live object merged with the configuration. */
-  static JsonObject merged(Shape shape, JsonObject live, JsonObject config) {
+  static JsonObject merge(MergeSchema shape, JsonObject live, JsonObject config) {
     JsonObject result = new JsonObject(live.size() + 2);
     live.forEach((key, value) -> result.append(key, JsonObject.deepCopyOf(value)));
     for (int i = 0; i < config.size(); i++) {
       String key = config.keyAt(i);
-      result.put(key, value(shape.child(key), live.get(key), config.valueAt(i)));
+      result.put(key, mergeValue(shape.child(key), live.get(key), config.valueAt(i)));
     }
     return result;
   }
 
-  private static @Nullable Object value(
-      Shape shape, @Nullable Object live, @Nullable Object config) {
-    Shape.Form form = shape.form(config, live);
-    if (config == null && form != Shape.Form.LEAF) {
+  private static @Nullable Object mergeValue(
+      MergeSchema shape, @Nullable Object live, @Nullable Object config) {
+    MergeSchema.Granularity form = shape.granularity(config, live);
+    if (config == null && form != MergeSchema.Granularity.LEAF) {
       // An empty block in a manifest specifies no fields, so the fields of other managers are kept.
       return JsonObject.deepCopyOf(live);
     }
     return switch (form) {
       case LEAF -> JsonObject.deepCopyOf(config);
       case FIELDS ->
-          config instanceof JsonObject wanted
-              ? merged(shape, live instanceof JsonObject there ? there : new JsonObject(), wanted)
+          config instanceof JsonObject applied
+              ? merge(
+                  shape, live instanceof JsonObject existing ? existing : new JsonObject(), applied)
               : JsonObject.deepCopyOf(config);
       case SET, LIST ->
-          config instanceof JsonArray wanted
-              ? items(shape, live instanceof JsonArray there ? there : new JsonArray(), wanted)
+          config instanceof JsonArray applied
+              ? mergeItems(
+                  shape, live instanceof JsonArray existing ? existing : new JsonArray(), applied)
               : JsonObject.deepCopyOf(config);
     };
   }
@@ -50,49 +52,50 @@ final class StructuredMerge {
    * Merges two lists. Items of the configuration keep its order, and live-only items are
    * interleaved.
    */
-  private static JsonArray items(Shape shape, JsonArray live, JsonArray config) {
-    Map<String, Integer> places = new LinkedHashMap<>();
+  private static JsonArray mergeItems(MergeSchema shape, JsonArray live, JsonArray config) {
+    Map<String, Integer> positions = new LinkedHashMap<>();
     for (int i = 0; i < live.size(); i++) {
-      places.put(shape.step(live.get(i)), i);
+      positions.put(shape.pathElement(live.get(i)), i);
     }
-    Set<String> wanted = new HashSet<>();
+    Set<String> applied = new HashSet<>();
     for (Object item : config) {
-      wanted.add(shape.step(item));
+      applied.add(shape.pathElement(item));
     }
     JsonArray result = new JsonArray(live.size() + config.size());
     int next = 0;
     for (Object item : config) {
-      Integer place = places.get(shape.step(item));
-      while (place != null && next < place) {
-        addUnwanted(shape, live.get(next++), wanted, result);
+      Integer position = positions.get(shape.pathElement(item));
+      while (position != null && next < position) {
+        addIfLiveOnly(shape, live.get(next++), applied, result);
       }
-      next = place == null ? next : Math.max(next, place + 1);
-      result.append(value(shape.item(), place == null ? null : live.get(place), item));
+      next = position == null ? next : Math.max(next, position + 1);
+      result.append(mergeValue(shape.item(), position == null ? null : live.get(position), item));
     }
     while (next < live.size()) {
-      addUnwanted(shape, live.get(next++), wanted, result);
+      addIfLiveOnly(shape, live.get(next++), applied, result);
     }
     return result;
   }
 
-  private static void addUnwanted(Shape shape, Object item, Set<String> wanted, JsonArray result) {
-    if (!wanted.contains(shape.step(item))) {
+  private static void addIfLiveOnly(
+      MergeSchema shape, Object item, Set<String> applied, JsonArray result) {
+    if (!applied.contains(shape.pathElement(item))) {
       result.append(JsonObject.deepCopyOf(item));
     }
   }
 
   /** Returns the object without the given fields and their contents. */
-  static JsonObject dropped(JsonObject object, FieldSet paths) {
+  static JsonObject dropPaths(JsonObject object, FieldSet paths) {
     JsonObject result = new JsonObject(object.size());
     for (int i = 0; i < object.size(); i++) {
       String step = "f:" + object.keyAt(i);
       Object value = object.valueAt(i);
-      FieldSet below = paths.under(step);
+      FieldSet below = paths.withPrefix(step);
       if (!paths.has(step)) {
         result.append(
             object.keyAt(i),
             below != null && value instanceof JsonObject inner
-                ? dropped(inner, below)
+                ? dropPaths(inner, below)
                 : JsonObject.deepCopyOf(value));
       }
     }
@@ -104,48 +107,47 @@ final class StructuredMerge {
    * path is removed with everything below it, unless part of that is retained. A field that the
    * schema declares counts as owned if anything inside it is owned.
    */
-  static JsonObject without(Shape shape, JsonObject object, FieldSet paths, FieldSet kept) {
+  static JsonObject prune(MergeSchema shape, JsonObject object, FieldSet paths, FieldSet retained) {
     JsonObject result = new JsonObject(object.size());
     for (int i = 0; i < object.size(); i++) {
       String key = object.keyAt(i);
       String step = "f:" + key;
       Object value = object.valueAt(i);
-      boolean owned = paths.has(step) || shape.names(key) && paths.touches(step);
-      if (!paths.touches(step)) {
+      boolean owned = paths.has(step) || shape.declaresField(key) && paths.hasPrefix(step);
+      if (!paths.hasPrefix(step)) {
         result.append(key, JsonObject.deepCopyOf(value));
-      } else if (!owned || kept.touches(step)) {
-        result.append(key, inside(shape.child(key), value, step, paths, kept));
+      } else if (!owned || retained.hasPrefix(step)) {
+        result.append(key, pruneValue(shape.child(key), value, step, paths, retained));
       }
     }
     return result;
   }
 
-  private static @Nullable Object inside(
-      Shape shape, @Nullable Object value, String step, FieldSet paths, FieldSet kept) {
-    FieldSet below = paths.under(step);
-    FieldSet keptBelow = kept.under(step);
+  private static @Nullable Object pruneValue(
+      MergeSchema shape, @Nullable Object value, String step, FieldSet paths, FieldSet retained) {
+    FieldSet below = paths.withPrefix(step);
+    FieldSet retainedBelow = retained.withPrefix(step);
     if (below == null) {
       return JsonObject.deepCopyOf(value);
     }
-    FieldSet keep = keptBelow == null ? new FieldSet() : keptBelow;
-    return switch (shape.form(value, value)) {
+    FieldSet keep = retainedBelow == null ? new FieldSet() : retainedBelow;
+    return switch (shape.granularity(value, value)) {
       case LEAF -> JsonObject.deepCopyOf(value);
-      case FIELDS ->
-          value instanceof JsonObject object ? without(shape, object, below, keep) : value;
+      case FIELDS -> value instanceof JsonObject object ? prune(shape, object, below, keep) : value;
       case SET, LIST ->
-          value instanceof JsonArray items ? withoutItems(shape, items, below, keep) : value;
+          value instanceof JsonArray items ? pruneItems(shape, items, below, keep) : value;
     };
   }
 
-  private static JsonArray withoutItems(
-      Shape shape, JsonArray items, FieldSet paths, FieldSet kept) {
+  private static JsonArray pruneItems(
+      MergeSchema shape, JsonArray items, FieldSet paths, FieldSet retained) {
     JsonArray result = new JsonArray(items.size());
     for (Object item : items) {
-      String step = shape.step(item);
-      if (!paths.touches(step)) {
+      String step = shape.pathElement(item);
+      if (!paths.hasPrefix(step)) {
         result.append(JsonObject.deepCopyOf(item));
-      } else if (!paths.has(step) || kept.touches(step)) {
-        result.append(inside(shape.item(), item, step, paths, kept));
+      } else if (!paths.has(step) || retained.hasPrefix(step)) {
+        result.append(pruneValue(shape.item(), item, step, paths, retained));
       }
     }
     return result;

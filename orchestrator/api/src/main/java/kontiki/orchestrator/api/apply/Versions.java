@@ -20,8 +20,8 @@ public interface Versions {
    *     version then keep their fields until it works again
    */
   record Version(@Nullable StructType type, UnaryOperator<JsonObject> convert) {
-    Shape shape() {
-      return Shape.of(type);
+    MergeSchema shape() {
+      return MergeSchema.of(type);
     }
   }
 

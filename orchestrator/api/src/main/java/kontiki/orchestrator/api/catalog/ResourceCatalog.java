@@ -110,6 +110,6 @@ public final class ResourceCatalog {
   }
 
   private static final class Builtin {
-    static final ResourceCatalog CATALOG = new ResourceCatalog(BuiltinTypes.read());
+    static final ResourceCatalog CATALOG = new ResourceCatalog(BuiltinResourceLoader.read());
   }
 }

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
  * v2, v1, v2beta1, v1beta2, v1alpha1, then all other names alphabetically.
  */
 public final class VersionOrder {
-  private static final Pattern FORM = Pattern.compile("v([1-9]\\d*)(?:(alpha|beta)([1-9]\\d*))?");
+  private static final Pattern VERSION_PATTERN =
+      Pattern.compile("v([1-9]\\d*)(?:(alpha|beta)([1-9]\\d*))?");
 
   /** Sorts preferred versions first. */
   public static final Comparator<String> NEWEST_FIRST = VersionOrder::compare;
@@ -17,8 +18,8 @@ public final class VersionOrder {
   private VersionOrder() {}
 
   private static int compare(String left, String right) {
-    Matcher a = FORM.matcher(left);
-    Matcher b = FORM.matcher(right);
+    Matcher a = VERSION_PATTERN.matcher(left);
+    Matcher b = VERSION_PATTERN.matcher(right);
     boolean known = a.matches();
     boolean otherKnown = b.matches();
     if (!known || !otherKnown) {

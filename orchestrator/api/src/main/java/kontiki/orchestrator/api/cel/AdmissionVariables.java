@@ -33,10 +33,10 @@ public record AdmissionVariables(
   @Override
   public @Nullable Object find(String name) {
     return switch (name) {
-      case "object" -> Values.of(object);
-      case "oldObject" -> Values.of(oldObject);
+      case "object" -> CelValues.of(object);
+      case "oldObject" -> CelValues.of(oldObject);
       case "request" -> request;
-      case "namespaceObject" -> Values.of(namespaceObject);
+      case "namespaceObject" -> CelValues.of(namespaceObject);
       case "authorizer" -> new AuthorizerFunctions.Question(authorizer, new JsonObject());
       case "authorizer.requestResource" ->
           AuthorizerFunctions.Question.ofRequest(authorizer, request);
@@ -52,23 +52,23 @@ public record AdmissionVariables(
   /** Defers loading the CEL types until the first expression is compiled. */
   private static final class Holder {
     private static final CelType STRING = SimpleType.STRING;
-    private static final CelType TEXTS = ListType.create(STRING);
+    private static final CelType STRING_LIST = ListType.create(STRING);
     private static final CelType LABELS = MapType.create(STRING, STRING);
 
     static final Environment ENVIRONMENT = environment();
 
     private static Environment environment() {
-      StructType kind = strings("kubernetes.GroupVersionKind", "group", "version", "kind");
+      StructType kind = stringStruct("kubernetes.GroupVersionKind", "group", "version", "kind");
       StructType resource =
-          strings("kubernetes.GroupVersionResource", "group", "version", "resource");
+          stringStruct("kubernetes.GroupVersionResource", "group", "version", "resource");
       StructType user =
-          Language.struct(
+          CelBaseEnvironment.struct(
               "kubernetes.UserInfo",
               Map.of(
                   "username", STRING,
                   "uid", STRING,
-                  "groups", TEXTS,
-                  "extra", MapType.create(STRING, TEXTS)));
+                  "groups", STRING_LIST,
+                  "extra", MapType.create(STRING, STRING_LIST)));
       Map<String, CelType> request = new LinkedHashMap<>();
       request.put("kind", kind);
       request.put("requestKind", kind);
@@ -81,7 +81,7 @@ public record AdmissionVariables(
       request.put("userInfo", user);
       request.put("dryRun", SimpleType.BOOL);
       request.put("options", SimpleType.DYN);
-      StructType review = Language.struct("kubernetes.AdmissionRequest", request);
+      StructType review = CelBaseEnvironment.struct("kubernetes.AdmissionRequest", request);
       Map<String, CelType> variables = new LinkedHashMap<>();
       variables.put("object", SimpleType.DYN);
       variables.put("oldObject", SimpleType.DYN);
@@ -89,18 +89,18 @@ public record AdmissionVariables(
       variables.put("authorizer", AuthorizerFunctions.AUTHORIZER.type());
       variables.put("authorizer.requestResource", AuthorizerFunctions.RESOURCE_CHECK.type());
       Environment environment = new Environment(variables, List.of(kind, resource, user, review));
-      return namespaced(environment);
+      return withNamespaceObject(environment);
     }
 
-    private static StructType strings(String name, String... fields) {
+    private static StructType stringStruct(String name, String... fields) {
       Map<String, CelType> types = new LinkedHashMap<>();
       for (String field : fields) {
         types.put(field, STRING);
       }
-      return Language.struct(name, types);
+      return CelBaseEnvironment.struct(name, types);
     }
 
-    private static Environment namespaced(Environment environment) {
+    private static Environment withNamespaceObject(Environment environment) {
       Map<String, CelType> metadata = new LinkedHashMap<>();
       for (String field :
           List.of("name", "generateName", "namespace", "UID", "uid", "resourceVersion")) {
@@ -108,15 +108,16 @@ public record AdmissionVariables(
       }
       metadata.put("labels", LABELS);
       metadata.put("annotations", LABELS);
-      metadata.put("finalizers", TEXTS);
+      metadata.put("finalizers", STRING_LIST);
       metadata.put("generation", SimpleType.INT);
       metadata.put("deletionGracePeriodSeconds", SimpleType.INT);
       metadata.put("creationTimestamp", SimpleType.TIMESTAMP);
       metadata.put("deletionTimestamp", SimpleType.TIMESTAMP);
-      StructType meta = Language.struct("kubernetes.NamespaceMetadata", metadata);
-      StructType spec = Language.struct("kubernetes.NamespaceSpec", Map.of("finalizers", TEXTS));
+      StructType meta = CelBaseEnvironment.struct("kubernetes.NamespaceMetadata", metadata);
+      StructType spec =
+          CelBaseEnvironment.struct("kubernetes.NamespaceSpec", Map.of("finalizers", STRING_LIST));
       StructType condition =
-          Language.struct(
+          CelBaseEnvironment.struct(
               "kubernetes.NamespaceCondition",
               Map.of(
                   "status", STRING,
@@ -125,11 +126,11 @@ public record AdmissionVariables(
                   "message", STRING,
                   "reason", STRING));
       StructType status =
-          Language.struct(
+          CelBaseEnvironment.struct(
               "kubernetes.NamespaceStatus",
               Map.of("conditions", ListType.create(condition), "phase", STRING));
       StructType namespace =
-          Language.struct(
+          CelBaseEnvironment.struct(
               "kubernetes.Namespace", Map.of("metadata", meta, "spec", spec, "status", status));
       return environment.with(
           "namespaceObject", namespace, List.of(meta, spec, condition, status, namespace));

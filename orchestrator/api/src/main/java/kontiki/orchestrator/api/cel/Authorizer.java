@@ -16,8 +16,8 @@ public interface Authorizer {
   /**
    * Checks whether an action is allowed.
    *
-   * @param question the {@code spec} of a SubjectAccessReview; if it has no user, the check applies
-   *     to the user who made the request
+   * @param spec the {@code spec} of a SubjectAccessReview; if it has no user, the check applies to
+   *     the user who made the request
    */
-  Decision check(JsonObject question);
+  Decision check(JsonObject spec);
 }

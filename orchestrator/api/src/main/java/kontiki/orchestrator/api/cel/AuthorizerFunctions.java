@@ -1,10 +1,11 @@
 package kontiki.orchestrator.api.cel;
 
-import static kontiki.orchestrator.api.cel.Kind.BOOL;
-import static kontiki.orchestrator.api.cel.Kind.STRING;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.BOOL;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
 
 import java.util.List;
 import kontiki.orchestrator.api.cel.Authorizer.Decision;
+import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
@@ -16,22 +17,23 @@ import kontiki.orchestrator.api.value.Names;
 final class AuthorizerFunctions {
   /** An authorization check that is still being built. */
   record Question(Authorizer authorizer, JsonObject spec) {
-    private Question with(String part, String key, Object value) {
-      JsonObject more = spec.deepCopy();
-      (part.isEmpty() ? more : more.ensureObject(part)).put(key, value);
-      return new Question(authorizer, more);
+    private Question with(String section, String key, Object value) {
+      JsonObject copy = spec.deepCopy();
+      (section.isEmpty() ? copy : copy.ensureObject(section)).put(key, value);
+      return new Question(authorizer, copy);
     }
 
-    private Question about(String key, Object value) {
+    private Question withResourceAttribute(String key, Object value) {
       return with(RESOURCE, key, value);
     }
 
     /** Returns a check on the resource of an admission request, with the verb still unset. */
     static Question ofRequest(Authorizer authorizer, JsonObject request) {
       JsonObject resource = new JsonObject();
-      JsonObject named = request.object("resource");
-      resource.put("group", named == null ? "" : named.string("group", ""));
-      resource.put("resource", named == null ? "" : named.string("resource", ""));
+      JsonObject requestResource = request.object("resource");
+      resource.put("group", requestResource == null ? "" : requestResource.string("group", ""));
+      resource.put(
+          "resource", requestResource == null ? "" : requestResource.string("resource", ""));
       resource.put("subresource", request.string("subResource", ""));
       resource.put("namespace", request.string("namespace", ""));
       resource.put("name", request.string("name", ""));
@@ -39,70 +41,77 @@ final class AuthorizerFunctions {
     }
   }
 
-  static final Kind AUTHORIZER = Kind.own("kubernetes.authorization.Authorizer", Question.class);
-  static final Kind RESOURCE_CHECK =
-      Kind.own("kubernetes.authorization.ResourceCheck", Question.class);
-  private static final Kind PATH_CHECK =
-      Kind.own("kubernetes.authorization.PathCheck", Question.class);
-  private static final Kind GROUP_CHECK =
-      Kind.own("kubernetes.authorization.GroupCheck", Question.class);
-  private static final Kind DECISION =
-      Kind.own("kubernetes.authorization.Decision", Decision.class);
+  static final CelValueType AUTHORIZER =
+      CelValueType.opaque("kubernetes.authorization.Authorizer", Question.class);
+  static final CelValueType RESOURCE_CHECK =
+      CelValueType.opaque("kubernetes.authorization.ResourceCheck", Question.class);
+  private static final CelValueType PATH_CHECK =
+      CelValueType.opaque("kubernetes.authorization.PathCheck", Question.class);
+  private static final CelValueType GROUP_CHECK =
+      CelValueType.opaque("kubernetes.authorization.GroupCheck", Question.class);
+  private static final CelValueType DECISION =
+      CelValueType.opaque("kubernetes.authorization.Decision", Decision.class);
 
   private static final String RESOURCE = "resourceAttributes";
   private static final String PATH = "nonResourceAttributes";
 
   private AuthorizerFunctions() {}
 
-  static void addTo(Functions functions) {
+  static void addTo(CelFunctionRegistry functions) {
     functions
-        .member("path", PATH_CHECK, of -> path(of), AUTHORIZER, STRING)
-        .member("group", GROUP_CHECK, of -> part(of, "group"), AUTHORIZER, STRING)
-        .member("serviceAccount", AUTHORIZER, of -> account(of), AUTHORIZER, STRING, STRING)
-        .member("resource", RESOURCE_CHECK, of -> resource(of), GROUP_CHECK, STRING)
-        .member("fieldSelector", RESOURCE_CHECK, of -> fields(of), RESOURCE_CHECK, STRING)
-        .member("labelSelector", RESOURCE_CHECK, of -> labels(of), RESOURCE_CHECK, STRING)
-        .member("check", DECISION, of -> check(of), PATH_CHECK, STRING)
-        .member("check", DECISION, of -> check(of), RESOURCE_CHECK, STRING)
-        .member("allowed", BOOL, of -> ((Decision) of[0]).allowed(), DECISION)
-        .member("reason", STRING, of -> ((Decision) of[0]).reason(), DECISION)
-        .member("error", STRING, of -> ((Decision) of[0]).error(), DECISION)
-        .member("errored", BOOL, of -> !((Decision) of[0]).error().isEmpty(), DECISION);
+        .member("path", PATH_CHECK, args -> path(args), AUTHORIZER, STRING)
+        .member("group", GROUP_CHECK, args -> resourceAttribute(args, "group"), AUTHORIZER, STRING)
+        .member(
+            "serviceAccount", AUTHORIZER, args -> serviceAccount(args), AUTHORIZER, STRING, STRING)
+        .member("resource", RESOURCE_CHECK, args -> resource(args), GROUP_CHECK, STRING)
+        .member(
+            "fieldSelector", RESOURCE_CHECK, args -> fieldSelector(args), RESOURCE_CHECK, STRING)
+        .member(
+            "labelSelector", RESOURCE_CHECK, args -> labelSelector(args), RESOURCE_CHECK, STRING)
+        .member("check", DECISION, args -> check(args), PATH_CHECK, STRING)
+        .member("check", DECISION, args -> check(args), RESOURCE_CHECK, STRING)
+        .member("allowed", BOOL, args -> ((Decision) args[0]).allowed(), DECISION)
+        .member("reason", STRING, args -> ((Decision) args[0]).reason(), DECISION)
+        .member("error", STRING, args -> ((Decision) args[0]).error(), DECISION)
+        .member("errored", BOOL, args -> !((Decision) args[0]).error().isEmpty(), DECISION);
     for (String key : List.of("subresource", "namespace", "name")) {
-      functions.member(key, RESOURCE_CHECK, of -> part(of, key), RESOURCE_CHECK, STRING);
+      functions.member(
+          key, RESOURCE_CHECK, args -> resourceAttribute(args, key), RESOURCE_CHECK, STRING);
     }
   }
 
-  private static Question path(Object[] of) {
-    String path = (String) of[1];
+  private static Question path(Object[] args) {
+    String path = (String) args[1];
     if (path.isEmpty()) {
       throw new EvaluationException("path must not be empty");
     }
-    return ((Question) of[0]).with(PATH, "path", path);
+    return ((Question) args[0]).with(PATH, "path", path);
   }
 
-  private static Question part(Object[] of, String key) {
-    return ((Question) of[0]).about(key, of[1]);
+  private static Question resourceAttribute(Object[] args, String key) {
+    return ((Question) args[0]).withResourceAttribute(key, args[1]);
   }
 
-  private static Question resource(Object[] of) {
-    if ("".equals(of[1])) {
+  private static Question resource(Object[] args) {
+    if ("".equals(args[1])) {
       throw new EvaluationException("resource must not be empty");
     }
-    return part(of, "resource");
+    return resourceAttribute(args, "resource");
   }
 
-  private static Question fields(Object[] of) {
-    return part(new Object[] {of[0], JsonObject.of("rawSelector", of[1])}, "fieldSelector");
+  private static Question fieldSelector(Object[] args) {
+    return resourceAttribute(
+        new Object[] {args[0], JsonObject.of("rawSelector", args[1])}, "fieldSelector");
   }
 
-  private static Question labels(Object[] of) {
-    return part(new Object[] {of[0], JsonObject.of("rawSelector", of[1])}, "labelSelector");
+  private static Question labelSelector(Object[] args) {
+    return resourceAttribute(
+        new Object[] {args[0], JsonObject.of("rawSelector", args[1])}, "labelSelector");
   }
 
-  private static Question account(Object[] of) {
-    String namespace = (String) of[1];
-    String name = (String) of[2];
+  private static Question serviceAccount(Object[] args) {
+    String namespace = (String) args[1];
+    String name = (String) args[2];
     if (!Names.dnsSubdomain(name).isEmpty()) {
       throw new EvaluationException("Invalid service account name");
     }
@@ -114,14 +123,14 @@ final class AuthorizerFunctions {
             "system:serviceaccounts",
             "system:serviceaccounts:" + namespace,
             "system:authenticated");
-    return ((Question) of[0])
+    return ((Question) args[0])
         .with("", "user", "system:serviceaccount:" + namespace + ":" + name)
         .with("", "groups", groups);
   }
 
-  private static Decision check(Object[] of) {
-    Question asked = (Question) of[0];
-    Question question = asked.with(asked.spec().has(PATH) ? PATH : RESOURCE, "verb", of[1]);
-    return question.authorizer().check(question.spec());
+  private static Decision check(Object[] args) {
+    Question pending = (Question) args[0];
+    Question complete = pending.with(pending.spec().has(PATH) ? PATH : RESOURCE, "verb", args[1]);
+    return complete.authorizer().check(complete.spec());
   }
 }

@@ -4,16 +4,16 @@ package kontiki.orchestrator.api.cel;
  * Thrown when the cost budget of a validation is exhausted. No further expressions are evaluated.
  */
 public final class BudgetException extends RuntimeException {
-  static final String SPENT =
+  static final String MESSAGE =
       "validation failed due to running out of cost budget, no further validation rules will be"
           + " run";
 
   BudgetException() {
-    super(SPENT, null, false, false);
+    super(MESSAGE, null, false, false);
   }
 
   @Override
   public String getMessage() {
-    return SPENT;
+    return MESSAGE;
   }
 }

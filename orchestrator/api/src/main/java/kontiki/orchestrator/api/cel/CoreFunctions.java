@@ -1,7 +1,7 @@
 package kontiki.orchestrator.api.cel;
 
-import static kontiki.orchestrator.api.cel.Kind.ANY;
-import static kontiki.orchestrator.api.cel.Kind.STRING;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.ANY;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
 
 import dev.cel.common.values.CelByteString;
 import dev.cel.common.values.NullValue;
@@ -10,63 +10,66 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 
 /**
  * Implements the standard CEL functions that must work on JSON trees, because the cel-java
  * implementations do not accept a {@code JsonObject}. The library already declares all of them.
  */
 final class CoreFunctions {
-  private static final Kind LIST = Kind.listOf(ANY);
+  private static final CelValueType LIST = CelValueType.listOf(ANY);
 
   private CoreFunctions() {}
 
-  static void addTo(Functions functions) {
+  static void addTo(CelFunctionRegistry functions) {
     functions
-        .does("type", of -> TypeName.of(of[0]), ANY)
-        .does("dyn", of -> of[0], ANY)
-        .does("size", of -> size(of[0]), ANY)
-        .does("_[_]", of -> Access.index(of[0], of[1]), ANY, ANY)
-        .does("_+_", of -> Values.joined((List<?>) of[0], (List<?>) of[1]), LIST, LIST)
-        .does("_<_", of -> Values.order(of[0], of[1]) < 0, ANY, ANY)
-        .does("_<=_", of -> Values.order(of[0], of[1]) <= 0, ANY, ANY)
-        .does("_>_", of -> Values.order(of[0], of[1]) > 0, ANY, ANY)
-        .does("_>=_", of -> Values.order(of[0], of[1]) >= 0, ANY, ANY)
-        .does("string", of -> of[0], STRING);
-    optionals(functions);
+        .implement("type", args -> CelTypeValue.of(args[0]), ANY)
+        .implement("dyn", args -> args[0], ANY)
+        .implement("size", args -> size(args[0]), ANY)
+        .implement("_[_]", args -> FieldAccess.index(args[0], args[1]), ANY, ANY)
+        .implement(
+            "_+_", args -> CelValues.concat((List<?>) args[0], (List<?>) args[1]), LIST, LIST)
+        .implement("_<_", args -> CelValues.order(args[0], args[1]) < 0, ANY, ANY)
+        .implement("_<=_", args -> CelValues.order(args[0], args[1]) <= 0, ANY, ANY)
+        .implement("_>_", args -> CelValues.order(args[0], args[1]) > 0, ANY, ANY)
+        .implement("_>=_", args -> CelValues.order(args[0], args[1]) >= 0, ANY, ANY)
+        .implement("string", args -> args[0], STRING);
+    addOptionalFunctions(functions);
     functions
-        .does("cel.@mapInsert", of -> insert(of[0], Map.of(of[1], of[2])), ANY, ANY, ANY)
-        .does("cel.@mapInsert", of -> insert(of[0], of[1]), ANY, ANY);
+        .implement(
+            "cel.@mapInsert", args -> insert(args[0], Map.of(args[1], args[2])), ANY, ANY, ANY)
+        .implement("cel.@mapInsert", args -> insert(args[0], args[1]), ANY, ANY);
   }
 
   private static Object size(Object value) {
-    if (value instanceof Optional<?> || Values.size(value) == 1 && !hasSize(value)) {
+    if (value instanceof Optional<?> || CelValues.size(value) == 1 && !hasSize(value)) {
       throw EvaluationException.noSuchOverload();
     }
-    return Values.size(value);
+    return CelValues.size(value);
   }
 
   private static boolean hasSize(Object value) {
     return value instanceof String
         || value instanceof List<?>
         || value instanceof CelByteString
-        || Values.isMap(value);
+        || CelValues.isMap(value);
   }
 
-  private static void optionals(Functions functions) {
-    Kind optional = Kind.optionalOf(ANY);
+  private static void addOptionalFunctions(CelFunctionRegistry functions) {
+    CelValueType optional = CelValueType.optionalOf(ANY);
     functions
-        .does("_?._", of -> Access.field(of[0], (String) of[1]), ANY, STRING)
-        .does("_[?_]", of -> Access.item(of[0], of[1]), ANY, ANY)
-        .does("optional.of", of -> Optional.of(of[0]), ANY)
-        .does("optional.none", of -> Optional.empty())
-        .does(
+        .implement("_?._", args -> FieldAccess.field(args[0], (String) args[1]), ANY, STRING)
+        .implement("_[?_]", args -> FieldAccess.item(args[0], args[1]), ANY, ANY)
+        .implement("optional.of", args -> Optional.of(args[0]), ANY)
+        .implement("optional.none", args -> Optional.empty())
+        .implement(
             "optional.ofNonZeroValue",
-            of -> isZero(of[0]) ? Optional.empty() : Optional.of(of[0]),
+            args -> isZero(args[0]) ? Optional.empty() : Optional.of(args[0]),
             ANY)
-        .does("hasValue", of -> Access.optional(of[0]).isPresent(), optional)
-        .does("value", of -> value(Access.optional(of[0])), optional)
-        .does("optional.unwrap", of -> unwrapped((List<?>) of[0]), LIST)
-        .does("unwrapOpt", of -> unwrapped((List<?>) of[0]), LIST);
+        .implement("hasValue", args -> FieldAccess.asOptional(args[0]).isPresent(), optional)
+        .implement("value", args -> value(FieldAccess.asOptional(args[0])), optional)
+        .implement("optional.unwrap", args -> unwrap((List<?>) args[0]), LIST)
+        .implement("unwrapOpt", args -> unwrap((List<?>) args[0]), LIST);
   }
 
   private static Object value(Optional<?> optional) {
@@ -76,18 +79,18 @@ final class CoreFunctions {
     throw new EvaluationException("optional.none() dereference");
   }
 
-  private static List<Object> unwrapped(List<?> items) {
-    List<Object> values = new Values.Growing();
-    items.forEach(item -> Access.optional(Values.of(item)).ifPresent(values::add));
+  private static List<Object> unwrap(List<?> items) {
+    List<Object> values = new CelValues.MutableList();
+    items.forEach(item -> FieldAccess.asOptional(CelValues.of(item)).ifPresent(values::add));
     return values;
   }
 
   private static boolean isZero(Object value) {
     return switch (value) {
       case Number number -> number.doubleValue() == 0;
-      case Boolean truth -> !truth;
-      case NullValue nothing -> true;
-      default -> hasSize(value) && Values.size(value) == 0;
+      case Boolean bool -> !bool;
+      case NullValue nullValue -> true;
+      default -> hasSize(value) && CelValues.size(value) == 0;
     };
   }
 
@@ -95,14 +98,14 @@ final class CoreFunctions {
    * Adds entries to a macro's accumulator map in place, which is safe because nothing else
    * references it.
    */
-  private static Object insert(Object made, Object more) {
-    if (!(made instanceof Values.GrowingMap growing)) {
+  private static Object insert(Object accumulator, Object entries) {
+    if (!(accumulator instanceof CelValues.MutableMap map)) {
       throw EvaluationException.noSuchOverload();
     }
-    for (Iterator<?> keys = Values.iterate(more); keys.hasNext(); ) {
+    for (Iterator<?> keys = CelValues.iterate(entries); keys.hasNext(); ) {
       Object key = keys.next();
-      growing.insert(key, Objects.requireNonNull(Values.find(more, key)));
+      map.insert(key, Objects.requireNonNull(CelValues.find(entries, key)));
     }
-    return growing;
+    return map;
   }
 }

@@ -30,17 +30,17 @@ public final class Environment {
   }
 
   /** Returns a copy with an additional variable. */
-  Environment with(String name, CelType type, List<StructType> more) {
+  Environment with(String name, CelType type, List<StructType> extraTypes) {
     Map<String, CelType> all = new LinkedHashMap<>(variables);
     all.put(name, type);
-    return new Environment(all, with(more).types);
+    return new Environment(all, with(extraTypes).types);
   }
 
   /** Returns a copy with additional types, which replace existing types of the same name. */
-  Environment with(List<StructType> more) {
+  Environment with(List<StructType> extraTypes) {
     List<StructType> known = new ArrayList<>(types);
-    known.removeIf(old -> more.stream().anyMatch(one -> one.name().equals(old.name())));
-    known.addAll(more);
+    known.removeIf(old -> extraTypes.stream().anyMatch(one -> one.name().equals(old.name())));
+    known.addAll(extraTypes);
     return new Environment(variables, known);
   }
 
@@ -54,23 +54,23 @@ public final class Environment {
   public Expression compile(String text, String... results) {
     CelAbstractSyntaxTree tree = check(text);
     String type = CelTypes.format(tree.getResultType());
-    List<String> wanted = List.of(results);
-    if (!wanted.isEmpty() && !wanted.contains(type)) {
+    List<String> expected = List.of(results);
+    if (!expected.isEmpty() && !expected.contains(type)) {
       throw new CompilationException(
-          wanted.size() == 1
-              ? "must evaluate to " + wanted.getFirst() + " but got " + type
-              : "must evaluate to one of [" + String.join(" ", wanted) + "] but got " + type);
+          expected.size() == 1
+              ? "must evaluate to " + expected.getFirst() + " but got " + type
+              : "must evaluate to one of [" + String.join(" ", expected) + "] but got " + type);
     }
-    return new Expression(text, tree, Language.FUNCTIONS);
+    return new Expression(text, tree, CelBaseEnvironment.FUNCTIONS);
   }
 
   /** Parses and type-checks an expression, and returns the typed AST. */
   CelAbstractSyntaxTree check(String text) {
     CelValidationResult parsed = compiler().parse(text);
-    return accepted(compiler().check(accepted(parsed, "Syntax error: ")), "");
+    return astOrThrow(compiler().check(astOrThrow(parsed, "Syntax error: ")), "");
   }
 
-  private static CelAbstractSyntaxTree accepted(CelValidationResult result, String kind) {
+  private static CelAbstractSyntaxTree astOrThrow(CelValidationResult result, String kind) {
     try {
       return result.getAst();
     } catch (CelValidationException invalid) {
@@ -78,17 +78,17 @@ public final class Environment {
           invalid.getErrors().stream()
               .map(one -> CelIssue.formatError(one.getSourceLocation(), kind + one.getMessage()))
               .toList();
-      String shown = CelIssue.toDisplayString(issues, invalid.getSource());
-      throw new CompilationException("compilation failed: " + shown, shown);
+      String formatted = CelIssue.toDisplayString(issues, invalid.getSource());
+      throw new CompilationException("compilation failed: " + formatted, formatted);
     }
   }
 
   private CelCompiler compiler() {
     CelCompiler known = compiler;
     if (known == null) {
-      CelCompilerBuilder builder = Language.COMPILER.toCompilerBuilder();
+      CelCompilerBuilder builder = CelBaseEnvironment.COMPILER.toCompilerBuilder();
       variables.forEach(builder::addVar);
-      known = builder.setTypeProvider(new Language.Types(types)).build();
+      known = builder.setTypeProvider(new CelBaseEnvironment.StructTypeProvider(types)).build();
       compiler = known;
     }
     return known;

@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 public final class Expression {
   private final String text;
   private final CelType type;
-  private final Program program;
+  private final CelEvalNode program;
   private final int locals;
-  private final Set<String> names;
+  private final Set<String> referencedNames;
 
-  Expression(String text, CelAbstractSyntaxTree tree, Functions functions) {
+  Expression(String text, CelAbstractSyntaxTree tree, CelFunctionRegistry functions) {
     this.text = text;
     this.type = tree.getResultType();
-    Planner planner = new Planner(tree, functions);
+    CelPlanner planner = new CelPlanner(tree, functions);
     this.program = planner.plan();
     this.locals = planner.locals();
-    this.names =
+    this.referencedNames =
         tree.getReferenceMap().values().stream()
             .map(CelReference::name)
             .collect(Collectors.toUnmodifiableSet());
@@ -38,13 +38,13 @@ public final class Expression {
   }
 
   /** Returns whether the result type has the given CEL name. */
-  boolean isOf(String typeName) {
+  boolean hasType(String typeName) {
     return CelTypes.format(type).equals(typeName);
   }
 
   /** Returns whether the expression references a variable. */
-  boolean mentions(String variable) {
-    return names.contains(variable);
+  boolean references(String variable) {
+    return referencedNames.contains(variable);
   }
 
   /**
@@ -54,10 +54,10 @@ public final class Expression {
    * @throws BudgetException if the budget is exhausted
    */
   Object evaluate(Variables variables, Budget budget) {
-    Program.Frame frame = new Program.Frame(variables, locals);
+    CelEvalNode.Frame frame = new CelEvalNode.Frame(variables, locals);
     try {
       return program.run(frame);
-    } catch (Meter.LimitException limit) {
+    } catch (CelCostTracker.LimitException limit) {
       throw EvaluationException.tooCostly(String.valueOf(limit.getMessage()));
     } finally {
       budget.spend(frame.meter().cost());
@@ -73,7 +73,7 @@ public final class Expression {
    * Evaluates the expression and returns a JSON tree that the caller owns; see {@link #evaluate}.
    */
   public @Nullable Object tree(Variables variables, Budget budget) {
-    return Values.toTree(evaluate(variables, budget));
+    return CelValues.toTree(evaluate(variables, budget));
   }
 
   /**
@@ -81,7 +81,7 @@ public final class Expression {
    * single-line message.
    */
   public @Nullable String message(Variables variables, Budget budget) {
-    return Messages.of(this, variables, budget);
+    return MessageExpressionEvaluator.evaluate(this, variables, budget);
   }
 
   /** Formats the error message for a failed evaluation. */

@@ -1,6 +1,6 @@
 package kontiki.orchestrator.api.cel;
 
-import static kontiki.orchestrator.api.cel.Kind.STRING;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 import kontiki.orchestrator.api.value.Formats;
 import kontiki.orchestrator.api.value.Names;
 
@@ -20,11 +21,12 @@ final class FormatFunctions {
   /** A named string format, with a function that returns the validation errors of a string. */
   private record Format(String name, Function<String, List<String>> check) {}
 
-  private static final Kind FORMAT = Kind.own("kubernetes.NamedFormat", Format.class);
+  private static final CelValueType FORMAT =
+      CelValueType.opaque("kubernetes.NamedFormat", Format.class);
 
   private FormatFunctions() {}
 
-  static void addTo(Functions functions) {
+  static void addTo(CelFunctionRegistry functions) {
     Map<String, Format> formats = new LinkedHashMap<>();
     add(formats, "dns1123Label", Names::dnsLabel);
     add(formats, "dns1123Subdomain", Names::dnsSubdomain);
@@ -34,23 +36,23 @@ final class FormatFunctions {
     add(formats, "dns1123LabelPrefix", prefix(Names::dnsLabel));
     add(formats, "dns1123SubdomainPrefix", prefix(Names::dnsSubdomain));
     add(formats, "dns1035LabelPrefix", prefix(Names::dns1035Label));
-    add(formats, "uri", like(TextFunctions::isUrl, "invalid URI for request"));
-    add(formats, "uuid", like(of("uuid"), "does not match the UUID format"));
-    add(formats, "byte", like(of("byte"), "invalid base64"));
-    add(formats, "date", like(of("date"), "invalid date"));
-    add(formats, "datetime", like(of("datetime"), "invalid datetime"));
+    add(formats, "uri", validator(StringFunctions::isUrl, "invalid URI for request"));
+    add(formats, "uuid", validator(openApiFormat("uuid"), "does not match the UUID format"));
+    add(formats, "byte", validator(openApiFormat("byte"), "invalid base64"));
+    add(formats, "date", validator(openApiFormat("date"), "invalid date"));
+    add(formats, "datetime", validator(openApiFormat("datetime"), "invalid datetime"));
     formats.forEach(
         (name, format) -> functions.global("format." + name, FORMAT, arguments -> format));
     functions
         .global(
             "format.named",
-            Kind.optionalOf(FORMAT),
-            of -> Optional.ofNullable(formats.get(String.valueOf(of[0]))),
+            CelValueType.optionalOf(FORMAT),
+            args -> Optional.ofNullable(formats.get(String.valueOf(args[0]))),
             STRING)
         .member(
             "validate",
-            Kind.optionalOf(Kind.listOf(STRING)),
-            of -> validate((Format) of[0], (String) of[1]),
+            CelValueType.optionalOf(CelValueType.listOf(STRING)),
+            args -> validate((Format) args[0], (String) args[1]),
             FORMAT,
             STRING);
   }
@@ -61,15 +63,15 @@ final class FormatFunctions {
   }
 
   private static Object validate(Format format, String text) {
-    List<String> wrong = format.check().apply(text);
-    return wrong.isEmpty() ? Optional.empty() : Optional.of(wrong);
+    List<String> errors = format.check().apply(text);
+    return errors.isEmpty() ? Optional.empty() : Optional.of(errors);
   }
 
-  private static Predicate<String> of(String format) {
+  private static Predicate<String> openApiFormat(String format) {
     return text -> Formats.matches(format, text);
   }
 
-  private static Function<String, List<String>> like(Predicate<String> test, String problem) {
+  private static Function<String, List<String>> validator(Predicate<String> test, String problem) {
     return text -> test.test(text) ? List.of() : List.of(problem);
   }
 

@@ -38,9 +38,9 @@ public final class IdentityExpressions {
    * extra}.
    */
   public static Expression ofUser(String text, String... results) {
-    CelType texts = ListType.create(SimpleType.STRING);
+    CelType stringList = ListType.create(SimpleType.STRING);
     StructType user =
-        Language.struct(
+        CelBaseEnvironment.struct(
             "kubernetes.UserInfo",
             Map.of(
                 "username",
@@ -48,29 +48,29 @@ public final class IdentityExpressions {
                 "uid",
                 SimpleType.STRING,
                 "groups",
-                texts,
+                stringList,
                 "extra",
-                MapType.create(SimpleType.STRING, texts)));
+                MapType.create(SimpleType.STRING, stringList)));
     return new Environment(Map.of(USER, user), List.of(user)).compile(text, results);
   }
 
   /** Compiles an expression over the {@code spec} of a SubjectAccessReview. */
   public static Expression ofRequest(String text, String... results) {
-    ObjectTypes types = new ObjectTypes();
+    ResourceCelTypes types = new ResourceCelTypes();
     CelType request =
         types.struct(BuiltinSchemas.struct("authorization/v1", "SubjectAccessReviewSpec"));
     return new Environment(Map.of(REQUEST, request), types.structs()).compile(text, results);
   }
 
   public static Variables claims(JsonObject claims) {
-    return name -> name.equals(CLAIMS) ? Values.of(claims) : null;
+    return name -> name.equals(CLAIMS) ? CelValues.of(claims) : null;
   }
 
   public static Variables user(JsonObject user) {
-    return name -> name.equals(USER) ? Values.of(user) : null;
+    return name -> name.equals(USER) ? CelValues.of(user) : null;
   }
 
   public static Variables request(JsonObject spec) {
-    return name -> name.equals(REQUEST) ? Values.of(spec) : null;
+    return name -> name.equals(REQUEST) ? CelValues.of(spec) : null;
   }
 }

@@ -1,13 +1,13 @@
 package kontiki.orchestrator.api.cel;
 
-import static kontiki.orchestrator.api.cel.Kind.ANY;
-import static kontiki.orchestrator.api.cel.Kind.BOOL;
-import static kontiki.orchestrator.api.cel.Kind.DOUBLE;
-import static kontiki.orchestrator.api.cel.Kind.DURATION;
-import static kontiki.orchestrator.api.cel.Kind.INT;
-import static kontiki.orchestrator.api.cel.Kind.ITEM;
-import static kontiki.orchestrator.api.cel.Kind.STRING;
-import static kontiki.orchestrator.api.cel.Kind.UINT;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.ANY;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.BOOL;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.DOUBLE;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.DURATION;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.INT;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.ITEM;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.UINT;
 
 import dev.cel.common.types.SimpleType;
 import dev.cel.common.values.CelByteString;
@@ -15,71 +15,78 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 
 /**
  * The CEL list functions: those of Kubernetes (apiserver, pkg/cel/library/lists.go) and those of
  * cel-go's list extension (ext/lists.go), which cel-java declares.
  */
 final class ListFunctions {
-  private static final Kind TIMESTAMP = new Kind(SimpleType.TIMESTAMP, Instant.class);
-  private static final Kind BYTES = new Kind(SimpleType.BYTES, CelByteString.class);
-  private static final Kind ITEMS = Kind.listOf(ITEM);
-  private static final int LONGEST_RANGE = 1_000_000;
+  private static final CelValueType TIMESTAMP =
+      new CelValueType(SimpleType.TIMESTAMP, Instant.class);
+  private static final CelValueType BYTES = new CelValueType(SimpleType.BYTES, CelByteString.class);
+  private static final CelValueType ITEMS = CelValueType.listOf(ITEM);
+  private static final int MAX_RANGE_SIZE = 1_000_000;
 
   private ListFunctions() {}
 
-  static void addTo(Functions functions) {
-    for (Kind item : List.of(INT, UINT, DOUBLE, BOOL, DURATION, TIMESTAMP, STRING, BYTES)) {
-      Kind items = Kind.listOf(item);
+  static void addTo(CelFunctionRegistry functions) {
+    for (CelValueType item : List.of(INT, UINT, DOUBLE, BOOL, DURATION, TIMESTAMP, STRING, BYTES)) {
+      CelValueType items = CelValueType.listOf(item);
       functions
-          .member("isSorted", BOOL, of -> isSorted(items(of[0])), items)
-          .member("min", item, of -> outermost("min", items(of[0]), 1), items)
-          .member("max", item, of -> outermost("max", items(of[0]), -1), items);
+          .member("isSorted", BOOL, args -> isSorted(items(args[0])), items)
+          .member("min", item, args -> minOrMax("min", items(args[0]), 1), items)
+          .member("max", item, args -> minOrMax("max", items(args[0]), -1), items);
     }
-    for (Kind item : List.of(INT, UINT, DOUBLE, DURATION)) {
-      functions.member("sum", item, of -> sum(functions, items(of[0])), Kind.listOf(item));
+    for (CelValueType item : List.of(INT, UINT, DOUBLE, DURATION)) {
+      functions.member(
+          "sum", item, args -> sum(functions, items(args[0])), CelValueType.listOf(item));
     }
     functions
-        .member("indexOf", INT, of -> (long) indexOf(items(of[0]), of[1]), ITEMS, ITEM)
-        .member("lastIndexOf", INT, of -> lastIndexOf(items(of[0]), of[1]), ITEMS, ITEM)
-        .does("distinct", of -> distinct(items(of[0])), ITEMS)
-        .does("flatten", of -> flat(items(of[0]), 1), ITEMS)
-        .does("flatten", of -> flat(items(of[0]), (Long) of[1]), ITEMS, INT)
-        .does("lists.range", of -> range((Long) of[0]), INT)
-        .does("reverse", of -> items(of[0]).reversed(), ITEMS)
-        .does("slice", of -> slice(items(of[0]), (Long) of[1], (Long) of[2]), ITEMS, INT, INT)
-        .does("sort", of -> sorted(items(of[0])), ITEMS)
-        .does("first", of -> Access.item(of[0], 0L), Kind.listOf(ANY))
-        .does("last", of -> Access.item(of[0], items(of[0]).size() - 1L), Kind.listOf(ANY));
+        .member("indexOf", INT, args -> (long) indexOf(items(args[0]), args[1]), ITEMS, ITEM)
+        .member("lastIndexOf", INT, args -> lastIndexOf(items(args[0]), args[1]), ITEMS, ITEM)
+        .implement("distinct", args -> distinct(items(args[0])), ITEMS)
+        .implement("flatten", args -> flatten(items(args[0]), 1), ITEMS)
+        .implement("flatten", args -> flatten(items(args[0]), (Long) args[1]), ITEMS, INT)
+        .implement("lists.range", args -> range((Long) args[0]), INT)
+        .implement("reverse", args -> items(args[0]).reversed(), ITEMS)
+        .implement(
+            "slice", args -> slice(items(args[0]), (Long) args[1], (Long) args[2]), ITEMS, INT, INT)
+        .implement("sort", args -> sorted(items(args[0])), ITEMS)
+        .implement("first", args -> FieldAccess.item(args[0], 0L), CelValueType.listOf(ANY))
+        .implement(
+            "last",
+            args -> FieldAccess.item(args[0], items(args[0]).size() - 1L),
+            CelValueType.listOf(ANY));
   }
 
   private static List<Object> items(Object list) {
-    List<Object> items = new Values.Growing();
-    ((List<?>) list).forEach(item -> items.add(Values.of(item)));
+    List<Object> items = new CelValues.MutableList();
+    ((List<?>) list).forEach(item -> items.add(CelValues.of(item)));
     return items;
   }
 
   private static boolean isSorted(List<Object> items) {
     for (int i = 1; i < items.size(); i++) {
-      if (Values.order(items.get(i - 1), items.get(i)) > 0) {
+      if (CelValues.order(items.get(i - 1), items.get(i)) > 0) {
         return false;
       }
     }
     return true;
   }
 
-  private static Object outermost(String name, List<Object> items, int sign) {
+  private static Object minOrMax(String name, List<Object> items, int sign) {
     if (items.isEmpty()) {
       throw new EvaluationException(name + " called on empty list");
     }
     Object best = items.getFirst();
     for (Object item : items) {
-      best = Values.order(item, best) * sign < 0 ? item : best;
+      best = CelValues.order(item, best) * sign < 0 ? item : best;
     }
     return best;
   }
 
-  private static Object sum(Functions functions, List<Object> items) {
+  private static Object sum(CelFunctionRegistry functions, List<Object> items) {
     Object sum = items.isEmpty() ? 0L : items.getFirst();
     for (int i = 1; i < items.size(); i++) {
       sum = functions.call("_+_", new Object[] {sum, items.get(i)});
@@ -87,30 +94,30 @@ final class ListFunctions {
     return sum;
   }
 
-  private static int indexOf(List<Object> items, Object wanted) {
-    Meter meter = new Meter();
+  private static int indexOf(List<Object> items, Object target) {
+    CelCostTracker meter = new CelCostTracker();
     return IntStream.range(0, items.size())
-        .filter(i -> Values.equal(items.get(i), wanted, meter))
+        .filter(i -> CelValues.equal(items.get(i), target, meter))
         .findFirst()
         .orElse(-1);
   }
 
-  private static long lastIndexOf(List<Object> items, Object wanted) {
-    int fromEnd = indexOf(items.reversed(), wanted);
+  private static long lastIndexOf(List<Object> items, Object target) {
+    int fromEnd = indexOf(items.reversed(), target);
     return fromEnd < 0 ? -1 : items.size() - 1 - fromEnd;
   }
 
   private static List<Object> distinct(List<Object> items) {
-    List<Object> made = new Values.Growing();
-    made.addAll(new LinkedHashSet<>(items));
-    return made;
+    List<Object> result = new CelValues.MutableList();
+    result.addAll(new LinkedHashSet<>(items));
+    return result;
   }
 
-  private static List<Object> flat(List<Object> items, long depth) {
-    List<Object> flat = new Values.Growing();
+  private static List<Object> flatten(List<Object> items, long depth) {
+    List<Object> flat = new CelValues.MutableList();
     for (Object item : items) {
       if (depth > 0 && item instanceof List<?> inner) {
-        flat.addAll(flat(items(inner), depth - 1));
+        flat.addAll(flatten(items(inner), depth - 1));
       } else {
         flat.add(item);
       }
@@ -119,10 +126,10 @@ final class ListFunctions {
   }
 
   private static List<Object> range(long end) {
-    if (end > LONGEST_RANGE) {
+    if (end > MAX_RANGE_SIZE) {
       throw new EvaluationException("lists.range: " + end + " is too large");
     }
-    List<Object> range = new Values.Growing();
+    List<Object> range = new CelValues.MutableList();
     for (long i = 0; i < end; i++) {
       range.add(i);
     }
@@ -138,7 +145,7 @@ final class ListFunctions {
   }
 
   private static List<Object> sorted(List<Object> items) {
-    items.sort(Values::order);
+    items.sort(CelValues::order);
     return items;
   }
 }

@@ -14,7 +14,7 @@ import kontiki.orchestrator.api.value.Names;
  * are true (apiserver, pkg/admission/plugin/webhook/matchconditions). Immutable and thread-safe.
  */
 public final class MatchConditions {
-  private static final int MOST = 64;
+  private static final int MAX_CONDITIONS = 64;
 
   /** The result of matching, which decides whether the webhook or policy is invoked. */
   public sealed interface Outcome {
@@ -71,24 +71,25 @@ public final class MatchConditions {
 
   static List<FieldError> check(List<JsonObject> conditions, String path, Environment environment) {
     List<FieldError> errors = new ArrayList<>();
-    if (conditions.size() > MOST) {
-      String words = "must have at most " + MOST + " items";
-      errors.add(new FieldError(Type.TOO_MANY, path, (long) conditions.size(), words));
+    if (conditions.size() > MAX_CONDITIONS) {
+      String message = "must have at most " + MAX_CONDITIONS + " items";
+      errors.add(new FieldError(Type.TOO_MANY, path, (long) conditions.size(), message));
     }
     Set<String> names = new HashSet<>();
     for (int i = 0; i < conditions.size(); i++) {
-      String at = path + "[" + i + "]";
+      String itemPath = path + "[" + i + "]";
       String name = conditions.get(i).string("name", "");
       if (name.isEmpty()) {
-        errors.add(new FieldError(Type.REQUIRED, at + ".name", null, ""));
+        errors.add(new FieldError(Type.REQUIRED, itemPath + ".name", null, ""));
       } else if (!names.add(name)) {
-        errors.add(new FieldError(Type.DUPLICATE, at + ".name", name, ""));
+        errors.add(new FieldError(Type.DUPLICATE, itemPath + ".name", name, ""));
       }
-      for (String wrong : name.isEmpty() ? List.<String>of() : Names.qualifiedName(name)) {
-        errors.add(new FieldError(Type.INVALID, at + ".name", name, wrong));
+      for (String error : name.isEmpty() ? List.<String>of() : Names.qualifiedName(name)) {
+        errors.add(new FieldError(Type.INVALID, itemPath + ".name", name, error));
       }
       String text = conditions.get(i).string("expression", "");
-      errors.addAll(Expressions.check(text, at + ".expression", environment, "bool"));
+      errors.addAll(
+          ExpressionFieldValidator.check(text, itemPath + ".expression", environment, "bool"));
     }
     return errors;
   }
@@ -101,8 +102,8 @@ public final class MatchConditions {
         if (!condition.expression().test(variables, budget)) {
           return new Outcome.DiffersIn(condition.name());
         }
-      } catch (BudgetException spent) {
-        return new Outcome.Failed(spent.getMessage());
+      } catch (BudgetException exhausted) {
+        return new Outcome.Failed(exhausted.getMessage());
       } catch (EvaluationException failed) {
         failures.add(condition.expression().failure(failed));
       }

@@ -22,11 +22,11 @@ import kontiki.orchestrator.api.value.RegularExpressions;
  */
 public final class Mutation {
   private static final String OBJECT = "Object";
-  private static final Pattern WRITTEN =
+  private static final Pattern OBJECT_TYPE_NAME =
       RegularExpressions.compile("\\bObject(?:\\.[A-Za-z_][A-Za-z0-9_]*)*");
-  private static final Pattern NAME = RegularExpressions.compile("[A-Za-z_][A-Za-z0-9_]*");
+  private static final Pattern IDENTIFIER = RegularExpressions.compile("[A-Za-z_][A-Za-z0-9_]*");
   private static final StructType PATCH =
-      Language.struct(
+      CelBaseEnvironment.struct(
           "JSONPatch",
           Map.of(
               "op", SimpleType.STRING,
@@ -62,14 +62,14 @@ public final class Mutation {
    */
   private static List<StructType> types(String text) {
     Map<String, CelType> fields = new LinkedHashMap<>();
-    for (Matcher names = NAME.matcher(text); names.find(); ) {
+    for (Matcher names = IDENTIFIER.matcher(text); names.find(); ) {
       fields.put(names.group(), SimpleType.DYN);
     }
     Set<String> types = new LinkedHashSet<>();
-    for (Matcher written = WRITTEN.matcher(text); written.find(); ) {
-      types.add(written.group());
+    for (Matcher literal = OBJECT_TYPE_NAME.matcher(text); literal.find(); ) {
+      types.add(literal.group());
     }
-    return types.stream().map(name -> Language.struct(name, fields)).toList();
+    return types.stream().map(name -> CelBaseEnvironment.struct(name, fields)).toList();
   }
 
   /**
@@ -87,8 +87,8 @@ public final class Mutation {
    */
   public JsonObject configuration(Variables variables, Budget budget) {
     Object value = expression.evaluate(variables, budget);
-    checkPlace(value, OBJECT);
-    if (Values.toTree(value) instanceof JsonObject tree) {
+    checkTypeName(value, OBJECT);
+    if (CelValues.toTree(value) instanceof JsonObject tree) {
       return tree;
     }
     throw new EvaluationException("unsupported return type from ApplyConfiguration expression");
@@ -98,29 +98,29 @@ public final class Mutation {
   public JsonArray patch(Variables variables, Budget budget) {
     Object value = expression.evaluate(variables, budget);
     for (Object operation : value instanceof List<?> operations ? operations : List.of()) {
-      Object added = Values.find(operation, "value");
-      if (added instanceof Values.Written written) {
-        checkPlace(written, written.type());
+      Object added = CelValues.find(operation, "value");
+      if (added instanceof CelValues.ObjectLiteral literal) {
+        checkTypeName(literal, literal.type());
       }
     }
-    return Values.toTree(value) instanceof JsonArray operations ? operations : new JsonArray();
+    return CelValues.toTree(value) instanceof JsonArray operations ? operations : new JsonArray();
   }
 
-  private static void checkPlace(Object value, String place) {
+  private static void checkTypeName(Object value, String expectedType) {
     switch (value) {
-      case Values.Written written -> {
-        if (!written.type().equals(place)) {
+      case CelValues.ObjectLiteral literal -> {
+        if (!literal.type().equals(expectedType)) {
           throw new EvaluationException(
               "type mismatch: unexpected type name \""
-                  + written.type()
+                  + literal.type()
                   + "\", expected \""
-                  + place
+                  + expectedType
                   + "\", which matches field name path from root Object type");
         }
-        written.forEach((key, part) -> checkPlace(part, place + "." + key));
+        literal.forEach((key, child) -> checkTypeName(child, expectedType + "." + key));
       }
-      case Map<?, ?> map -> map.values().forEach(part -> checkPlace(part, place));
-      case List<?> items -> items.forEach(item -> checkPlace(Values.of(item), place));
+      case Map<?, ?> map -> map.values().forEach(child -> checkTypeName(child, expectedType));
+      case List<?> items -> items.forEach(item -> checkTypeName(CelValues.of(item), expectedType));
       default -> {
         // Scalars have no type name to check.
       }

@@ -37,20 +37,20 @@ public final class PolicyScope {
    * @throws CompilationException if a variable is invalid
    */
   public static PolicyScope of(JsonObject spec) {
-    PolicyScope scope = start(spec);
+    PolicyScope scope = baseScope(spec);
     for (JsonObject variable : spec.objects(VARIABLES)) {
       scope = scope.with(variable);
     }
     return scope;
   }
 
-  private static PolicyScope start(JsonObject spec) {
+  private static PolicyScope baseScope(JsonObject spec) {
     Environment request = AdmissionVariables.environment();
-    Environment known =
+    Environment base =
         spec.object("paramKind") == null
             ? request
             : request.with("params", SimpleType.DYN, List.of());
-    return new PolicyScope(declaring(known, Map.of()), Map.of());
+    return new PolicyScope(declareVariables(base, Map.of()), Map.of());
   }
 
   /**
@@ -61,25 +61,28 @@ public final class PolicyScope {
    * @param types the struct types that the object and the params use
    */
   static PolicyScope typed(
-      JsonObject spec, CelType object, @Nullable CelType params, ObjectTypes types) {
-    Environment known =
+      JsonObject spec, CelType object, @Nullable CelType params, ResourceCelTypes types) {
+    Environment base =
         AdmissionVariables.environment()
             .with("object", object, types.structs())
             .with("oldObject", object, List.of());
     if (spec.object("paramKind") != null) {
-      known = known.with("params", params == null ? SimpleType.DYN : params, List.of());
+      base = base.with("params", params == null ? SimpleType.DYN : params, List.of());
     }
     Map<String, CelType> variables = new LinkedHashMap<>();
     for (JsonObject variable : spec.objects(VARIABLES)) {
       CelType type;
       try {
-        type = declared(known, variables).check(variable.string("expression", "")).getResultType();
-      } catch (CompilationException unfit) {
+        type =
+            declareVariableTypes(base, variables)
+                .check(variable.string("expression", ""))
+                .getResultType();
+      } catch (CompilationException typeError) {
         type = SimpleType.DYN;
       }
       variables.put(variable.string("name", ""), type);
     }
-    return new PolicyScope(declared(known, variables), Map.of());
+    return new PolicyScope(declareVariableTypes(base, variables), Map.of());
   }
 
   /**
@@ -89,27 +92,27 @@ public final class PolicyScope {
     try {
       environment.check(text);
       return "";
-    } catch (CompilationException wrong) {
-      return wrong.issues();
+    } catch (CompilationException invalid) {
+      return invalid.issues();
     }
   }
 
-  private static Environment declaring(Environment known, Map<String, Expression> variables) {
+  private static Environment declareVariables(Environment base, Map<String, Expression> variables) {
     Map<String, CelType> types = new LinkedHashMap<>();
     variables.forEach((name, expression) -> types.put(name, expression.type()));
-    return declared(known, types);
+    return declareVariableTypes(base, types);
   }
 
-  private static Environment declared(Environment known, Map<String, CelType> types) {
-    StructType fields = Language.struct("kubernetes.variables", types);
-    return known.with(VARIABLES, fields, List.of(fields));
+  private static Environment declareVariableTypes(Environment base, Map<String, CelType> types) {
+    StructType fields = CelBaseEnvironment.struct("kubernetes.variables", types);
+    return base.with(VARIABLES, fields, List.of(fields));
   }
 
   private PolicyScope with(JsonObject variable) {
     Expression expression = environment.compile(variable.string("expression", ""));
-    Map<String, Expression> more = new LinkedHashMap<>(variables);
-    more.put(variable.string("name", ""), expression);
-    return new PolicyScope(declaring(environment, more), more);
+    Map<String, Expression> extended = new LinkedHashMap<>(variables);
+    extended.put(variable.string("name", ""), expression);
+    return new PolicyScope(declareVariables(environment, extended), extended);
   }
 
   /**
@@ -119,27 +122,29 @@ public final class PolicyScope {
    */
   public static List<FieldError> check(JsonObject spec, String path) {
     List<FieldError> errors = new ArrayList<>();
-    PolicyScope scope = start(spec);
+    PolicyScope scope = baseScope(spec);
     List<JsonObject> all = spec.objects(VARIABLES);
     for (int i = 0; i < all.size(); i++) {
-      String at = path + "." + VARIABLES + "[" + i + "]";
+      String itemPath = path + "." + VARIABLES + "[" + i + "]";
       String name = all.get(i).string("name", "");
       String text = all.get(i).string("expression", "");
       if (name.isEmpty()) {
-        errors.add(new FieldError(Type.REQUIRED, at + ".name", null, "name is not specified"));
+        errors.add(
+            new FieldError(Type.REQUIRED, itemPath + ".name", null, "name is not specified"));
       } else if (!name.matches("[A-Za-z_][A-Za-z0-9_]*")) {
-        String words = "name is not a valid CEL identifier";
-        errors.add(new FieldError(Type.INVALID, at + ".name", name, words));
+        String message = "name is not a valid CEL identifier";
+        errors.add(new FieldError(Type.INVALID, itemPath + ".name", name, message));
       } else if (scope.variables.containsKey(name)) {
-        errors.add(new FieldError(Type.DUPLICATE, at + ".name", name, ""));
+        errors.add(new FieldError(Type.DUPLICATE, itemPath + ".name", name, ""));
       } else if (text.isBlank()) {
-        String words = "expression is not specified";
-        errors.add(new FieldError(Type.REQUIRED, at + ".expression", null, words));
+        String message = "expression is not specified";
+        errors.add(new FieldError(Type.REQUIRED, itemPath + ".expression", null, message));
       } else {
         try {
           scope = scope.with(all.get(i));
-        } catch (CompilationException wrong) {
-          errors.add(new FieldError(Type.INVALID, at + ".expression", text, wrong.getMessage()));
+        } catch (CompilationException invalid) {
+          errors.add(
+              new FieldError(Type.INVALID, itemPath + ".expression", text, invalid.getMessage()));
         }
       }
     }
@@ -157,7 +162,7 @@ public final class PolicyScope {
    * @param path the field path of the expression
    */
   public List<FieldError> check(String text, String path, String... results) {
-    return Expressions.check(text, path, environment, results);
+    return ExpressionFieldValidator.check(text, path, environment, results);
   }
 
   /**
@@ -193,7 +198,7 @@ public final class PolicyScope {
     return new Bound(request, params, budget);
   }
 
-  private final class Bound implements Variables, Values.Fields {
+  private final class Bound implements Variables, CelValues.LazyFields {
     private final AdmissionVariables request;
     private final @Nullable JsonObject params;
     private final Budget budget;
@@ -209,7 +214,7 @@ public final class PolicyScope {
     public @Nullable Object find(String name) {
       return switch (name) {
         case VARIABLES -> this;
-        case "params" -> Values.of(params);
+        case "params" -> CelValues.of(params);
         default -> request.find(name);
       };
     }

@@ -1,35 +1,40 @@
 package kontiki.orchestrator.api.cel;
 
 import java.util.List;
+import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 
 /**
  * The CEL functions {@code sets.contains}, {@code sets.equivalent} and {@code sets.intersects}
  * (cel-go, ext/sets.go).
  */
 final class SetFunctions {
-  private static final Kind LIST = Kind.listOf(Kind.ANY);
+  private static final CelValueType LIST = CelValueType.listOf(CelValueType.ANY);
 
   private SetFunctions() {}
 
-  static void addTo(Functions functions) {
+  static void addTo(CelFunctionRegistry functions) {
     functions
-        .does("sets.contains", of -> hasAll(of[0], of[1]), LIST, LIST)
-        .does("sets.equivalent", of -> hasAll(of[0], of[1]) && hasAll(of[1], of[0]), LIST, LIST)
-        .does("sets.intersects", of -> hasAny(of[0], of[1]), LIST, LIST);
+        .implement("sets.contains", args -> hasAll(args[0], args[1]), LIST, LIST)
+        .implement(
+            "sets.equivalent",
+            args -> hasAll(args[0], args[1]) && hasAll(args[1], args[0]),
+            LIST,
+            LIST)
+        .implement("sets.intersects", args -> hasAny(args[0], args[1]), LIST, LIST);
   }
 
-  private static boolean has(Object list, Object wanted, Meter meter) {
+  private static boolean has(Object list, Object target, CelCostTracker meter) {
     for (Object item : (List<?>) list) {
-      if (Values.equal(Values.of(item), Values.of(wanted), meter)) {
+      if (CelValues.equal(CelValues.of(item), CelValues.of(target), meter)) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean hasAll(Object list, Object wanted) {
-    Meter meter = new Meter();
-    for (Object item : (List<?>) wanted) {
+  private static boolean hasAll(Object list, Object target) {
+    CelCostTracker meter = new CelCostTracker();
+    for (Object item : (List<?>) target) {
       if (!has(list, item, meter)) {
         return false;
       }
@@ -37,9 +42,9 @@ final class SetFunctions {
     return true;
   }
 
-  private static boolean hasAny(Object list, Object wanted) {
-    Meter meter = new Meter();
-    for (Object item : (List<?>) wanted) {
+  private static boolean hasAny(Object list, Object target) {
+    CelCostTracker meter = new CelCostTracker();
+    for (Object item : (List<?>) target) {
       if (has(list, item, meter)) {
         return true;
       }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TypeChecking {
   /** The maximum number of kinds checked per policy. */
-  private static final int MOST_KINDS = 10;
+  private static final int MAX_KINDS = 10;
 
   private TypeChecking() {}
 
@@ -28,17 +28,19 @@ public final class TypeChecking {
    * Computes the {@code status.typeChecking} of a policy.
    *
    * @param spec the policy's spec, in its served form
-   * @param served all served resources
+   * @param catalog all served resources
    */
-  public static JsonObject of(JsonObject spec, ResourceCatalog served) {
+  public static JsonObject of(JsonObject spec, ResourceCatalog catalog) {
     JsonObject kind = spec.object("paramKind");
     ResourceType params =
-        kind == null ? null : served.byKind(kind.string("apiVersion", ""), kind.string("kind", ""));
+        kind == null
+            ? null
+            : catalog.byKind(kind.string("apiVersion", ""), kind.string("kind", ""));
     if (params != null && !hasSchema(params)) {
       params = null;
     }
     Map<String, PolicyScope> scopes = new TreeMap<>();
-    for (ResourceType type : matched(spec, served)) {
+    for (ResourceType type : matchedKinds(spec, catalog)) {
       scopes.put(
           type.group() + "/" + type.version() + ", Kind=" + type.kind(), scope(spec, type, params));
     }
@@ -59,7 +61,7 @@ public final class TypeChecking {
 
   private static PolicyScope scope(
       JsonObject spec, ResourceType object, @Nullable ResourceType params) {
-    ObjectTypes types = new ObjectTypes();
+    ResourceCelTypes types = new ResourceCelTypes();
     return PolicyScope.typed(
         spec, types.of(object), params == null ? null : types.of(params), types);
   }
@@ -85,7 +87,7 @@ public final class TypeChecking {
   }
 
   /** Returns the kinds that the rules name explicitly. Wildcards and subresources are skipped. */
-  private static Collection<ResourceType> matched(JsonObject spec, ResourceCatalog served) {
+  private static Collection<ResourceType> matchedKinds(JsonObject spec, ResourceCatalog catalog) {
     JsonObject constraints = spec.object("matchConstraints");
     List<ResourceType> found = new ArrayList<>();
     for (JsonObject rule :
@@ -93,7 +95,7 @@ public final class TypeChecking {
       for (String group : rule.strings("apiGroups")) {
         for (String version : rule.strings("apiVersions")) {
           for (String plural : rule.strings("resources")) {
-            ResourceType type = served.byPlural(group, version, plural);
+            ResourceType type = catalog.byPlural(group, version, plural);
             if (type != null && hasSchema(type) && !found.contains(type)) {
               found.add(type);
             }
@@ -105,6 +107,6 @@ public final class TypeChecking {
         Comparator.comparing(ResourceType::group)
             .thenComparing(ResourceType::version)
             .thenComparing(ResourceType::kind));
-    return found.subList(0, Math.min(found.size(), MOST_KINDS));
+    return found.subList(0, Math.min(found.size(), MAX_KINDS));
   }
 }

@@ -2,6 +2,7 @@ package kontiki.orchestrator.api.cel;
 
 import dev.cel.common.CelAbstractSyntaxTree;
 import java.util.Optional;
+import kontiki.orchestrator.api.cel.internal.schema.SchemaSizeEstimator;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,8 @@ public final class ValidationRule {
   public static final class Scope {
     private final JsonObject schema;
     private final boolean isResource;
-    private final Environment plain;
-    private final Environment optional;
+    private final Environment environment;
+    private final Environment optionalOldSelfEnvironment;
 
     /**
      * @param schema a JSONSchemaProps, which must not be modified afterwards
@@ -34,8 +35,8 @@ public final class ValidationRule {
     public Scope(JsonObject schema, boolean isResource) {
       this.schema = schema;
       this.isResource = isResource;
-      this.plain = SchemaTypes.environment(schema, isResource, false);
-      this.optional = SchemaTypes.environment(schema, isResource, true);
+      this.environment = SchemaCelTypes.environment(schema, isResource, false);
+      this.optionalOldSelfEnvironment = SchemaCelTypes.environment(schema, isResource, true);
     }
 
     /**
@@ -46,25 +47,28 @@ public final class ValidationRule {
     public ValidationRule rule(JsonObject source) {
       String text = source.string("rule", "");
       CelAbstractSyntaxTree tree = environment(source).check(text);
-      Expression rule = new Expression(text, tree, Language.FUNCTIONS);
-      if (!rule.isOf("bool")) {
+      Expression rule = new Expression(text, tree, CelBaseEnvironment.FUNCTIONS);
+      if (!rule.hasType("bool")) {
         throw new CompilationException("cel expression must evaluate to a bool");
       }
-      return new ValidationRule(source, rule, CostEstimate.of(tree, schema), null);
+      return new ValidationRule(source, rule, CelCostEstimator.of(tree, schema), null);
     }
 
     /**
      * Returns the estimated worst-case cost of a rule for one request.
      *
-     * @param times the maximum number of values of this schema in one object, or negative if only
-     *     the request size limits it
+     * @param cardinality the maximum number of values of this schema in one object, or negative if
+     *     only the request size limits it
      */
-    public double cost(ValidationRule rule, long times) {
-      return rule.cost * (times < 0 ? SchemaSizes.occurrences(schema, isResource) : times);
+    public double cost(ValidationRule rule, long cardinality) {
+      return rule.cost
+          * (cardinality < 0
+              ? SchemaSizeEstimator.maxOccurrences(schema, isResource)
+              : cardinality);
     }
 
     private Environment environment(JsonObject source) {
-      return source.bool("optionalOldSelf") ? optional : plain;
+      return source.bool("optionalOldSelf") ? optionalOldSelfEnvironment : environment;
     }
 
     /**
@@ -80,10 +84,10 @@ public final class ValidationRule {
       Expression message;
       try {
         message = environment(rule.source).compile(text);
-      } catch (CompilationException wrong) {
-        throw new CompilationException("messageExpression " + wrong.getMessage());
+      } catch (CompilationException invalid) {
+        throw new CompilationException("messageExpression " + invalid.getMessage());
       }
-      if (!message.isOf("string")) {
+      if (!message.hasType("string")) {
         throw new CompilationException("messageExpression must evaluate to a string");
       }
       return new ValidationRule(rule.source, rule.rule, rule.cost, message);
@@ -100,16 +104,16 @@ public final class ValidationRule {
    * values.
    */
   public boolean usesOldSelf() {
-    return rule.mentions("oldSelf");
+    return rule.references("oldSelf");
   }
 
   /** Binds {@code self} and {@code oldSelf}. */
   private Variables variables(Object self, @Nullable Object old) {
     return name ->
         switch (name) {
-          case "self" -> Values.of(self);
+          case "self" -> CelValues.of(self);
           case "oldSelf" ->
-              source.bool("optionalOldSelf") ? Optional.ofNullable(old) : Values.of(old);
+              source.bool("optionalOldSelf") ? Optional.ofNullable(old) : CelValues.of(old);
           default -> null;
         };
   }
@@ -128,18 +132,18 @@ public final class ValidationRule {
   /** Returns the error message for a value that violates the rule. */
   public String message(Object self, @Nullable Object old, Budget budget) {
     if (message != null) {
-      String made = message.message(variables(self, old), budget);
-      if (made != null) {
-        return made;
+      String evaluated = message.message(variables(self, old), budget);
+      if (evaluated != null) {
+        return evaluated;
       }
     }
-    String given = source.string("message", "").strip();
-    return given.isEmpty() ? "failed rule: " + source.string("rule", "").strip() : given;
+    String configured = source.string("message", "").strip();
+    return configured.isEmpty() ? "failed rule: " + source.string("rule", "").strip() : configured;
   }
 
   /** Returns the text that identifies the rule in errors: its message, or else its expression. */
   public String name() {
-    String given = source.string("message", "").strip();
-    return given.isEmpty() ? source.string("rule", "").strip() : given;
+    String configured = source.string("message", "").strip();
+    return configured.isEmpty() ? source.string("rule", "").strip() : configured;
   }
 }

@@ -24,17 +24,17 @@ public final class CustomVersion {
   /**
    * Schema errors that would make the results of CEL rules unreliable, so the rules are skipped.
    */
-  private static final Set<Type> UNCHECKABLE =
+  private static final Set<Type> BLOCKING_ERRORS =
       Set.of(Type.NOT_SUPPORTED, Type.REQUIRED, Type.TOO_LONG, Type.TOO_MANY, Type.TYPE_INVALID);
 
-  private static final String INCOMPLETE =
+  private static final String RULES_SKIPPED_MESSAGE =
       "some validation rules were not checked because the object was invalid; correct the existing"
           + " errors to complete validation";
 
   private final JsonObject definition;
   private final VersionConverter converter;
   private final StructuralSchema schema;
-  private final @Nullable RuleTree rules;
+  private final @Nullable ValidationRuleTree rules;
   private final StructType shape;
   private final TableLayout table;
   private final Map<String, JsonPath> selectable = new LinkedHashMap<>();
@@ -56,9 +56,9 @@ public final class CustomVersion {
     this.converter = converter;
     JsonObject root = definition.objectAt("schema", "openAPIV3Schema");
     this.schema = StructuralSchema.of(root == null ? new JsonObject() : root);
-    this.rules = RuleTree.of(schema.source());
-    this.shape = Shapes.of(kind, schema);
-    this.table = CustomTables.of(definition.objects("additionalPrinterColumns"));
+    this.rules = ValidationRuleTree.of(schema.source());
+    this.shape = CrdMergeTypeBuilder.of(kind, schema);
+    this.table = CrdPrinterColumns.of(definition.objects("additionalPrinterColumns"));
     for (JsonObject field : definition.objects("selectableFields")) {
       JsonPath path = JsonPath.parse(field.string("jsonPath", ""));
       selectable.put(path.toString().substring(1), path);
@@ -116,8 +116,8 @@ public final class CustomVersion {
     if (!definition.bool("deprecated")) {
       return null;
     }
-    String own = definition.string("deprecationWarning", "");
-    return own.isEmpty() ? apiVersion + " " + kind + " is deprecated" : own;
+    String customWarning = definition.string("deprecationWarning", "");
+    return customWarning.isEmpty() ? apiVersion + " " + kind + " is deprecated" : customWarning;
   }
 
   /**
@@ -128,16 +128,16 @@ public final class CustomVersion {
    * @throws kontiki.orchestrator.api.schema.TypeMismatchException if the metadata is malformed
    */
   public JsonObject read(JsonObject object, Consumer<String> unknownField) {
-    JsonObject read = object.deepCopy();
+    JsonObject pruned = object.deepCopy();
     List<String> unknown = new ArrayList<>();
-    Pruning.prune(schema, read, unknown::add);
+    CustomResourceNormalizer.prune(schema, pruned, unknown::add);
     unknown.reversed().forEach(unknownField);
-    return read;
+    return pruned;
   }
 
   /** Applies the schema's defaults to the object in place and returns it. */
   public JsonObject complete(JsonObject object) {
-    Pruning.fillDefaults(schema, object);
+    CustomResourceNormalizer.fillDefaults(schema, object);
     return object;
   }
 
@@ -147,15 +147,15 @@ public final class CustomVersion {
    * @param old the previous object, or null on create
    */
   public List<FieldError> validate(JsonObject object, @Nullable JsonObject old) {
-    List<FieldError> errors = SchemaValidation.validate(schema, object, old);
+    List<FieldError> errors = CustomResourceSchemaValidator.validate(schema, object, old);
     if (rules == null) {
       return errors;
     }
     List<FieldError> all = new ArrayList<>(errors);
-    if (errors.stream().anyMatch(error -> UNCHECKABLE.contains(error.type()))) {
-      all.add(new FieldError(Type.INVALID, "<nil>", null, INCOMPLETE));
+    if (errors.stream().anyMatch(error -> BLOCKING_ERRORS.contains(error.type()))) {
+      all.add(new FieldError(Type.INVALID, "<nil>", null, RULES_SKIPPED_MESSAGE));
     } else {
-      all.addAll(RuleValidation.validate(rules, object, old));
+      all.addAll(CelRuleValidator.validate(rules, object, old));
     }
     return all;
   }

@@ -27,9 +27,9 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
    * The verbs of a terminating CRD: all but create, because finalizers must still be removable from
    * its objects.
    */
-  private static final List<String> LAST_VERBS = VERBS.subList(1, VERBS.size());
+  private static final List<String> TERMINATING_VERBS = VERBS.subList(1, VERBS.size());
 
-  private static final List<String> PART_VERBS = List.of("get", "patch", "update");
+  private static final List<String> SUBRESOURCE_VERBS = List.of("get", "patch", "update");
 
   public Definition {
     served = List.copyOf(served);
@@ -97,10 +97,10 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
 
   private static ResourceType type(
       JsonObject definition, JsonObject names, JsonObject version, VersionConverter converter) {
-    String group = text(definition, "spec", "group");
+    String group = stringAt(definition, "spec", "group");
     String name = version.string("name", "");
     String kind = names.string("kind", "");
-    boolean leaving = definition.at("metadata", "deletionTimestamp") != null;
+    boolean terminating = definition.at("metadata", "deletionTimestamp") != null;
     return new ResourceType(
         group,
         name,
@@ -108,8 +108,8 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
         names.string("plural", ""),
         names.string("singular", ""),
         names.strings("shortNames"),
-        text(definition, "spec", "scope").equals("Namespaced"),
-        leaving ? LAST_VERBS : VERBS,
+        stringAt(definition, "spec", "scope").equals("Namespaced"),
+        terminating ? TERMINATING_VERBS : VERBS,
         names.strings("categories"),
         subresources(group, name, kind, version),
         new CustomVersion(kind, version, converter));
@@ -117,17 +117,17 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
 
   private static List<Subresource> subresources(
       String group, String version, String kind, JsonObject definition) {
-    List<Subresource> parts = new ArrayList<>();
+    List<Subresource> result = new ArrayList<>();
     if (definition.objectAt("subresources", "status") != null) {
-      parts.add(new Subresource("status", group, version, kind, PART_VERBS));
+      result.add(new Subresource("status", group, version, kind, SUBRESOURCE_VERBS));
     }
     if (definition.objectAt("subresources", "scale") != null) {
-      parts.add(new Subresource("scale", "autoscaling", "v1", "Scale", PART_VERBS));
+      result.add(new Subresource("scale", "autoscaling", "v1", "Scale", SUBRESOURCE_VERBS));
     }
-    return parts;
+    return result;
   }
 
-  static String text(JsonObject object, String... path) {
+  static String stringAt(JsonObject object, String... path) {
     String text = object.stringAt(path);
     return text == null ? "" : text;
   }

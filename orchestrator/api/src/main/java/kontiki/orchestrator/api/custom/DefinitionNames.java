@@ -25,37 +25,38 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * @param generation the CRD generation that this decision applies to
  */
 public record DefinitionNames(JsonObject accepted, String reason, String message, long generation) {
-  private static final String[] NAMES = {"plural", "singular", "kind", "listKind"};
+  private static final String[] NAME_FIELDS = {"plural", "singular", "kind", "listKind"};
 
   /** Resolves the names of all CRDs. The result is keyed by CRD name. */
   public static Map<String, DefinitionNames> decide(Collection<JsonObject> definitions) {
     List<JsonObject> ordered = new ArrayList<>(definitions);
     ordered.sort(
         Comparator.<JsonObject, Boolean>comparing(each -> !isEstablished(each))
-            .thenComparing(each -> Definition.text(each, "metadata", "creationTimestamp"))
+            .thenComparing(each -> Definition.stringAt(each, "metadata", "creationTimestamp"))
             .thenComparing(DefinitionNames::name));
     Map<String, Set<String>> taken = new LinkedHashMap<>();
     for (JsonObject definition : ordered) {
       taken
-          .computeIfAbsent(Definition.text(definition, "spec", "group"), group -> new TreeSet<>())
-          .addAll(marks(acceptedBefore(definition), name(definition)));
+          .computeIfAbsent(
+              Definition.stringAt(definition, "spec", "group"), group -> new TreeSet<>())
+          .addAll(nameClaims(previouslyAccepted(definition), name(definition)));
     }
     Map<String, DefinitionNames> decided = new LinkedHashMap<>();
     for (JsonObject definition : ordered) {
       Set<String> group =
-          taken.getOrDefault(Definition.text(definition, "spec", "group"), Set.of());
+          taken.getOrDefault(Definition.stringAt(definition, "spec", "group"), Set.of());
       DefinitionNames names = decide(definition, group);
-      group.addAll(marks(names.accepted(), name(definition)));
+      group.addAll(nameClaims(names.accepted(), name(definition)));
       decided.put(name(definition), names);
     }
     return decided;
   }
 
   private static String name(JsonObject definition) {
-    return Definition.text(definition, "metadata", "name");
+    return Definition.stringAt(definition, "metadata", "name");
   }
 
-  private static JsonObject acceptedBefore(JsonObject definition) {
+  private static JsonObject previouslyAccepted(JsonObject definition) {
     JsonObject names = definition.objectAt("status", "acceptedNames");
     return names == null ? new JsonObject() : names;
   }
@@ -64,27 +65,28 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
    * Returns the entries for the set of taken names: {@code resource/NAME=OWNER} and {@code
    * kind/NAME=OWNER}.
    */
-  private static List<String> marks(JsonObject names, String owner) {
-    List<String> marks = new ArrayList<>();
-    for (String key : NAMES) {
+  private static List<String> nameClaims(JsonObject names, String owner) {
+    List<String> nameClaims = new ArrayList<>();
+    for (String key : NAME_FIELDS) {
       String name = names.string(key, "");
       if (!name.isEmpty()) {
-        marks.add(mark(key, name) + owner);
+        nameClaims.add(claimPrefix(key, name) + owner);
       }
     }
     for (String name : names.strings("shortNames")) {
-      marks.add(mark("shortNames", name) + owner);
+      nameClaims.add(claimPrefix("shortNames", name) + owner);
     }
-    return marks;
+    return nameClaims;
   }
 
-  private static String mark(String key, String name) {
+  private static String claimPrefix(String key, String name) {
     return (key.endsWith("ind") ? "kind/" : "resource/") + name + "=";
   }
 
   private static boolean isTaken(Set<String> taken, String key, String name, String owner) {
-    String mark = mark(key, name);
-    return taken.stream().anyMatch(each -> each.startsWith(mark) && !each.equals(mark + owner));
+    String claimPrefix = claimPrefix(key, name);
+    return taken.stream()
+        .anyMatch(each -> each.startsWith(claimPrefix) && !each.equals(claimPrefix + owner));
   }
 
   private static long generation(JsonObject definition) {
@@ -95,15 +97,15 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
   private static DefinitionNames decide(JsonObject definition, Set<String> taken) {
     String owner = name(definition);
     long generation = generation(definition);
-    JsonObject wanted = definition.objectAt("spec", "names");
-    JsonObject accepted = acceptedBefore(definition).deepCopy();
+    JsonObject requested = definition.objectAt("spec", "names");
+    JsonObject accepted = previouslyAccepted(definition).deepCopy();
     String reason = "";
     String message = "";
-    if (wanted == null) {
+    if (requested == null) {
       return new DefinitionNames(accepted, reason, message, generation);
     }
-    for (String key : NAMES) {
-      String name = wanted.string(key, "");
+    for (String key : NAME_FIELDS) {
+      String name = requested.string(key, "");
       if (name.isEmpty() || !isTaken(taken, key, name, owner)) {
         accepted.put(key, name);
       } else {
@@ -111,17 +113,17 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
         message = Json.writeText(name) + " is already in use";
       }
     }
-    List<String> refused =
-        wanted.strings("shortNames").stream()
+    List<String> conflicting =
+        requested.strings("shortNames").stream()
             .filter(name -> isTaken(taken, "shortNames", name, owner))
             .toList();
-    if (refused.isEmpty()) {
-      accepted.put("shortNames", JsonArray.copyOf(wanted.strings("shortNames")));
+    if (conflicting.isEmpty()) {
+      accepted.put("shortNames", JsonArray.copyOf(requested.strings("shortNames")));
     } else {
       reason = "ShortNames";
-      message = Json.writeText(refused.getFirst()) + " is already in use";
+      message = Json.writeText(conflicting.getFirst()) + " is already in use";
     }
-    accepted.put("categories", JsonArray.copyOf(wanted.strings("categories")));
+    accepted.put("categories", JsonArray.copyOf(requested.strings("categories")));
     return new DefinitionNames(
         accepted, reason.isEmpty() ? "" : reason + "Conflict", message, generation);
   }
@@ -174,8 +176,8 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
       set(definition, "NamesAccepted", false, reason, message, now);
     }
     if (established) {
-      String words = "the initial names have been accepted";
-      set(definition, "Established", true, "InitialNamesAccepted", words, now);
+      String detail = "the initial names have been accepted";
+      set(definition, "Established", true, "InitialNamesAccepted", detail, now);
     } else {
       set(definition, "Established", false, "NotAccepted", "not all names are accepted", now);
     }
@@ -185,7 +187,7 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
   public static void set(
       JsonObject definition,
       String type,
-      boolean holds,
+      boolean isTrue,
       String reason,
       String message,
       String now) {
@@ -194,7 +196,7 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
       condition.put("type", type);
       definition.ensureObject("status").ensureList("conditions").append(condition);
     }
-    String status = holds ? "True" : "False";
+    String status = isTrue ? "True" : "False";
     if (!condition.string("status", "").equals(status)) {
       condition.put("status", status).put("lastTransitionTime", now);
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * kontiki.orchestrator.api.validation.Validation}. Pure.
  */
 public final class DefinitionRules {
-  private static final String APPROVAL = "api-approved.kubernetes.io";
+  private static final String APPROVAL_ANNOTATION = "api-approved.kubernetes.io";
   private static final List<String> COLUMN_TYPES =
       List.of("boolean", "date", "integer", "number", "string");
 
@@ -40,7 +40,7 @@ public final class DefinitionRules {
                   + " instructions: use fewer patterns or lower repeat counts"));
     }
     List<FieldError> errors = new ArrayList<>();
-    approval(definition, errors);
+    checkApproval(definition, errors);
     if (Boolean.TRUE.equals(definition.at("spec", "preserveUnknownFields"))) {
       errors.add(
           new FieldError(
@@ -52,30 +52,33 @@ public final class DefinitionRules {
     }
     List<JsonObject> versions = Definition.versions(definition);
     for (int i = 0; i < versions.size(); i++) {
-      version(versions.get(i), "spec.versions[" + i + "]", errors);
+      checkVersion(versions.get(i), "spec.versions[" + i + "]", errors);
     }
     List<String> names = versions.stream().map(version -> version.string("name", "")).toList();
     JsonObject status = definition.object("status");
     List<String> stored = status == null ? List.of() : status.strings("storedVersions");
     for (int i = 0; i < stored.size(); i++) {
       if (!names.contains(stored.get(i))) {
-        String at = "status.storedVersions[" + i + "]";
-        errors.add(new FieldError(Type.INVALID, at, stored.get(i), "must appear in spec.versions"));
+        String fieldPath = "status.storedVersions[" + i + "]";
+        errors.add(
+            new FieldError(Type.INVALID, fieldPath, stored.get(i), "must appear in spec.versions"));
       }
     }
     return errors;
   }
 
-  private static void approval(JsonObject definition, List<FieldError> errors) {
-    String group = "." + Definition.text(definition, "spec", "group");
+  private static void checkApproval(JsonObject definition, List<FieldError> errors) {
+    String group = "." + Definition.stringAt(definition, "spec", "group");
     boolean reserved = group.endsWith(".k8s.io") || group.endsWith(".kubernetes.io");
-    if (reserved && Definition.text(definition, "metadata", "annotations", APPROVAL).isEmpty()) {
+    if (reserved
+        && Definition.stringAt(definition, "metadata", "annotations", APPROVAL_ANNOTATION)
+            .isEmpty()) {
       errors.add(
           new FieldError(
               Type.REQUIRED,
-              "metadata.annotations[" + APPROVAL + "]",
+              "metadata.annotations[" + APPROVAL_ANNOTATION + "]",
               null,
-              "protected groups must have approval annotation \"" + APPROVAL + "\""));
+              "protected groups must have approval annotation \"" + APPROVAL_ANNOTATION + "\""));
     }
   }
 
@@ -92,59 +95,62 @@ public final class DefinitionRules {
     return size;
   }
 
-  private static void version(JsonObject version, String at, List<FieldError> errors) {
+  private static void checkVersion(JsonObject version, String fieldPath, List<FieldError> errors) {
     JsonObject schema = version.objectAt("schema", "openAPIV3Schema");
     if (schema != null) {
-      errors.addAll(SchemaRules.check(schema, at + ".schema.openAPIV3Schema"));
+      errors.addAll(StructuralSchemaValidator.check(schema, fieldPath + ".schema.openAPIV3Schema"));
     }
     List<JsonObject> columns = version.objects("additionalPrinterColumns");
     for (int i = 0; i < columns.size(); i++) {
-      String column = at + ".additionalPrinterColumns[" + i + "]";
-      path(columns.get(i), "jsonPath", column, errors);
+      String column = fieldPath + ".additionalPrinterColumns[" + i + "]";
+      checkJsonPath(columns.get(i), "jsonPath", column, errors);
       if (columns.get(i).string("name", "").isEmpty()) {
         errors.add(new FieldError(Type.REQUIRED, column + ".name", null, ""));
       }
       String type = columns.get(i).string("type", "");
       if (!COLUMN_TYPES.contains(type)) {
-        String words = "must be one of " + String.join(",", COLUMN_TYPES);
-        errors.add(new FieldError(Type.INVALID, column + ".type", type, words));
+        String message = "must be one of " + String.join(",", COLUMN_TYPES);
+        errors.add(new FieldError(Type.INVALID, column + ".type", type, message));
       }
     }
     List<JsonObject> fields = version.objects("selectableFields");
     for (int i = 0; i < fields.size(); i++) {
-      path(fields.get(i), "jsonPath", at + ".selectableFields[" + i + "]", errors);
+      checkJsonPath(fields.get(i), "jsonPath", fieldPath + ".selectableFields[" + i + "]", errors);
     }
     JsonObject scale = version.objectAt("subresources", "scale");
     if (scale != null) {
-      replicas(scale, "specReplicasPath", ".spec.", at + ".subresources.scale", errors);
-      replicas(scale, "statusReplicasPath", ".status.", at + ".subresources.scale", errors);
+      checkReplicasPath(
+          scale, "specReplicasPath", ".spec.", fieldPath + ".subresources.scale", errors);
+      checkReplicasPath(
+          scale, "statusReplicasPath", ".status.", fieldPath + ".subresources.scale", errors);
     }
   }
 
-  private static void path(JsonObject owner, String key, String at, List<FieldError> errors) {
-    String text = owner.string(key, "");
-    String problem = problem(text);
+  private static void checkJsonPath(
+      JsonObject parent, String key, String fieldPath, List<FieldError> errors) {
+    String text = parent.string(key, "");
+    String problem = parseError(text);
     if (text.isEmpty()) {
-      errors.add(new FieldError(Type.REQUIRED, at + "." + key, null, ""));
+      errors.add(new FieldError(Type.REQUIRED, fieldPath + "." + key, null, ""));
     } else if (problem != null) {
-      errors.add(new FieldError(Type.INVALID, at + "." + key, text, problem));
+      errors.add(new FieldError(Type.INVALID, fieldPath + "." + key, text, problem));
     }
   }
 
-  private static void replicas(
-      JsonObject scale, String key, String below, String at, List<FieldError> errors) {
-    path(scale, key, at, errors);
+  private static void checkReplicasPath(
+      JsonObject scale, String key, String prefix, String fieldPath, List<FieldError> errors) {
+    checkJsonPath(scale, key, fieldPath, errors);
     String text = scale.string(key, "");
-    if (!text.isEmpty() && problem(text) == null) {
+    if (!text.isEmpty() && parseError(text) == null) {
       boolean fields = JsonPath.parse(text).fields() != null;
-      if (!fields || !text.startsWith(below)) {
-        String words = "should be a json path under " + below.substring(0, below.length() - 1);
-        errors.add(new FieldError(Type.INVALID, at + "." + key, text, words));
+      if (!fields || !text.startsWith(prefix)) {
+        String message = "should be a json path under " + prefix.substring(0, prefix.length() - 1);
+        errors.add(new FieldError(Type.INVALID, fieldPath + "." + key, text, message));
       }
     }
   }
 
-  private static @Nullable String problem(String path) {
+  private static @Nullable String parseError(String path) {
     try {
       JsonPath.parse(path);
       return null;

@@ -27,7 +27,7 @@ public final class JsonPath {
   /** One path step, which emits the values that it selects from its input. */
   @FunctionalInterface
   private interface Step {
-    void walk(Object from, Consumer<Object> to);
+    void walk(Object from, Consumer<Object> sink);
   }
 
   private final String text;
@@ -57,7 +57,7 @@ public final class JsonPath {
             "cannot parse '" + path.substring(at) + "' in JSONPath " + text);
       }
       at = step.end();
-      steps.add(step(step, fields));
+      steps.add(parseStep(step, fields));
     }
     if (steps.isEmpty()) {
       throw new IllegalArgumentException("the path is empty");
@@ -65,51 +65,52 @@ public final class JsonPath {
     return new JsonPath(text, steps, fields.size() == steps.size() ? fields : null);
   }
 
-  private static Step step(Matcher found, List<String> fields) {
+  private static Step parseStep(Matcher found, List<String> fields) {
     String name = found.group(1) != null ? found.group(1).replace("\\", "") : found.group(2);
     if (name != null) {
       if (name.equals("*")) {
-        return JsonPath::all;
+        return JsonPath::emitChildren;
       }
       fields.add(name);
-      return (from, to) -> tell(from instanceof JsonObject object ? object.get(name) : null, to);
+      return (from, sink) ->
+          emitIfPresent(from instanceof JsonObject object ? object.get(name) : null, sink);
     }
-    String place = found.group(3);
-    if (place != null) {
-      return place.equals("*") ? JsonPath::all : item(Integer.parseInt(place));
+    String index = found.group(3);
+    if (index != null) {
+      return index.equals("*") ? JsonPath::emitChildren : indexStep(Integer.parseInt(index));
     }
     JsonPath compared = parse(found.group(4));
     boolean equal = found.group(5).equals("==");
     String value = found.group(6).replaceAll("^[\"']|[\"']$", "");
-    return (from, to) ->
-        all(
+    return (from, sink) ->
+        emitChildren(
             from,
             item -> {
               if (value.equals(compared.text(item)) == equal) {
-                to.accept(item);
+                sink.accept(item);
               }
             });
   }
 
-  private static Step item(int place) {
-    return (from, to) -> {
+  private static Step indexStep(int index) {
+    return (from, sink) -> {
       if (from instanceof JsonArray items) {
-        int at = place < 0 ? items.size() + place : place;
-        tell(at >= 0 && at < items.size() ? items.get(at) : null, to);
+        int at = index < 0 ? items.size() + index : index;
+        emitIfPresent(at >= 0 && at < items.size() ? items.get(at) : null, sink);
       }
     };
   }
 
-  private static void tell(@Nullable Object value, Consumer<Object> to) {
+  private static void emitIfPresent(@Nullable Object value, Consumer<Object> sink) {
     if (value != null) {
-      to.accept(value);
+      sink.accept(value);
     }
   }
 
-  private static void all(Object from, Consumer<Object> to) {
+  private static void emitChildren(Object from, Consumer<Object> sink) {
     switch (from) {
-      case JsonArray items -> items.forEach(item -> tell(item, to));
-      case JsonObject object -> object.forEach((key, value) -> tell(value, to));
+      case JsonArray items -> items.forEach(item -> emitIfPresent(item, sink));
+      case JsonObject object -> object.forEach((key, value) -> emitIfPresent(value, sink));
       default -> {
         // Scalars have no children.
       }
@@ -153,11 +154,11 @@ public final class JsonPath {
     if (fields == null) {
       throw new IllegalStateException(text + " is not a simple field path");
     }
-    JsonObject here = object;
+    JsonObject current = object;
     for (String name : fields.subList(0, fields.size() - 1)) {
-      here = here.ensureObject(name);
+      current = current.ensureObject(name);
     }
-    here.put(fields.getLast(), value);
+    current.put(fields.getLast(), value);
   }
 
   @Override

@@ -30,12 +30,12 @@ public sealed interface ObjectSchema {
    * @param subresource the subresource name, or empty for the main resource
    */
   static ObjectSchema of(ResourceType type, String subresource) {
-    Subresource part = type.subresource(subresource);
-    if (part == null || part.kind().equals(type.kind())) {
+    Subresource target = type.subresource(subresource);
+    if (target == null || target.kind().equals(type.kind())) {
       return of(type);
     }
-    String home = BuiltinSchemas.home(part.group()) + "/" + part.version();
-    return new Builtin(BuiltinSchemas.struct(home, part.kind()));
+    String home = BuiltinSchemas.home(target.group()) + "/" + target.version();
+    return new Builtin(BuiltinSchemas.struct(home, target.kind()));
   }
 
   /**

@@ -26,10 +26,10 @@ public final class StructuralSchema {
   private StructuralSchema(JsonObject source) {
     this.source = source;
     Map<String, StructuralSchema> named = new LinkedHashMap<>();
-    JsonObject given = source.object("properties");
-    if (given != null) {
-      for (String name : given.keys()) {
-        JsonObject schema = given.object(name);
+    JsonObject declared = source.object("properties");
+    if (declared != null) {
+      for (String name : declared.keys()) {
+        JsonObject schema = declared.object(name);
         named.put(name, new StructuralSchema(schema == null ? new JsonObject() : schema));
       }
     }
@@ -37,9 +37,9 @@ public final class StructuralSchema {
     this.additional =
         Boolean.TRUE.equals(source.get("additionalProperties"))
             ? new StructuralSchema(new JsonObject())
-            : part(source, "additionalProperties");
-    this.items = part(source, "items");
-    this.not = part(source, "not");
+            : child(source, "additionalProperties");
+    this.items = child(source, "items");
+    this.not = child(source, "not");
     String expression = source.string("pattern", "");
     this.pattern = expression.isEmpty() ? null : compile(expression);
   }
@@ -52,9 +52,9 @@ public final class StructuralSchema {
   private static Pattern compile(String expression) {
     try {
       return RegularExpressions.compile(expression);
-    } catch (PatternSyntaxException refused) {
+    } catch (PatternSyntaxException invalid) {
       return RegularExpressions.compile(
-          "$" + Pattern.quote("the pattern in the CRD must be fixed: " + refused.getDescription()));
+          "$" + Pattern.quote("the pattern in the CRD must be fixed: " + invalid.getDescription()));
     }
   }
 
@@ -67,7 +67,7 @@ public final class StructuralSchema {
     return new StructuralSchema(source);
   }
 
-  private static @Nullable StructuralSchema part(JsonObject source, String key) {
+  private static @Nullable StructuralSchema child(JsonObject source, String key) {
     JsonObject schema = source.object(key);
     return schema == null ? null : new StructuralSchema(schema);
   }

@@ -9,12 +9,12 @@ final class AutoscalerDefaults {
   private AutoscalerDefaults() {}
 
   static void v1(JsonObject autoscaler) {
-    Absent.put(autoscaler.ensureObject("spec"), "minReplicas", 1);
+    FieldDefaulter.setIfNull(autoscaler.ensureObject("spec"), "minReplicas", 1);
   }
 
   static void v2(JsonObject autoscaler) {
     JsonObject spec = autoscaler.ensureObject("spec");
-    Absent.put(spec, "minReplicas", 1);
+    FieldDefaulter.setIfNull(spec, "minReplicas", 1);
     if (spec.objects("metrics").isEmpty()) {
       JsonObject target = JsonObject.of("type", "Utilization", "averageUtilization", 80);
       spec.put(
@@ -25,18 +25,19 @@ final class AutoscalerDefaults {
     }
     JsonObject behavior = spec.object("behavior");
     if (behavior != null) {
-      rules(behavior.ensureObject("scaleUp"), 0, policy("Pods", 4, 15), policy("Percent", 100, 15));
+      scalingRules(
+          behavior.ensureObject("scaleUp"), 0, policy("Pods", 4, 15), policy("Percent", 100, 15));
       JsonObject down = behavior.ensureObject("scaleDown");
-      Absent.put(down, "selectPolicy", "Max");
+      FieldDefaulter.setIfNull(down, "selectPolicy", "Max");
       if (down.objects("policies").isEmpty()) {
         down.put("policies", JsonArray.of(policy("Percent", 100, 15)));
       }
     }
   }
 
-  private static void rules(JsonObject rules, int window, JsonObject... policies) {
-    Absent.put(rules, "stabilizationWindowSeconds", window);
-    Absent.put(rules, "selectPolicy", "Max");
+  private static void scalingRules(JsonObject rules, int window, JsonObject... policies) {
+    FieldDefaulter.setIfNull(rules, "stabilizationWindowSeconds", window);
+    FieldDefaulter.setIfNull(rules, "selectPolicy", "Max");
     if (rules.objects("policies").isEmpty()) {
       rules.put("policies", List.of(policies));
     }

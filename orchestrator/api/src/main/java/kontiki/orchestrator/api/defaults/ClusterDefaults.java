@@ -21,11 +21,11 @@ final class ClusterDefaults {
 
   /** Defaults the type, and moves stringData into data, base64-encoded. */
   static void secret(JsonObject secret) {
-    Absent.text(secret, "type", "Opaque");
-    if (secret.remove("stringData") instanceof JsonObject texts && !texts.isEmpty()) {
+    FieldDefaulter.setIfEmpty(secret, "type", "Opaque");
+    if (secret.remove("stringData") instanceof JsonObject stringData && !stringData.isEmpty()) {
       JsonObject data = secret.ensureObject("data");
-      for (String key : texts.keys()) {
-        byte[] bytes = texts.string(key, "").getBytes(StandardCharsets.UTF_8);
+      for (String key : stringData.keys()) {
+        byte[] bytes = stringData.string(key, "").getBytes(StandardCharsets.UTF_8);
         data.put(key, Base64.getEncoder().encodeToString(bytes));
       }
     }
@@ -37,7 +37,7 @@ final class ClusterDefaults {
     if (!name.isEmpty()) {
       metadata.ensureObject("labels").put(NAME_LABEL, name);
     }
-    Absent.text(namespace.ensureObject("status"), "phase", "Active");
+    FieldDefaulter.setIfEmpty(namespace.ensureObject("status"), "phase", "Active");
   }
 
   static void node(JsonObject node) {
@@ -45,7 +45,7 @@ final class ClusterDefaults {
     if (status != null) {
       PodDefaults.roundUp(status.object("capacity"));
       PodDefaults.roundUp(status.object("allocatable"));
-      Absent.map(status, "allocatable", status.object("capacity"));
+      FieldDefaulter.copyIfEmpty(status, "allocatable", status.object("capacity"));
     }
   }
 
@@ -72,7 +72,7 @@ final class ClusterDefaults {
     if (from != null) {
       from.forEach((name, amount) -> {
         if (amount != null) {
-          Absent.put(amounts, name, amount);
+          FieldDefaulter.setIfNull(amounts, name, amount);
         }
       });
     }
@@ -81,41 +81,41 @@ final class ClusterDefaults {
   static void roleBinding(JsonObject binding) {
     JsonObject roleRef = binding.object("roleRef");
     if (roleRef != null) {
-      Absent.text(roleRef, "apiGroup", RBAC);
+      FieldDefaulter.setIfEmpty(roleRef, "apiGroup", RBAC);
     }
     for (JsonObject subject : binding.objects("subjects")) {
       String kind = subject.string("kind", "");
       if (kind.equals("User") || kind.equals("Group")) {
-        Absent.text(subject, "apiGroup", RBAC);
+        FieldDefaulter.setIfEmpty(subject, "apiGroup", RBAC);
       }
     }
   }
 
   static void flowSchema(JsonObject schema) {
-    Absent.number(schema.ensureObject("spec"), "matchingPrecedence", 1000);
+    FieldDefaulter.setIfZero(schema.ensureObject("spec"), "matchingPrecedence", 1000);
   }
 
   static void priorityLevel(JsonObject level) {
     JsonObject spec = level.ensureObject("spec");
     JsonObject exempt = spec.object("exempt");
     if (exempt != null) {
-      Absent.put(exempt, "nominalConcurrencyShares", 0);
-      Absent.put(exempt, "lendablePercent", 0);
+      FieldDefaulter.setIfNull(exempt, "nominalConcurrencyShares", 0);
+      FieldDefaulter.setIfNull(exempt, "lendablePercent", 0);
     }
     JsonObject limited = spec.object("limited");
     if (limited != null) {
-      Absent.put(limited, "nominalConcurrencyShares", 30);
-      Absent.put(limited, "lendablePercent", 0);
+      FieldDefaulter.setIfNull(limited, "nominalConcurrencyShares", 30);
+      FieldDefaulter.setIfNull(limited, "lendablePercent", 0);
       JsonObject queuing = limited.objectAt("limitResponse", "queuing");
       if (queuing != null) {
-        Absent.number(queuing, "handSize", 8);
-        Absent.number(queuing, "queues", 64);
-        Absent.number(queuing, "queueLengthLimit", 50);
+        FieldDefaulter.setIfZero(queuing, "handSize", 8);
+        FieldDefaulter.setIfZero(queuing, "queues", 64);
+        FieldDefaulter.setIfZero(queuing, "queueLengthLimit", 50);
       }
     }
   }
 
   static void tokenRequest(JsonObject request) {
-    Absent.put(request.ensureObject("spec"), "expirationSeconds", 3600);
+    FieldDefaulter.setIfNull(request.ensureObject("spec"), "expirationSeconds", 3600);
   }
 }

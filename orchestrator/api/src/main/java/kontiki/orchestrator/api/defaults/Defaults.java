@@ -40,13 +40,14 @@ public final class Defaults {
           Map.entry("networking/v1.IngressClass", ServiceDefaults::ingressClass),
           Map.entry("rbac/v1.RoleBinding", ClusterDefaults::roleBinding),
           Map.entry("rbac/v1.ClusterRoleBinding", ClusterDefaults::roleBinding),
-          Map.entry("resource/v1.ResourceClaim", DeviceDefaults::claim),
-          Map.entry("resource/v1.ResourceClaimTemplate", DeviceDefaults::template),
+          Map.entry("resource/v1.ResourceClaim", ResourceClaimDefaults::claim),
+          Map.entry("resource/v1.ResourceClaimTemplate", ResourceClaimDefaults::template),
           Map.entry("storage/v1.StorageClass", StorageDefaults::storageClass),
           Map.entry("storage/v1.CSIDriver", StorageDefaults::csiDriver),
           Map.entry(
               "scheduling/v1.PriorityClass",
-              object -> Absent.put(object, "preemptionPolicy", "PreemptLowerPriority")),
+              object ->
+                  FieldDefaulter.setIfNull(object, "preemptionPolicy", "PreemptLowerPriority")),
           Map.entry("flowcontrol/v1.FlowSchema", ClusterDefaults::flowSchema),
           Map.entry("flowcontrol/v1.PriorityLevelConfiguration", ClusterDefaults::priorityLevel),
           Map.entry("authentication/v1.TokenRequest", ClusterDefaults::tokenRequest),
@@ -64,7 +65,7 @@ public final class Defaults {
           Map.entry(
               "admissionregistration/v1.MutatingAdmissionPolicyBinding",
               ExtensionDefaults::policyBinding),
-          Map.entry("apiextensions/v1.CustomResourceDefinition", ExtensionDefaults::definition),
+          Map.entry("apiextensions/v1.CustomResourceDefinition", ExtensionDefaults::crd),
           Map.entry("apiregistration/v1.APIService", ExtensionDefaults::apiService));
 
   private Defaults() {}

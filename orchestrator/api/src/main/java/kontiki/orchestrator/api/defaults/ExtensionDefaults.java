@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Sets the defaults of admission webhooks, admission policies, CRDs and APIServices. */
 final class ExtensionDefaults {
-  private static final int HTTPS = 443;
+  private static final int HTTPS_PORT = 443;
 
   private ExtensionDefaults() {}
 
   static void mutating(JsonObject configuration) {
     for (JsonObject webhook : configuration.objects("webhooks")) {
       webhook(webhook);
-      Absent.put(webhook, "reinvocationPolicy", "Never");
+      FieldDefaulter.setIfNull(webhook, "reinvocationPolicy", "Never");
     }
   }
 
@@ -23,29 +23,29 @@ final class ExtensionDefaults {
   }
 
   private static void webhook(JsonObject webhook) {
-    Absent.put(webhook, "failurePolicy", "Fail");
-    Absent.put(webhook, "timeoutSeconds", 10);
-    matching(webhook);
+    FieldDefaulter.setIfNull(webhook, "failurePolicy", "Fail");
+    FieldDefaulter.setIfNull(webhook, "timeoutSeconds", 10);
+    matchDefaults(webhook);
     scopes(webhook.objects("rules"));
     JsonObject client = webhook.object("clientConfig");
     servicePort(client == null ? null : client.object("service"));
   }
 
-  private static void matching(JsonObject matcher) {
-    Absent.put(matcher, "matchPolicy", "Equivalent");
-    Absent.put(matcher, "namespaceSelector", new JsonObject());
-    Absent.put(matcher, "objectSelector", new JsonObject());
+  private static void matchDefaults(JsonObject matcher) {
+    FieldDefaulter.setIfNull(matcher, "matchPolicy", "Equivalent");
+    FieldDefaulter.setIfNull(matcher, "namespaceSelector", new JsonObject());
+    FieldDefaulter.setIfNull(matcher, "objectSelector", new JsonObject());
   }
 
   private static void scopes(List<JsonObject> rules) {
     for (JsonObject rule : rules) {
-      Absent.put(rule, "scope", "*");
+      FieldDefaulter.setIfNull(rule, "scope", "*");
     }
   }
 
-  private static void resources(@Nullable JsonObject matcher) {
+  private static void matchResources(@Nullable JsonObject matcher) {
     if (matcher != null) {
-      matching(matcher);
+      matchDefaults(matcher);
       scopes(matcher.objects("resourceRules"));
       scopes(matcher.objects("excludeResourceRules"));
     }
@@ -53,30 +53,30 @@ final class ExtensionDefaults {
 
   static void policy(JsonObject policy) {
     JsonObject spec = policy.ensureObject("spec");
-    Absent.put(spec, "failurePolicy", "Fail");
-    resources(spec.object("matchConstraints"));
+    FieldDefaulter.setIfNull(spec, "failurePolicy", "Fail");
+    matchResources(spec.object("matchConstraints"));
   }
 
   static void policyBinding(JsonObject binding) {
-    resources(binding.ensureObject("spec").object("matchResources"));
+    matchResources(binding.ensureObject("spec").object("matchResources"));
   }
 
   private static void servicePort(@Nullable JsonObject service) {
     if (service != null) {
-      Absent.put(service, "port", HTTPS);
+      FieldDefaulter.setIfNull(service, "port", HTTPS_PORT);
     }
   }
 
-  static void definition(JsonObject definition) {
-    JsonObject spec = definition.ensureObject("spec");
+  static void crd(JsonObject crd) {
+    JsonObject spec = crd.ensureObject("spec");
     JsonObject names = spec.ensureObject("names");
     String kind = names.string("kind", "");
-    Absent.text(names, "singular", kind.toLowerCase(Locale.ROOT));
+    FieldDefaulter.setIfEmpty(names, "singular", kind.toLowerCase(Locale.ROOT));
     if (!kind.isEmpty()) {
-      Absent.text(names, "listKind", kind + "List");
+      FieldDefaulter.setIfEmpty(names, "listKind", kind + "List");
     }
     JsonObject conversion = spec.ensureObject("conversion");
-    Absent.text(conversion, "strategy", "None");
+    FieldDefaulter.setIfEmpty(conversion, "strategy", "None");
     JsonObject client = conversion.objectAt("webhook", "clientConfig");
     servicePort(client == null ? null : client.object("service"));
   }

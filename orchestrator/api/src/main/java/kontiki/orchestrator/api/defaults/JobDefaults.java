@@ -11,16 +11,16 @@ final class JobDefaults {
     if (spec.get("completions") == null && spec.get("parallelism") == null) {
       spec.put("completions", 1);
     }
-    Absent.put(spec, "parallelism", 1);
+    FieldDefaulter.setIfNull(spec, "parallelism", 1);
     boolean perIndex = spec.get("backoffLimitPerIndex") != null;
-    Absent.put(spec, "backoffLimit", perIndex ? Integer.MAX_VALUE : 6);
-    Absent.map(
+    FieldDefaulter.setIfNull(spec, "backoffLimit", perIndex ? Integer.MAX_VALUE : 6);
+    FieldDefaulter.copyIfEmpty(
         job.ensureObject("metadata"), "labels", spec.objectAt("template", "metadata", "labels"));
-    Absent.put(spec, "completionMode", "NonIndexed");
-    Absent.put(spec, "suspend", false);
-    Absent.put(spec, "manualSelector", false);
+    FieldDefaulter.setIfNull(spec, "completionMode", "NonIndexed");
+    FieldDefaulter.setIfNull(spec, "suspend", false);
+    FieldDefaulter.setIfNull(spec, "manualSelector", false);
     JsonObject failurePolicy = spec.object("podFailurePolicy");
-    Absent.put(
+    FieldDefaulter.setIfNull(
         spec, "podReplacementPolicy", failurePolicy == null ? "TerminatingOrFailed" : "Failed");
     failurePolicy(spec);
     PodDefaults.template(spec.object("template"));
@@ -33,17 +33,17 @@ final class JobDefaults {
     }
     for (JsonObject rule : policy.objects("rules")) {
       for (JsonObject pattern : rule.objects("onPodConditions")) {
-        Absent.text(pattern, "status", "True");
+        FieldDefaulter.setIfEmpty(pattern, "status", "True");
       }
     }
   }
 
   static void cronJob(JsonObject cronJob) {
     JsonObject spec = cronJob.ensureObject("spec");
-    Absent.text(spec, "concurrencyPolicy", "Allow");
-    Absent.put(spec, "suspend", false);
-    Absent.put(spec, "successfulJobsHistoryLimit", 3);
-    Absent.put(spec, "failedJobsHistoryLimit", 1);
+    FieldDefaulter.setIfEmpty(spec, "concurrencyPolicy", "Allow");
+    FieldDefaulter.setIfNull(spec, "suspend", false);
+    FieldDefaulter.setIfNull(spec, "successfulJobsHistoryLimit", 3);
+    FieldDefaulter.setIfNull(spec, "failedJobsHistoryLimit", 1);
     JsonObject jobSpec = spec.ensureObject("jobTemplate").ensureObject("spec");
     failurePolicy(jobSpec);
     PodDefaults.template(jobSpec.object("template"));

@@ -15,7 +15,7 @@ final class PodDefaults {
   static void pod(JsonObject pod) {
     JsonObject spec = pod.ensureObject("spec");
     spec(spec);
-    Absent.put(spec, "enableServiceLinks", true);
+    FieldDefaulter.setIfNull(spec, "enableServiceLinks", true);
     for (String list : new String[] {"containers", "initContainers"}) {
       for (JsonObject container : spec.objects(list)) {
         requestsFromLimits(container);
@@ -79,12 +79,12 @@ final class PodDefaults {
   }
 
   static void spec(JsonObject spec) {
-    account(spec);
-    Absent.text(spec, "dnsPolicy", "ClusterFirst");
-    Absent.text(spec, "restartPolicy", "Always");
-    Absent.put(spec, "securityContext", new JsonObject());
-    Absent.put(spec, "terminationGracePeriodSeconds", 30);
-    Absent.text(spec, "schedulerName", "default-scheduler");
+    serviceAccount(spec);
+    FieldDefaulter.setIfEmpty(spec, "dnsPolicy", "ClusterFirst");
+    FieldDefaulter.setIfEmpty(spec, "restartPolicy", "Always");
+    FieldDefaulter.setIfNull(spec, "securityContext", new JsonObject());
+    FieldDefaulter.setIfNull(spec, "terminationGracePeriodSeconds", 30);
+    FieldDefaulter.setIfEmpty(spec, "schedulerName", "default-scheduler");
     for (JsonObject volume : spec.objects("volumes")) {
       VolumeDefaults.volume(volume);
     }
@@ -105,7 +105,7 @@ final class PodDefaults {
    * Syncs serviceAccountName with its deprecated alias serviceAccount. serviceAccountName takes
    * precedence.
    */
-  private static void account(JsonObject spec) {
+  private static void serviceAccount(JsonObject spec) {
     String account = spec.string("serviceAccountName", "");
     if (account.isEmpty()) {
       account = spec.string("serviceAccount", "");
@@ -117,18 +117,19 @@ final class PodDefaults {
   }
 
   private static void container(JsonObject container) {
-    Absent.text(container, "imagePullPolicy", pullPolicy(container.string("image", "")));
-    Absent.text(container, "terminationMessagePath", "/dev/termination-log");
-    Absent.text(container, "terminationMessagePolicy", "File");
+    FieldDefaulter.setIfEmpty(
+        container, "imagePullPolicy", pullPolicy(container.string("image", "")));
+    FieldDefaulter.setIfEmpty(container, "terminationMessagePath", "/dev/termination-log");
+    FieldDefaulter.setIfEmpty(container, "terminationMessagePolicy", "File");
     for (JsonObject port : container.objects("ports")) {
-      Absent.text(port, "protocol", "TCP");
+      FieldDefaulter.setIfEmpty(port, "protocol", "TCP");
     }
     for (JsonObject variable : container.objects("env")) {
       JsonObject source = variable.object("valueFrom");
       fieldRef(source);
       JsonObject file = source == null ? null : source.object("fileKeyRef");
       if (file != null) {
-        Absent.put(file, "optional", false);
+        FieldDefaulter.setIfNull(file, "optional", false);
       }
     }
     JsonObject resources = container.object("resources");
@@ -158,29 +159,29 @@ final class PodDefaults {
     if (probe == null) {
       return;
     }
-    Absent.number(probe, "timeoutSeconds", 1);
-    Absent.number(probe, "periodSeconds", 10);
-    Absent.number(probe, "successThreshold", 1);
-    Absent.number(probe, "failureThreshold", 3);
+    FieldDefaulter.setIfZero(probe, "timeoutSeconds", 1);
+    FieldDefaulter.setIfZero(probe, "periodSeconds", 10);
+    FieldDefaulter.setIfZero(probe, "successThreshold", 1);
+    FieldDefaulter.setIfZero(probe, "failureThreshold", 3);
     httpGet(probe);
     JsonObject grpc = probe.object("grpc");
     if (grpc != null) {
-      Absent.put(grpc, "service", "");
+      FieldDefaulter.setIfNull(grpc, "service", "");
     }
   }
 
   private static void httpGet(@Nullable JsonObject handler) {
     JsonObject httpGet = handler == null ? null : handler.object("httpGet");
     if (httpGet != null) {
-      Absent.text(httpGet, "path", "/");
-      Absent.text(httpGet, "scheme", "HTTP");
+      FieldDefaulter.setIfEmpty(httpGet, "path", "/");
+      FieldDefaulter.setIfEmpty(httpGet, "scheme", "HTTP");
     }
   }
 
   static void fieldRef(@Nullable JsonObject source) {
     JsonObject fieldRef = source == null ? null : source.object("fieldRef");
     if (fieldRef != null) {
-      Absent.text(fieldRef, "apiVersion", "v1");
+      FieldDefaulter.setIfEmpty(fieldRef, "apiVersion", "v1");
     }
   }
 
@@ -193,14 +194,14 @@ final class PodDefaults {
     JsonObject requests = resources.ensureObject("requests");
     limits.forEach((name, limit) -> {
       if (limit != null) {
-        Absent.put(requests, name, limit);
+        FieldDefaulter.setIfNull(requests, name, limit);
       }
     });
   }
 
   private static void hostPorts(JsonObject container) {
     for (JsonObject port : container.objects("ports")) {
-      Absent.number(port, "hostPort", port.integer("containerPort", 0));
+      FieldDefaulter.setIfZero(port, "hostPort", port.integer("containerPort", 0));
     }
   }
 

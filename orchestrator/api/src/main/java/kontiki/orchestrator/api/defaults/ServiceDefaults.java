@@ -10,11 +10,11 @@ final class ServiceDefaults {
 
   static void service(JsonObject service) {
     JsonObject spec = service.ensureObject("spec");
-    Absent.text(spec, "sessionAffinity", "None");
+    FieldDefaulter.setIfEmpty(spec, "sessionAffinity", "None");
     switch (spec.string("sessionAffinity", "")) {
       case "None" -> spec.remove("sessionAffinityConfig");
       case "ClientIP" ->
-          Absent.put(
+          FieldDefaulter.setIfNull(
               spec.ensureObject("sessionAffinityConfig").ensureObject("clientIP"),
               "timeoutSeconds",
               10_800);
@@ -22,35 +22,35 @@ final class ServiceDefaults {
         // Validation rejects other values.
       }
     }
-    Absent.text(spec, "type", "ClusterIP");
+    FieldDefaulter.setIfEmpty(spec, "type", "ClusterIP");
     for (JsonObject port : spec.objects("ports")) {
-      Absent.text(port, "protocol", "TCP");
+      FieldDefaulter.setIfEmpty(port, "protocol", "TCP");
       Object target = port.get("targetPort");
       if (target == null || target.equals(0L) || target.equals("")) {
         port.put("targetPort", port.integer("port", 0));
       }
     }
-    traffic(spec);
-    boolean balanced = spec.string("type", "").equals("LoadBalancer");
+    trafficPolicies(spec);
+    boolean isLoadBalancer = spec.string("type", "").equals("LoadBalancer");
     for (JsonObject ingress : loadBalancerIngress(service)) {
-      if (balanced && !ingress.string("ip", "").isEmpty()) {
-        Absent.put(ingress, "ipMode", "VIP");
+      if (isLoadBalancer && !ingress.string("ip", "").isEmpty()) {
+        FieldDefaulter.setIfNull(ingress, "ipMode", "VIP");
       }
     }
   }
 
-  private static void traffic(JsonObject spec) {
+  private static void trafficPolicies(JsonObject spec) {
     String type = spec.string("type", "");
-    boolean balanced = type.equals("LoadBalancer");
-    boolean onNodes = balanced || type.equals("NodePort");
-    if (onNodes || type.equals("ClusterIP") && !spec.strings("externalIPs").isEmpty()) {
-      Absent.text(spec, "externalTrafficPolicy", "Cluster");
+    boolean isLoadBalancer = type.equals("LoadBalancer");
+    boolean usesNodePorts = isLoadBalancer || type.equals("NodePort");
+    if (usesNodePorts || type.equals("ClusterIP") && !spec.strings("externalIPs").isEmpty()) {
+      FieldDefaulter.setIfEmpty(spec, "externalTrafficPolicy", "Cluster");
     }
-    if (onNodes || type.equals("ClusterIP")) {
-      Absent.put(spec, "internalTrafficPolicy", "Cluster");
+    if (usesNodePorts || type.equals("ClusterIP")) {
+      FieldDefaulter.setIfNull(spec, "internalTrafficPolicy", "Cluster");
     }
-    if (balanced) {
-      Absent.put(spec, "allocateLoadBalancerNodePorts", true);
+    if (isLoadBalancer) {
+      FieldDefaulter.setIfNull(spec, "allocateLoadBalancerNodePorts", true);
     }
   }
 
@@ -62,15 +62,15 @@ final class ServiceDefaults {
   static void endpoints(JsonObject endpoints) {
     for (JsonObject subset : endpoints.objects("subsets")) {
       for (JsonObject port : subset.objects("ports")) {
-        Absent.text(port, "protocol", "TCP");
+        FieldDefaulter.setIfEmpty(port, "protocol", "TCP");
       }
     }
   }
 
   static void endpointSlice(JsonObject slice) {
     for (JsonObject port : slice.objects("ports")) {
-      Absent.put(port, "name", "");
-      Absent.put(port, "protocol", "TCP");
+      FieldDefaulter.setIfNull(port, "name", "");
+      FieldDefaulter.setIfNull(port, "protocol", "TCP");
     }
   }
 
@@ -86,7 +86,7 @@ final class ServiceDefaults {
     for (String direction : new String[] {"ingress", "egress"}) {
       for (JsonObject rule : spec.objects(direction)) {
         for (JsonObject port : rule.objects("ports")) {
-          Absent.put(port, "protocol", "TCP");
+          FieldDefaulter.setIfNull(port, "protocol", "TCP");
         }
       }
     }
@@ -95,7 +95,7 @@ final class ServiceDefaults {
   static void ingressClass(JsonObject ingressClass) {
     JsonObject parameters = ingressClass.objectAt("spec", "parameters");
     if (parameters != null) {
-      Absent.put(parameters, "scope", "Cluster");
+      FieldDefaulter.setIfNull(parameters, "scope", "Cluster");
     }
   }
 }

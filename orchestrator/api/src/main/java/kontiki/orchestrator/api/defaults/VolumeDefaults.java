@@ -9,36 +9,37 @@ final class VolumeDefaults {
   /** 0644 in octal. */
   private static final int FILE_MODE = 420;
 
-  private static final Set<String> WITH_MODE =
+  private static final Set<String> SOURCES_WITH_MODE =
       Set.of("secret", "configMap", "downwardAPI", "projected");
 
   private VolumeDefaults() {}
 
   static void volume(JsonObject volume) {
-    boolean sourced = false;
+    boolean hasSource = false;
     for (int i = 0; i < volume.size(); i++) {
-      sourced |= !volume.keyAt(i).equals("name") && volume.valueAt(i) != null;
+      hasSource |= !volume.keyAt(i).equals("name") && volume.valueAt(i) != null;
     }
-    if (!sourced) {
+    if (!hasSource) {
       volume.put("emptyDir", new JsonObject());
       return;
     }
-    for (String source : WITH_MODE) {
+    for (String source : SOURCES_WITH_MODE) {
       JsonObject files = volume.object(source);
       if (files != null) {
-        Absent.put(files, "defaultMode", FILE_MODE);
+        FieldDefaulter.setIfNull(files, "defaultMode", FILE_MODE);
       }
     }
     downwardItems(volume.object("downwardAPI"));
     projected(volume.object("projected"));
-    remote(volume);
+    networkSources(volume);
     JsonObject hostPath = volume.object("hostPath");
     if (hostPath != null) {
-      Absent.put(hostPath, "type", "");
+      FieldDefaulter.setIfNull(hostPath, "type", "");
     }
     JsonObject image = volume.object("image");
     if (image != null) {
-      Absent.text(image, "pullPolicy", PodDefaults.pullPolicy(image.string("reference", "")));
+      FieldDefaulter.setIfEmpty(
+          image, "pullPolicy", PodDefaults.pullPolicy(image.string("reference", "")));
     }
     JsonObject claim = volume.objectAt("ephemeral", "volumeClaimTemplate");
     if (claim != null) {
@@ -60,34 +61,34 @@ final class VolumeDefaults {
       downwardItems(source.object("downwardAPI"));
       JsonObject token = source.object("serviceAccountToken");
       if (token != null) {
-        Absent.put(token, "expirationSeconds", 3600);
+        FieldDefaulter.setIfNull(token, "expirationSeconds", 3600);
       }
     }
   }
 
   /** Sets the defaults of the volume sources that pod volumes and PVs share. */
-  static void remote(JsonObject source) {
+  static void networkSources(JsonObject source) {
     JsonObject iscsi = source.object("iscsi");
     if (iscsi != null) {
-      Absent.text(iscsi, "iscsiInterface", "default");
+      FieldDefaulter.setIfEmpty(iscsi, "iscsiInterface", "default");
     }
     JsonObject rbd = source.object("rbd");
     if (rbd != null) {
-      Absent.text(rbd, "pool", "rbd");
-      Absent.text(rbd, "user", "admin");
-      Absent.text(rbd, "keyring", "/etc/ceph/keyring");
+      FieldDefaulter.setIfEmpty(rbd, "pool", "rbd");
+      FieldDefaulter.setIfEmpty(rbd, "user", "admin");
+      FieldDefaulter.setIfEmpty(rbd, "keyring", "/etc/ceph/keyring");
     }
     JsonObject azure = source.object("azureDisk");
     if (azure != null) {
-      Absent.put(azure, "cachingMode", "ReadWrite");
-      Absent.put(azure, "kind", "Shared");
-      Absent.put(azure, "fsType", "ext4");
-      Absent.put(azure, "readOnly", false);
+      FieldDefaulter.setIfNull(azure, "cachingMode", "ReadWrite");
+      FieldDefaulter.setIfNull(azure, "kind", "Shared");
+      FieldDefaulter.setIfNull(azure, "fsType", "ext4");
+      FieldDefaulter.setIfNull(azure, "readOnly", false);
     }
     JsonObject scaleIo = source.object("scaleIO");
     if (scaleIo != null) {
-      Absent.text(scaleIo, "storageMode", "ThinProvisioned");
-      Absent.text(scaleIo, "fsType", "xfs");
+      FieldDefaulter.setIfEmpty(scaleIo, "storageMode", "ThinProvisioned");
+      FieldDefaulter.setIfEmpty(scaleIo, "fsType", "xfs");
     }
   }
 }

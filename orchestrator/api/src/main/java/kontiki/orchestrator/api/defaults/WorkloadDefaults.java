@@ -12,63 +12,63 @@ final class WorkloadDefaults {
   static void replicationController(JsonObject controller) {
     JsonObject spec = controller.ensureObject("spec");
     JsonObject labels = spec.objectAt("template", "metadata", "labels");
-    Absent.map(spec, "selector", labels);
-    Absent.map(controller.ensureObject("metadata"), "labels", labels);
-    Absent.put(spec, "replicas", 1);
+    FieldDefaulter.copyIfEmpty(spec, "selector", labels);
+    FieldDefaulter.copyIfEmpty(controller.ensureObject("metadata"), "labels", labels);
+    FieldDefaulter.setIfNull(spec, "replicas", 1);
     PodDefaults.template(spec.object("template"));
   }
 
   static void replicaSet(JsonObject set) {
     JsonObject spec = set.ensureObject("spec");
-    Absent.put(spec, "replicas", 1);
+    FieldDefaulter.setIfNull(spec, "replicas", 1);
     PodDefaults.template(spec.object("template"));
   }
 
   static void deployment(JsonObject deployment) {
     JsonObject spec = deployment.ensureObject("spec");
-    Absent.put(spec, "replicas", 1);
+    FieldDefaulter.setIfNull(spec, "replicas", 1);
     JsonObject strategy = spec.ensureObject("strategy");
-    Absent.text(strategy, "type", "RollingUpdate");
+    FieldDefaulter.setIfEmpty(strategy, "type", "RollingUpdate");
     if (strategy.string("type", "").equals("RollingUpdate")) {
       JsonObject rolling = strategy.ensureObject("rollingUpdate");
-      Absent.put(rolling, "maxUnavailable", "25%");
-      Absent.put(rolling, "maxSurge", "25%");
+      FieldDefaulter.setIfNull(rolling, "maxUnavailable", "25%");
+      FieldDefaulter.setIfNull(rolling, "maxSurge", "25%");
     }
-    Absent.put(spec, "revisionHistoryLimit", 10);
-    Absent.put(spec, "progressDeadlineSeconds", 600);
+    FieldDefaulter.setIfNull(spec, "revisionHistoryLimit", 10);
+    FieldDefaulter.setIfNull(spec, "progressDeadlineSeconds", 600);
     PodDefaults.template(spec.object("template"));
   }
 
   static void daemonSet(JsonObject set) {
     JsonObject spec = set.ensureObject("spec");
     JsonObject strategy = spec.ensureObject("updateStrategy");
-    Absent.text(strategy, "type", "RollingUpdate");
+    FieldDefaulter.setIfEmpty(strategy, "type", "RollingUpdate");
     if (strategy.string("type", "").equals("RollingUpdate")) {
       JsonObject rolling = strategy.ensureObject("rollingUpdate");
-      Absent.put(rolling, "maxUnavailable", 1);
-      Absent.put(rolling, "maxSurge", 0);
+      FieldDefaulter.setIfNull(rolling, "maxUnavailable", 1);
+      FieldDefaulter.setIfNull(rolling, "maxSurge", 0);
     }
-    Absent.put(spec, "revisionHistoryLimit", 10);
+    FieldDefaulter.setIfNull(spec, "revisionHistoryLimit", 10);
     PodDefaults.template(spec.object("template"));
   }
 
   static void statefulSet(JsonObject set) {
     JsonObject spec = set.ensureObject("spec");
-    Absent.text(spec, "podManagementPolicy", "OrderedReady");
+    FieldDefaulter.setIfEmpty(spec, "podManagementPolicy", "OrderedReady");
     JsonObject strategy = spec.ensureObject("updateStrategy");
     if (strategy.string("type", "").isEmpty()) {
       strategy.put("type", "RollingUpdate");
-      Absent.put(strategy, "rollingUpdate", new JsonObject());
+      FieldDefaulter.setIfNull(strategy, "rollingUpdate", new JsonObject());
     }
     JsonObject rolling = strategy.object("rollingUpdate");
     if (strategy.string("type", "").equals("RollingUpdate") && rolling != null) {
-      Absent.put(rolling, "partition", 0);
+      FieldDefaulter.setIfNull(rolling, "partition", 0);
     }
     JsonObject retention = spec.ensureObject("persistentVolumeClaimRetentionPolicy");
-    Absent.text(retention, "whenDeleted", "Retain");
-    Absent.text(retention, "whenScaled", "Retain");
-    Absent.put(spec, "replicas", 1);
-    Absent.put(spec, "revisionHistoryLimit", 10);
+    FieldDefaulter.setIfEmpty(retention, "whenDeleted", "Retain");
+    FieldDefaulter.setIfEmpty(retention, "whenScaled", "Retain");
+    FieldDefaulter.setIfNull(spec, "replicas", 1);
+    FieldDefaulter.setIfNull(spec, "revisionHistoryLimit", 10);
     PodDefaults.template(spec.object("template"));
     for (JsonObject claim : spec.objects("volumeClaimTemplates")) {
       claim.put("kind", "PersistentVolumeClaim");

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Discovery {
   /** The groups in priority order. Other groups follow alphabetically. */
-  private static final List<String> ORDER =
+  private static final List<String> GROUP_PRIORITY =
       List.of(
           "apiregistration.k8s.io",
           "apps",
@@ -150,7 +150,7 @@ public final class Discovery {
             type.kind(),
             "verbs",
             type.verbs());
-    names(resource, type);
+    addShortNamesAndCategories(resource, type);
     if (!stored.isEmpty()) {
       byte[] hash = Sha256.of(stored.getBytes(StandardCharsets.UTF_8));
       resource.put(
@@ -160,7 +160,7 @@ public final class Discovery {
     return resource;
   }
 
-  private static void names(JsonObject resource, ResourceType type) {
+  private static void addShortNamesAndCategories(JsonObject resource, ResourceType type) {
     if (!type.shortNames().isEmpty()) {
       resource.put("shortNames", type.shortNames());
     }
@@ -238,7 +238,7 @@ public final class Discovery {
             type.singular(),
             "verbs",
             type.verbs());
-    names(resource, type);
+    addShortNamesAndCategories(resource, type);
     if (!type.subresources().isEmpty()) {
       JsonArray subresources = new JsonArray();
       for (Subresource one : type.subresources()) {
@@ -264,7 +264,8 @@ public final class Discovery {
     List<String> groups = new ArrayList<>(catalog.groups());
     groups.remove("");
     groups.sort(
-        Comparator.<String>comparingInt(group -> ORDER.contains(group) ? ORDER.indexOf(group) : 99)
+        Comparator.<String>comparingInt(
+                group -> GROUP_PRIORITY.contains(group) ? GROUP_PRIORITY.indexOf(group) : 99)
             .thenComparing(Comparator.naturalOrder()));
     return groups;
   }

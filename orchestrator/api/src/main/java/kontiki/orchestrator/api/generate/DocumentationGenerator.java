@@ -40,14 +40,15 @@ public final class DocumentationGenerator {
 
   /** Generates the resources. The only argument is the output directory. */
   public static void main(String[] args) throws IOException {
-    Path folder = Path.of(args[0]).resolve(Documentation.class.getPackageName().replace('.', '/'));
-    Files.createDirectories(folder);
+    Path directory =
+        Path.of(args[0]).resolve(Documentation.class.getPackageName().replace('.', '/'));
+    Files.createDirectories(directory);
     TreeSet<String> homes = new TreeSet<>(List.of("meta/v1"));
     for (ResourceType type : ResourceCatalog.builtin().types()) {
       homes.add(BuiltinSchemas.home(type.group()) + "/" + type.version());
     }
     for (String home : homes) {
-      Files.writeString(folder.resolve(Documentation.fileName(home)), document(home));
+      Files.writeString(directory.resolve(Documentation.fileName(home)), document(home));
     }
   }
 
@@ -68,8 +69,8 @@ public final class DocumentationGenerator {
    */
   private static @Nullable ClassModel model(String home, String type) throws IOException {
     String group = home.substring(0, home.indexOf('/'));
-    String version = capital(home.substring(home.indexOf('/') + 1));
-    for (String name : new String[] {capital(group) + version + type, version + type}) {
+    String version = capitalize(home.substring(home.indexOf('/') + 1));
+    for (String name : new String[] {capitalize(group) + version + type, version + type}) {
       try (InputStream in =
           DocumentationGenerator.class
               .getClassLoader()
@@ -82,7 +83,7 @@ public final class DocumentationGenerator {
     return null;
   }
 
-  private static String capital(String word) {
+  private static String capitalize(String word) {
     return word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1);
   }
 
@@ -129,8 +130,8 @@ public final class DocumentationGenerator {
     for (AnnotationElement element : annotation.elements()) {
       if (element.name().stringValue().equals(key)) {
         return switch (element.value()) {
-          case AnnotationValue.OfString text -> oneLine(text.stringValue());
-          case AnnotationValue.OfBoolean truth -> Boolean.toString(truth.booleanValue());
+          case AnnotationValue.OfString text -> escape(text.stringValue());
+          case AnnotationValue.OfBoolean bool -> Boolean.toString(bool.booleanValue());
           default -> "";
         };
       }
@@ -138,7 +139,7 @@ public final class DocumentationGenerator {
     return "";
   }
 
-  private static String oneLine(String text) {
+  private static String escape(String text) {
     return text.replace("\\", "\\\\").replace("\n", "\\n").replace('\t', ' ').replace("\r", "");
   }
 }

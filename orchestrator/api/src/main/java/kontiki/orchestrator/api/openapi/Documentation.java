@@ -29,7 +29,7 @@ public final class Documentation {
     Documentation documentation = new Documentation();
     try (InputStream in = Documentation.class.getResourceAsStream(fileName(home))) {
       if (in != null) {
-        documentation.lines(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        documentation.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
       }
     } catch (IOException unreadable) {
       throw new UncheckedIOException(fileName(home), unreadable);
@@ -37,37 +37,37 @@ public final class Documentation {
     return documentation;
   }
 
-  private void lines(String text) {
+  private void parse(String text) {
     String type = "";
     for (String line : text.split("\n")) {
       String[] cells = line.split("\t", -1);
       if (cells[0].isEmpty() && cells.length == 4) {
-        fields.computeIfAbsent(type, key -> new HashMap<>()).put(cells[1], plain(cells[3]));
+        fields.computeIfAbsent(type, key -> new HashMap<>()).put(cells[1], unescape(cells[3]));
         if (cells[2].equals("required")) {
           required.computeIfAbsent(type, key -> new HashSet<>()).add(cells[1]);
         }
       } else if (cells.length == 2) {
         type = cells[0];
-        types.put(type, plain(cells[1]));
+        types.put(type, unescape(cells[1]));
       }
     }
   }
 
-  private static String plain(String text) {
+  private static String unescape(String text) {
     if (text.indexOf('\\') < 0) {
       return text;
     }
-    StringBuilder plain = new StringBuilder();
+    StringBuilder result = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c == '\\' && i + 1 < text.length()) {
         char next = text.charAt(++i);
-        plain.append(next == 'n' ? '\n' : next);
+        result.append(next == 'n' ? '\n' : next);
       } else {
-        plain.append(c);
+        result.append(c);
       }
     }
-    return plain.toString();
+    return result.toString();
   }
 
   /** Returns the description of a type, or an empty string if there is none. */

@@ -22,7 +22,7 @@ public final class JoinedDocuments {
   /**
    * The fields to keep, by the kind of object that contains them. Schemas are filtered separately.
    */
-  private static final Map<String, Set<String>> KEPT =
+  private static final Map<String, Set<String>> ALLOWED_FIELDS =
       Map.of(
           "path",
           Set.of("get", "put", "post", "delete", "patch", "parameters"),
@@ -46,19 +46,19 @@ public final class JoinedDocuments {
           Set.of("description", "schema"));
 
   private final JsonObject definitions;
-  private final JsonObject theirs;
-  private final JsonObject shared;
-  private final Deque<String> wanted = new ArrayDeque<>();
+  private final JsonObject remoteDefinitions;
+  private final JsonObject remoteParameters;
+  private final Deque<String> referenced = new ArrayDeque<>();
 
   private JoinedDocuments(JsonObject document, JsonObject other) {
     this.definitions = document.ensureObject("definitions");
-    this.theirs = part(other, "definitions");
-    this.shared = part(other, "parameters");
+    this.remoteDefinitions = childOrEmpty(other, "definitions");
+    this.remoteParameters = childOrEmpty(other, "parameters");
   }
 
-  private static JsonObject part(JsonObject object, String key) {
-    JsonObject part = object.object(key);
-    return part == null ? new JsonObject() : part;
+  private static JsonObject childOrEmpty(JsonObject object, String key) {
+    JsonObject child = object.object(key);
+    return child == null ? new JsonObject() : child;
   }
 
   /**
@@ -68,7 +68,8 @@ public final class JoinedDocuments {
    * @param other the document of the aggregated server that serves this version
    */
   public static void join(JsonObject document, JsonObject other, GroupVersion version) {
-    new JoinedDocuments(document, other).join(document, part(other, "paths"), version.path() + "/");
+    new JoinedDocuments(document, other)
+        .join(document, childOrEmpty(other, "paths"), version.path() + "/");
   }
 
   private void join(JsonObject document, JsonObject paths, String prefix) {
@@ -79,8 +80,8 @@ public final class JoinedDocuments {
         all.put(path, path(item));
       }
     }
-    for (String name = wanted.poll(); name != null; name = wanted.poll()) {
-      JsonObject schema = theirs.object(name);
+    for (String name = referenced.poll(); name != null; name = referenced.poll()) {
+      JsonObject schema = remoteDefinitions.object(name);
       if (schema != null && !definitions.has(name)) {
         definitions.put(name, schema(schema));
       }
@@ -88,79 +89,79 @@ public final class JoinedDocuments {
   }
 
   private JsonObject path(JsonObject item) {
-    JsonObject kept = keep(item, "path");
-    for (String method : kept.keys()) {
-      JsonObject operation = kept.object(method);
+    JsonObject filtered = filterFields(item, "path");
+    for (String method : filtered.keys()) {
+      JsonObject operation = filtered.object(method);
       if (operation != null) {
-        JsonObject next = keep(operation, "operation");
+        JsonObject next = filterFields(operation, "operation");
         next.put("parameters", parameters(operation.objects("parameters")));
-        next.put("responses", responses(part(operation, "responses")));
-        kept.put(method, next);
+        next.put("responses", responses(childOrEmpty(operation, "responses")));
+        filtered.put(method, next);
       }
     }
-    if (kept.has("parameters")) {
-      kept.put("parameters", parameters(item.objects("parameters")));
+    if (filtered.has("parameters")) {
+      filtered.put("parameters", parameters(item.objects("parameters")));
     }
-    return kept;
+    return filtered;
   }
 
   /**
    * Keeps only the allowed fields that have the expected type, because a remote server may send
    * anything.
    */
-  private static JsonObject keep(JsonObject object, String what) {
-    Set<String> fields = KEPT.getOrDefault(what, Set.of());
-    JsonObject kept = new JsonObject(object.size());
+  private static JsonObject filterFields(JsonObject object, String section) {
+    Set<String> fields = ALLOWED_FIELDS.getOrDefault(section, Set.of());
+    JsonObject filtered = new JsonObject(object.size());
     for (String key : object.keys()) {
       Object value = object.get(key);
-      boolean wanted = fields.contains(key) && isSound(key, value, Boolean.class);
-      if (wanted || what.equals("operation") && key.startsWith("x-")) {
-        kept.put(key, value);
+      boolean referenced = fields.contains(key) && hasValidType(key, value, Boolean.class);
+      if (referenced || section.equals("operation") && key.startsWith("x-")) {
+        filtered.put(key, value);
       }
     }
-    return kept;
+    return filtered;
   }
 
   /**
-   * @param required the expected type of {@code required} in this context
+   * @param requiredType the expected type of {@code required} in this context
    */
-  private static boolean isSound(String key, @Nullable Object value, Class<?> required) {
+  private static boolean hasValidType(String key, @Nullable Object value, Class<?> requiredType) {
     return switch (key) {
       case "description", "operationId", "name", "in", "type", "format", "$ref" ->
           value instanceof String;
       case "uniqueItems" -> value instanceof Boolean;
-      case "required" -> required.isInstance(value);
+      case "required" -> requiredType.isInstance(value);
       case "tags", "produces", "consumes", "schemes", "parameters" -> value instanceof JsonArray;
       default -> key.startsWith("x-") || value instanceof JsonObject;
     };
   }
 
   private JsonArray parameters(Iterable<JsonObject> parameters) {
-    JsonArray kept = new JsonArray();
+    JsonArray filtered = new JsonArray();
     for (JsonObject each : parameters) {
       String reference = each.string("$ref", "");
       JsonObject parameter =
           reference.startsWith(PARAMETER)
-              ? part(shared, reference.substring(PARAMETER.length()))
+              ? childOrEmpty(remoteParameters, reference.substring(PARAMETER.length()))
               : each;
       switch (parameter.string("in", "")) {
-        case "body" -> kept.append(withSchema(keep(parameter, "body")));
-        case "query" -> kept.append(keep(parameter, "query"));
-        case "path" -> kept.append(keep(parameter, "path parameter"));
+        case "body" -> filtered.append(withSchema(filterFields(parameter, "body")));
+        case "query" -> filtered.append(filterFields(parameter, "query"));
+        case "path" -> filtered.append(filterFields(parameter, "path parameter"));
         default -> {
           // Kubernetes APIs do not use header or form parameters.
         }
       }
     }
-    return kept;
+    return filtered;
   }
 
   private JsonObject responses(JsonObject responses) {
-    JsonObject kept = new JsonObject(responses.size());
+    JsonObject filtered = new JsonObject(responses.size());
     for (String code : responses.keys()) {
-      kept.put(code, withSchema(keep(part(responses, code), "response")));
+      filtered.put(code, withSchema(filterFields(childOrEmpty(responses, code), "response")));
     }
-    return kept;
+    return filtered;
   }
 
   private JsonObject withSchema(JsonObject holder) {
@@ -169,39 +170,39 @@ public final class JoinedDocuments {
   }
 
   private JsonObject schema(JsonObject schema) {
-    return sound(CustomSchemas.plain(schema));
+    return sanitize(CrdOpenApiSchemas.toV2(schema));
   }
 
   /**
    * Returns the schema without fields of the wrong type, and records the types that it references.
    */
-  private JsonObject sound(JsonObject schema) {
-    JsonObject sound = new JsonObject(schema.size());
+  private JsonObject sanitize(JsonObject schema) {
+    JsonObject sanitized = new JsonObject(schema.size());
     for (String key : schema.keys()) {
       Object value = schema.get(key);
-      if (!isSound(key, value, JsonArray.class)) {
+      if (!hasValidType(key, value, JsonArray.class)) {
         continue;
       }
-      if (value instanceof JsonObject part && !key.startsWith("x-")) {
-        sound.put(key, key.equals("properties") ? properties(part) : sound(part));
+      if (value instanceof JsonObject child && !key.startsWith("x-")) {
+        sanitized.put(key, key.equals("properties") ? properties(child) : sanitize(child));
       } else {
-        sound.put(key, value);
+        sanitized.put(key, value);
       }
     }
-    String reference = sound.string("$ref", "");
+    String reference = sanitized.string("$ref", "");
     if (reference.startsWith(DEFINITION)) {
-      wanted.add(reference.substring(DEFINITION.length()));
+      referenced.add(reference.substring(DEFINITION.length()));
     }
-    return sound;
+    return sanitized;
   }
 
   private JsonObject properties(JsonObject properties) {
-    JsonObject sound = new JsonObject(properties.size());
+    JsonObject sanitized = new JsonObject(properties.size());
     properties.forEach((name, schema) -> {
-      if (schema instanceof JsonObject part) {
-        sound.put(name, sound(part));
+      if (schema instanceof JsonObject child) {
+        sanitized.put(name, sanitize(child));
       }
     });
-    return sound;
+    return sanitized;
   }
 }

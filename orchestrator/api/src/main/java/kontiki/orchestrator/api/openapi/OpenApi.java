@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
-import kontiki.orchestrator.api.openapi.Operation.Parameter;
+import kontiki.orchestrator.api.openapi.OpenApiOperation.Parameter;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -63,18 +63,18 @@ public final class OpenApi {
    * @param release the served Kubernetes version, such as {@code v1.36.0}
    */
   public static JsonObject v3(ResourceCatalog catalog, GroupVersion version, String release) {
-    SchemaDocuments schemas = new SchemaDocuments(catalog, true);
-    List<Operation> operations =
-        Operations.of(catalog, version.group(), version.version(), schemas);
+    OpenApiSchemaBuilder schemas = new OpenApiSchemaBuilder(catalog, true);
+    List<OpenApiOperation> operations =
+        OpenApiOperationBuilder.of(catalog, version.group(), version.version(), schemas);
     JsonObject paths = new JsonObject();
-    for (Operation operation : operations) {
+    for (OpenApiOperation operation : operations) {
       paths
           .ensureObject(operation.path())
           .put(
               operation.method(),
-              v3(operation, Operations.tag(version.group(), version.version())));
+              v3(operation, OpenApiOperationBuilder.tag(version.group(), version.version())));
     }
-    names(paths, true);
+    addPathParameters(paths, true);
     return JsonObject.of(
         "openapi",
         "3.0.0",
@@ -99,8 +99,8 @@ public final class OpenApi {
         "header");
   }
 
-  private static JsonObject v3(Operation operation, String tag) {
-    JsonObject document = head(operation, tag);
+  private static JsonObject v3(OpenApiOperation operation, String tag) {
+    JsonObject document = baseOperation(operation, tag);
     JsonArray parameters = new JsonArray();
     for (Parameter parameter : operation.parameters()) {
       parameters.append(
@@ -118,7 +118,7 @@ public final class OpenApi {
     JsonObject body = operation.body();
     if (body != null) {
       JsonObject content = new JsonObject();
-      for (String media : operation.accepts()) {
+      for (String media : operation.consumes()) {
         content.put(media, JsonObject.of("schema", body));
       }
       document.put(
@@ -127,24 +127,25 @@ public final class OpenApi {
               ? JsonObject.of("content", content)
               : JsonObject.of("content", content, "required", true));
     }
-    JsonObject answers = new JsonObject();
-    for (String media : operation.answer() == null ? List.of("*/*") : Operations.BODIES) {
-      JsonObject answer = operation.answer();
-      answers.put(
+    JsonObject responses = new JsonObject();
+    for (String media :
+        operation.response() == null ? List.of("*/*") : OpenApiOperationBuilder.MEDIA_TYPES) {
+      JsonObject response = operation.response();
+      responses.put(
           media,
-          JsonObject.of("schema", answer == null ? JsonObject.of("type", "string") : answer));
+          JsonObject.of("schema", response == null ? JsonObject.of("type", "string") : response));
     }
     document.put(
         "responses",
         JsonObject.of(
             "200",
-            JsonObject.of("description", "OK", "content", answers),
+            JsonObject.of("description", "OK", "content", responses),
             "401",
             JsonObject.of("description", "Unauthorized")));
-    return tail(document, operation);
+    return addExtensions(document, operation);
   }
 
-  private static JsonObject head(Operation operation, String tag) {
+  private static JsonObject baseOperation(OpenApiOperation operation, String tag) {
     return JsonObject.of(
         "tags",
         List.of(tag),
@@ -154,14 +155,14 @@ public final class OpenApi {
         operation.id());
   }
 
-  private static JsonObject tail(JsonObject document, Operation operation) {
+  private static JsonObject addExtensions(JsonObject document, OpenApiOperation operation) {
     return document
         .put("x-kubernetes-action", operation.action())
         .put("x-kubernetes-group-version-kind", operation.kind());
   }
 
   /** Adds the path parameters: namespace and name. */
-  private static void names(JsonObject paths, boolean v3) {
+  private static void addPathParameters(JsonObject paths, boolean v3) {
     for (String path : paths.keys()) {
       JsonArray parameters = new JsonArray();
       for (String name : new String[] {"namespace", "name"}) {
@@ -185,18 +186,19 @@ public final class OpenApi {
 
   /** Builds {@code /openapi/v2}, a single document for all resources in the catalog. */
   public static JsonObject v2(ResourceCatalog catalog, String release) {
-    SchemaDocuments schemas = new SchemaDocuments(catalog, false);
+    OpenApiSchemaBuilder schemas = new OpenApiSchemaBuilder(catalog, false);
     JsonObject paths = new JsonObject();
     for (String group : catalog.groups()) {
       for (String version : catalog.versions(group)) {
-        for (Operation operation : Operations.of(catalog, group, version, schemas)) {
+        for (OpenApiOperation operation :
+            OpenApiOperationBuilder.of(catalog, group, version, schemas)) {
           paths
               .ensureObject(operation.path())
-              .put(operation.method(), v2(operation, Operations.tag(group, version)));
+              .put(operation.method(), v2(operation, OpenApiOperationBuilder.tag(group, version)));
         }
       }
     }
-    names(paths, false);
+    addPathParameters(paths, false);
     return JsonObject.of(
         "swagger",
         "2.0",
@@ -212,11 +214,13 @@ public final class OpenApi {
         List.of(JsonObject.of("BearerToken", List.of())));
   }
 
-  private static JsonObject v2(Operation operation, String tag) {
-    JsonObject document = head(operation, tag);
+  private static JsonObject v2(OpenApiOperation operation, String tag) {
+    JsonObject document = baseOperation(operation, tag);
     document.put(
-        "consumes", operation.method().equals("patch") ? operation.accepts() : List.of("*/*"));
-    document.put("produces", operation.answer() == null ? List.of("*/*") : Operations.BODIES);
+        "consumes", operation.method().equals("patch") ? operation.consumes() : List.of("*/*"));
+    document.put(
+        "produces",
+        operation.response() == null ? List.of("*/*") : OpenApiOperationBuilder.MEDIA_TYPES);
     document.put("schemes", List.of("https"));
     List<JsonObject> parameters = new ArrayList<>();
     JsonObject body = operation.body();
@@ -242,7 +246,7 @@ public final class OpenApi {
               true));
     }
     document.put("parameters", parameters);
-    JsonObject answer = operation.answer();
+    JsonObject response = operation.response();
     document.put(
         "responses",
         JsonObject.of(
@@ -251,9 +255,9 @@ public final class OpenApi {
                 "description",
                 "OK",
                 "schema",
-                answer == null ? JsonObject.of("type", "string") : answer),
+                response == null ? JsonObject.of("type", "string") : response),
             "401",
             JsonObject.of("description", "Unauthorized")));
-    return tail(document, operation);
+    return addExtensions(document, operation);
   }
 }

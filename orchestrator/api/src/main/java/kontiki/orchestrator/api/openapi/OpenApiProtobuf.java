@@ -28,7 +28,7 @@ public final class OpenApiProtobuf {
       "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
 
   /** How a field is encoded. */
-  private enum Form {
+  private enum Encoding {
     STRING,
     BOOL,
     STRINGS,
@@ -45,85 +45,89 @@ public final class OpenApiProtobuf {
     FIRST_CHOICE
   }
 
-  private record Part(int number, Form form, String message) {
-    static Part of(int number, Form form) {
-      return new Part(number, form, "");
+  private record ProtoField(int number, Encoding encoding, String message) {
+    static ProtoField of(int number, Encoding encoding) {
+      return new ProtoField(number, encoding, "");
     }
   }
 
-  private static final Map<String, Map<String, Part>> MESSAGES =
+  private static final Map<String, Map<String, ProtoField>> MESSAGES =
       Map.of(
           "Document",
           Map.of(
-              "swagger", Part.of(1, Form.STRING),
-              "info", new Part(2, Form.MESSAGE, "Info"),
-              "paths", new Part(8, Form.MESSAGE, "Paths"),
-              "definitions", new Part(9, Form.NAMED, "Schema"),
-              "security", new Part(12, Form.MESSAGES, "SecurityRequirement"),
-              "securityDefinitions", new Part(13, Form.NAMED, "SecurityDefinitionsItem")),
+              "swagger", ProtoField.of(1, Encoding.STRING),
+              "info", new ProtoField(2, Encoding.MESSAGE, "Info"),
+              "paths", new ProtoField(8, Encoding.MESSAGE, "Paths"),
+              "definitions", new ProtoField(9, Encoding.NAMED, "Schema"),
+              "security", new ProtoField(12, Encoding.MESSAGES, "SecurityRequirement"),
+              "securityDefinitions", new ProtoField(13, Encoding.NAMED, "SecurityDefinitionsItem")),
           "Info",
-          Map.of("title", Part.of(1, Form.STRING), "version", Part.of(2, Form.STRING)),
+          Map.of(
+              "title",
+              ProtoField.of(1, Encoding.STRING),
+              "version",
+              ProtoField.of(2, Encoding.STRING)),
           "PathItem",
           Map.of(
-              "get", new Part(2, Form.MESSAGE, "Operation"),
-              "put", new Part(3, Form.MESSAGE, "Operation"),
-              "post", new Part(4, Form.MESSAGE, "Operation"),
-              "delete", new Part(5, Form.MESSAGE, "Operation"),
-              "patch", new Part(8, Form.MESSAGE, "Operation"),
-              "parameters", new Part(9, Form.MESSAGES, "ParametersItem")),
+              "get", new ProtoField(2, Encoding.MESSAGE, "Operation"),
+              "put", new ProtoField(3, Encoding.MESSAGE, "Operation"),
+              "post", new ProtoField(4, Encoding.MESSAGE, "Operation"),
+              "delete", new ProtoField(5, Encoding.MESSAGE, "Operation"),
+              "patch", new ProtoField(8, Encoding.MESSAGE, "Operation"),
+              "parameters", new ProtoField(9, Encoding.MESSAGES, "ParametersItem")),
           "Operation",
           Map.of(
-              "tags", Part.of(1, Form.STRINGS),
-              "description", Part.of(3, Form.STRING),
-              "operationId", Part.of(5, Form.STRING),
-              "produces", Part.of(6, Form.STRINGS),
-              "consumes", Part.of(7, Form.STRINGS),
-              "parameters", new Part(8, Form.MESSAGES, "ParametersItem"),
-              "responses", new Part(9, Form.NAMED, "ResponseValue"),
-              "schemes", Part.of(10, Form.STRINGS)),
+              "tags", ProtoField.of(1, Encoding.STRINGS),
+              "description", ProtoField.of(3, Encoding.STRING),
+              "operationId", ProtoField.of(5, Encoding.STRING),
+              "produces", ProtoField.of(6, Encoding.STRINGS),
+              "consumes", ProtoField.of(7, Encoding.STRINGS),
+              "parameters", new ProtoField(8, Encoding.MESSAGES, "ParametersItem"),
+              "responses", new ProtoField(9, Encoding.NAMED, "ResponseValue"),
+              "schemes", ProtoField.of(10, Encoding.STRINGS)),
           "BodyParameter",
           Map.of(
-              "name", Part.of(2, Form.STRING),
-              "in", Part.of(3, Form.STRING),
-              "required", Part.of(4, Form.BOOL),
-              "schema", new Part(5, Form.MESSAGE, "Schema")),
+              "name", ProtoField.of(2, Encoding.STRING),
+              "in", ProtoField.of(3, Encoding.STRING),
+              "required", ProtoField.of(4, Encoding.BOOL),
+              "schema", new ProtoField(5, Encoding.MESSAGE, "Schema")),
           "QueryParameter",
           Map.of(
-              "in", Part.of(2, Form.STRING),
-              "description", Part.of(3, Form.STRING),
-              "name", Part.of(4, Form.STRING),
-              "type", Part.of(6, Form.STRING),
-              "uniqueItems", Part.of(20, Form.BOOL)),
+              "in", ProtoField.of(2, Encoding.STRING),
+              "description", ProtoField.of(3, Encoding.STRING),
+              "name", ProtoField.of(4, Encoding.STRING),
+              "type", ProtoField.of(6, Encoding.STRING),
+              "uniqueItems", ProtoField.of(20, Encoding.BOOL)),
           "PathParameter",
           Map.of(
-              "required", Part.of(1, Form.BOOL),
-              "in", Part.of(2, Form.STRING),
-              "description", Part.of(3, Form.STRING),
-              "name", Part.of(4, Form.STRING),
-              "type", Part.of(5, Form.STRING),
-              "uniqueItems", Part.of(19, Form.BOOL)),
+              "required", ProtoField.of(1, Encoding.BOOL),
+              "in", ProtoField.of(2, Encoding.STRING),
+              "description", ProtoField.of(3, Encoding.STRING),
+              "name", ProtoField.of(4, Encoding.STRING),
+              "type", ProtoField.of(5, Encoding.STRING),
+              "uniqueItems", ProtoField.of(19, Encoding.BOOL)),
           "Response",
           Map.of(
               "description",
-              Part.of(1, Form.STRING),
+              ProtoField.of(1, Encoding.STRING),
               "schema",
-              new Part(2, Form.FIRST_CHOICE, "Schema")),
+              new ProtoField(2, Encoding.FIRST_CHOICE, "Schema")),
           "ApiKeySecurity",
           Map.of(
-              "type", Part.of(1, Form.STRING),
-              "name", Part.of(2, Form.STRING),
-              "in", Part.of(3, Form.STRING),
-              "description", Part.of(4, Form.STRING)),
+              "type", ProtoField.of(1, Encoding.STRING),
+              "name", ProtoField.of(2, Encoding.STRING),
+              "in", ProtoField.of(3, Encoding.STRING),
+              "description", ProtoField.of(4, Encoding.STRING)),
           "Schema",
           Map.of(
-              "$ref", Part.of(1, Form.STRING),
-              "format", Part.of(2, Form.STRING),
-              "description", Part.of(4, Form.STRING),
-              "required", Part.of(19, Form.STRINGS),
-              "additionalProperties", new Part(21, Form.FIRST_CHOICE, "Schema"),
-              "type", Part.of(22, Form.STRING_ITEM),
-              "items", new Part(23, Form.ONE_IN_LIST, "Schema"),
-              "properties", new Part(25, Form.NAMED, "Schema")));
+              "$ref", ProtoField.of(1, Encoding.STRING),
+              "format", ProtoField.of(2, Encoding.STRING),
+              "description", ProtoField.of(4, Encoding.STRING),
+              "required", ProtoField.of(19, Encoding.STRINGS),
+              "additionalProperties", new ProtoField(21, Encoding.FIRST_CHOICE, "Schema"),
+              "type", ProtoField.of(22, Encoding.STRING_ITEM),
+              "items", new ProtoField(23, Encoding.ONE_IN_LIST, "Schema"),
+              "properties", new ProtoField(25, Encoding.NAMED, "Schema")));
 
   /** The field number for the x- extensions of each message. */
   private static final Map<String, Integer> EXTENSIONS = Map.of("Operation", 13, "Schema", 31);
@@ -134,42 +138,44 @@ public final class OpenApiProtobuf {
 
   /** Encodes a document from {@link OpenApi#v2}. */
   public static byte[] encode(JsonObject document) {
-    OpenApiProtobuf writing = new OpenApiProtobuf();
-    writing.message("Document", document);
-    return writing.out.toByteArray();
+    OpenApiProtobuf encoder = new OpenApiProtobuf();
+    encoder.message("Document", document);
+    return encoder.out.toByteArray();
   }
 
   /** Writes a message's fields in reverse order. */
   private void message(String name, JsonObject value) {
     switch (name) {
-      case "Paths" -> named(2, "PathItem", value);
-      case "ParametersItem" -> chosen(1, () -> parameter(value));
-      case "ResponseValue" -> chosen(1, () -> plain("Response", value));
-      case "SecurityDefinitionsItem" -> chosen(2, () -> plain("ApiKeySecurity", value));
-      case "SecurityRequirement" -> named(1, "StringArray", value);
-      default -> plain(name, value);
+      case "Paths" -> writeNamedValues(2, "PathItem", value);
+      case "ParametersItem" -> writeNested(1, () -> parameter(value));
+      case "ResponseValue" -> writeNested(1, () -> writeFields("Response", value));
+      case "SecurityDefinitionsItem" -> writeNested(2, () -> writeFields("ApiKeySecurity", value));
+      case "SecurityRequirement" -> writeNamedValues(1, "StringArray", value);
+      default -> writeFields(name, value);
     }
   }
 
   private void parameter(JsonObject value) {
     switch (value.string("in", "")) {
-      case "body" -> chosen(1, () -> plain("BodyParameter", value));
-      case "query" -> chosen(2, () -> chosen(3, () -> plain("QueryParameter", value)));
-      case "path" -> chosen(2, () -> chosen(4, () -> plain("PathParameter", value)));
+      case "body" -> writeNested(1, () -> writeFields("BodyParameter", value));
+      case "query" ->
+          writeNested(2, () -> writeNested(3, () -> writeFields("QueryParameter", value)));
+      case "path" ->
+          writeNested(2, () -> writeNested(4, () -> writeFields("PathParameter", value)));
       default ->
           throw new IllegalArgumentException("unsupported parameter location " + value.get("in"));
     }
   }
 
-  private void chosen(int number, Runnable content) {
+  private void writeNested(int number, Runnable content) {
     int mark = out.mark();
     content.run();
     out.finish(mark, number);
   }
 
-  private void plain(String name, JsonObject value) {
-    Map<String, Part> parts = MESSAGES.get(name);
-    if (parts == null) {
+  private void writeFields(String name, JsonObject value) {
+    Map<String, ProtoField> fields = MESSAGES.get(name);
+    if (fields == null) {
       throw new IllegalArgumentException("unknown message type " + name);
     }
     for (int i = value.size() - 1; i >= 0; i--) {
@@ -179,11 +185,11 @@ public final class OpenApiProtobuf {
         extension(name, key, content);
         continue;
       }
-      Part part = parts.get(key);
-      if (part == null || content == null) {
+      ProtoField field = fields.get(key);
+      if (field == null || content == null) {
         throw new IllegalArgumentException("unsupported field " + key + " in " + name);
       }
-      part(part, content);
+      writeField(field, content);
     }
   }
 
@@ -193,7 +199,7 @@ public final class OpenApiProtobuf {
       throw new IllegalArgumentException("extensions are not supported in " + message);
     }
     int mark = out.mark();
-    chosen(
+    writeNested(
         2,
         () -> {
           out.string(Json.writeText(value));
@@ -204,9 +210,9 @@ public final class OpenApiProtobuf {
     out.finish(mark, number);
   }
 
-  private void part(Part part, Object value) {
-    int number = part.number();
-    switch (part.form()) {
+  private void writeField(ProtoField field, Object value) {
+    int number = field.number();
+    switch (field.encoding()) {
       case STRING -> {
         out.string((String) value);
         out.tag(number, ProtoWriter.LENGTH);
@@ -216,31 +222,33 @@ public final class OpenApiProtobuf {
         out.tag(number, ProtoWriter.VARINT);
       }
       case STRINGS -> strings(number, ((JsonArray) value).strings());
-      case MESSAGE -> chosen(number, () -> message(part.message(), (JsonObject) value));
+      case MESSAGE -> writeNested(number, () -> message(field.message(), (JsonObject) value));
       case MESSAGES -> {
         for (JsonObject item : ((JsonArray) value).objects().reversed()) {
-          chosen(number, () -> message(part.message(), item));
+          writeNested(number, () -> message(field.message(), item));
         }
       }
-      case NAMED -> chosen(number, () -> named(1, part.message(), (JsonObject) value));
-      case STRING_ITEM -> chosen(number, () -> strings(1, List.of((String) value)));
+      case NAMED ->
+          writeNested(number, () -> writeNamedValues(1, field.message(), (JsonObject) value));
+      case STRING_ITEM -> writeNested(number, () -> strings(1, List.of((String) value)));
       case ONE_IN_LIST, FIRST_CHOICE ->
-          chosen(number, () -> chosen(1, () -> message(part.message(), (JsonObject) value)));
+          writeNested(
+              number, () -> writeNested(1, () -> message(field.message(), (JsonObject) value)));
     }
   }
 
-  private void strings(int number, List<String> texts) {
-    for (String text : texts.reversed()) {
+  private void strings(int number, List<String> values) {
+    for (String text : values.reversed()) {
       out.string(text);
       out.tag(number, ProtoWriter.LENGTH);
     }
   }
 
-  private void named(int number, String message, JsonObject values) {
+  private void writeNamedValues(int number, String message, JsonObject values) {
     for (int i = values.size() - 1; i >= 0; i--) {
       Object value = values.valueAt(i);
       int mark = out.mark();
-      chosen(
+      writeNested(
           2,
           () -> {
             if (value instanceof JsonArray texts) {

@@ -39,57 +39,57 @@ public final class JsonPatch {
           "The allowed maximum operations in a JSON patch is %d, got %d"
               .formatted(MAX_OPERATIONS, operations.size()));
     }
-    JsonObject holder = JsonObject.of("", object.deepCopy());
+    JsonObject root = JsonObject.of("", object.deepCopy());
     long copied = 0;
     for (Object operation : operations) {
       if (!(operation instanceof JsonObject one)) {
         throw PatchException.malformed("each JSON patch operation must be an object");
       }
-      copied += operate(holder, one);
+      copied += applyOperation(root, one);
       if (copied > MAX_COPIED_BYTES) {
         throw PatchException.inapplicable(
             "Unable to complete the copy, the accumulated size increase of copy is %d, exceeding the limit %d"
                 .formatted(copied, MAX_COPIED_BYTES));
       }
     }
-    if (holder.get("") instanceof JsonObject result) {
+    if (root.get("") instanceof JsonObject result) {
       return result;
     }
     throw PatchException.inapplicable("the result of the patch is not an object");
   }
 
   /** Applies one operation and returns the number of bytes it copied. */
-  private static long operate(JsonObject holder, JsonObject operation) {
+  private static long applyOperation(JsonObject root, JsonObject operation) {
     List<String> path = pointer(operation, "path");
     switch (operation.string("op", "")) {
-      case "add" -> add(holder, path, JsonObject.deepCopyOf(value(operation)));
-      case "remove" -> remove(holder, path);
-      case "replace" -> replace(holder, path, JsonObject.deepCopyOf(value(operation)));
+      case "add" -> add(root, path, JsonObject.deepCopyOf(value(operation)));
+      case "remove" -> remove(root, path);
+      case "replace" -> replace(root, path, JsonObject.deepCopyOf(value(operation)));
       case "move" -> {
         List<String> from = pointer(operation, "from");
         if (path.size() > from.size() && path.subList(0, from.size()).equals(from)) {
           throw PatchException.inapplicable("cannot move a value into itself");
         }
-        Object moved = find(holder, from, "move");
-        remove(holder, from);
+        Object moved = find(root, from, "move");
+        remove(root, from);
         if (path.size() <= from.size()) {
-          put(holder, path, moved);
+          put(root, path, moved);
           return 0;
         }
         // Checking the new depth reads the whole value, so it costs as much as a copy.
-        add(holder, path, moved);
+        add(root, path, moved);
         return Json.write(moved).length;
       }
       case "copy" -> {
-        Object original = find(holder, pointer(operation, "from"), "copy");
-        add(holder, path, JsonObject.deepCopyOf(original));
+        Object original = find(root, pointer(operation, "from"), "copy");
+        add(root, path, JsonObject.deepCopyOf(original));
         return Json.write(original).length;
       }
       case "test" -> {
         Object expected = value(operation);
-        if (!Objects.equals(findOrNull(holder, path), expected)) {
+        if (!Objects.equals(findOrNull(root, path), expected)) {
           throw PatchException.failedTest(
-              "testing value %s failed: test failed".formatted(text(path)));
+              "testing value %s failed: test failed".formatted(formatPath(path)));
         }
       }
       default ->
@@ -124,32 +124,32 @@ public final class JsonPatch {
     return steps;
   }
 
-  private static String text(List<String> path) {
+  private static String formatPath(List<String> path) {
     return String.join("/", path);
   }
 
-  private static @Nullable Object find(JsonObject holder, List<String> path, String operation) {
-    Object here = holder;
+  private static @Nullable Object find(JsonObject root, List<String> path, String operation) {
+    Object current = root;
     for (String step : path) {
-      here = child(here, step, path, operation);
+      current = child(current, step, path, operation);
     }
-    return here;
+    return current;
   }
 
-  private static @Nullable Object findOrNull(JsonObject holder, List<String> path) {
+  private static @Nullable Object findOrNull(JsonObject root, List<String> path) {
     try {
-      return find(holder, path, "test");
+      return find(root, path, "test");
     } catch (PatchException absent) {
       return null;
     }
   }
 
   private static @Nullable Object child(
-      @Nullable Object here, String step, List<String> path, String operation) {
-    if (here instanceof JsonObject object && object.has(step)) {
+      @Nullable Object current, String step, List<String> path, String operation) {
+    if (current instanceof JsonObject object && object.has(step)) {
       return object.get(step);
     }
-    if (here instanceof JsonArray array) {
+    if (current instanceof JsonArray array) {
       return array.get(index(step, array.size() - 1, path, operation));
     }
     throw missing(path, operation);
@@ -158,35 +158,35 @@ public final class JsonPatch {
   private static PatchException missing(List<String> path, String operation) {
     return PatchException.inapplicable(
         "%s operation does not apply: doc is missing path: %s: missing value"
-            .formatted(operation, text(path)));
+            .formatted(operation, formatPath(path)));
   }
 
-  private static int index(String step, int highest, List<String> path, String operation) {
+  private static int index(String step, int maxIndex, List<String> path, String operation) {
     if (!step.matches("0|[1-9]\\d{0,8}")) {
       throw missing(path, operation);
     }
     int index = Integer.parseInt(step);
-    if (index > highest) {
+    if (index > maxIndex) {
       throw PatchException.inapplicable(
           "%s operation does not apply: index %d of %s is out of bounds"
-              .formatted(operation, index, text(path)));
+              .formatted(operation, index, formatPath(path)));
     }
     return index;
   }
 
-  private static @Nullable Object parent(JsonObject holder, List<String> path, String operation) {
-    return find(holder, path.subList(0, path.size() - 1), operation);
+  private static @Nullable Object parent(JsonObject root, List<String> path, String operation) {
+    return find(root, path.subList(0, path.size() - 1), operation);
   }
 
-  private static void add(JsonObject holder, List<String> path, @Nullable Object value) {
+  private static void add(JsonObject root, List<String> path, @Nullable Object value) {
     // The first segment belongs to the root wrapper and does not count.
     checkDepth(value, JsonLimits.REQUEST.depth() - path.size() + 1);
-    put(holder, path, value);
+    put(root, path, value);
   }
 
-  private static void put(JsonObject holder, List<String> path, @Nullable Object value) {
+  private static void put(JsonObject root, List<String> path, @Nullable Object value) {
     String last = path.getLast();
-    switch (parent(holder, path, "add")) {
+    switch (parent(root, path, "add")) {
       case JsonObject object -> object.put(last, value);
       case JsonArray array -> {
         int at = last.equals("-") ? array.size() : index(last, array.size(), path, "add");
@@ -197,16 +197,17 @@ public final class JsonPatch {
   }
 
   /** Rejects a value that exceeds the nesting limit for stored objects. */
-  private static void checkDepth(@Nullable Object value, int left) {
-    if (left < 0 || left == 0 && (value instanceof JsonObject || value instanceof JsonArray)) {
+  private static void checkDepth(@Nullable Object value, int remainingDepth) {
+    if (remainingDepth < 0
+        || remainingDepth == 0 && (value instanceof JsonObject || value instanceof JsonArray)) {
       throw PatchException.inapplicable(
           "the patched object is nested deeper than %d levels"
               .formatted(JsonLimits.REQUEST.depth()));
     }
     if (value instanceof JsonObject object) {
-      object.forEach((key, part) -> checkDepth(part, left - 1));
+      object.forEach((key, child) -> checkDepth(child, remainingDepth - 1));
     } else if (value instanceof JsonArray items) {
-      items.forEach(item -> checkDepth(item, left - 1));
+      items.forEach(item -> checkDepth(item, remainingDepth - 1));
     }
   }
 
@@ -214,17 +215,17 @@ public final class JsonPatch {
    * Replaces a value. A missing object member is created: this violates RFC 6902, but Kubernetes
    * does it and controllers rely on it.
    */
-  private static void replace(JsonObject holder, List<String> path, @Nullable Object value) {
-    if (parent(holder, path, "replace") instanceof JsonArray) {
-      Object unused = find(holder, path, "replace");
-      remove(holder, path);
+  private static void replace(JsonObject root, List<String> path, @Nullable Object value) {
+    if (parent(root, path, "replace") instanceof JsonArray) {
+      Object unused = find(root, path, "replace");
+      remove(root, path);
     }
-    add(holder, path, value);
+    add(root, path, value);
   }
 
-  private static void remove(JsonObject holder, List<String> path) {
+  private static void remove(JsonObject root, List<String> path) {
     String last = path.getLast();
-    switch (parent(holder, path, "remove")) {
+    switch (parent(root, path, "remove")) {
       case JsonObject object when object.has(last) -> object.remove(last);
       case JsonArray array -> array.remove(index(last, array.size() - 1, path, "remove"));
       case null, default -> throw missing(path, "remove");

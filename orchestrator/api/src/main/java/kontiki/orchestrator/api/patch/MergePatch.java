@@ -30,7 +30,7 @@ public final class MergePatch {
     if (!(patch instanceof JsonObject object)) {
       return JsonObject.deepCopyOf(patch);
     }
-    JsonObject target = present instanceof JsonObject there ? there : new JsonObject();
+    JsonObject target = present instanceof JsonObject existing ? existing : new JsonObject();
     merge(target, object);
     return target;
   }

@@ -29,27 +29,27 @@ public final class StrategicMergePatch {
 
   /** Returns an object of the given type with the patch applied. */
   public static JsonObject apply(StructType type, JsonObject object, JsonObject patch) {
-    return merged(Shape.of(type), object.deepCopy(), patch.deepCopy());
+    return mergeObject(PatchSchema.of(type), object.deepCopy(), patch.deepCopy());
   }
 
   /**
    * The schema of an object's fields: either a struct type or the schema shared by all values of a
    * map.
    */
-  record Shape(@Nullable StructType struct, @Nullable Schema values) {
-    static final Shape UNKNOWN = new Shape(null, null);
+  record PatchSchema(@Nullable StructType struct, @Nullable Schema values) {
+    static final PatchSchema UNKNOWN = new PatchSchema(null, null);
 
-    static Shape of(StructType struct) {
-      return new Shape(struct, null);
+    static PatchSchema of(StructType struct) {
+      return new PatchSchema(struct, null);
     }
 
-    static Shape of(@Nullable Schema schema) {
+    static PatchSchema of(@Nullable Schema schema) {
       if (schema == null) {
         return UNKNOWN;
       }
       return switch (schema.kind()) {
         case STRUCT, SCHEMA_OR_BOOL, SCHEMA_OR_ARRAY, SCHEMA_OR_STRINGS -> of(schema.struct());
-        case MAP -> new Shape(null, schema.element());
+        case MAP -> new PatchSchema(null, schema.element());
         default -> UNKNOWN;
       };
     }
@@ -64,7 +64,7 @@ public final class StrategicMergePatch {
   }
 
   /** Merges the patch into the original. Both may be modified. */
-  static JsonObject merged(Shape shape, JsonObject original, JsonObject patch) {
+  static JsonObject mergeObject(PatchSchema patchSchema, JsonObject original, JsonObject patch) {
     Object directive = patch.remove(DIRECTIVE);
     if (directive != null) {
       checkDirective(directive);
@@ -76,9 +76,9 @@ public final class StrategicMergePatch {
       }
     }
     retainKeys(original, patch);
-    orderLists(shape, original, patch);
+    orderLists(patchSchema, original, patch);
     for (int i = 0; i < patch.size(); i++) {
-      mergeField(shape, original, patch.keyAt(i), patch.valueAt(i));
+      mergeField(patchSchema, original, patch.keyAt(i), patch.valueAt(i));
     }
     return original;
   }
@@ -112,7 +112,7 @@ public final class StrategicMergePatch {
   }
 
   /** Merges the lists that have a $setElementOrder directive, and removes them from the patch. */
-  private static void orderLists(Shape shape, JsonObject original, JsonObject patch) {
+  private static void orderLists(PatchSchema patchSchema, JsonObject original, JsonObject patch) {
     for (String key : patch.keys()) {
       if (key.startsWith(ORDER_PREFIX)) {
         String name = key.substring(ORDER_PREFIX.length());
@@ -120,27 +120,27 @@ public final class StrategicMergePatch {
           throw PatchException.malformed(
               "invalid patch format of setElementOrder: a list is expected");
         }
-        Schema schema = shape.field(name);
+        Schema schema = patchSchema.field(name);
         JsonArray before =
             original.get(name) instanceof JsonArray list ? list.deepCopy() : new JsonArray();
         Object deletions = patch.remove(DELETE_PREFIX + name);
         if (deletions != null) {
-          mergeField(shape, original, DELETE_PREFIX + name, deletions);
+          mergeField(patchSchema, original, DELETE_PREFIX + name, deletions);
         }
         if (patch.has(name)) {
           Object value = patch.remove(name);
-          mergeField(shape, original, name, value);
+          mergeField(patchSchema, original, name, value);
         }
         if (original.get(name) instanceof JsonArray merged) {
           String mergeKey = schema == null ? null : schema.merge().patchKey();
-          original.put(name, ListMerge.ordered(merged, before, order, mergeKey));
+          original.put(name, StrategicListMerger.reorder(merged, before, order, mergeKey));
         }
       }
     }
   }
 
   private static void mergeField(
-      Shape shape, JsonObject original, String key, @Nullable Object value) {
+      PatchSchema patchSchema, JsonObject original, String key, @Nullable Object value) {
     if (key.startsWith(DELETE_PREFIX)) {
       String name = key.substring(DELETE_PREFIX.length());
       if (!(value instanceof JsonArray deleted)) {
@@ -156,29 +156,30 @@ public final class StrategicMergePatch {
       original.remove(key);
       return;
     }
-    Schema schema = shape.field(key);
+    Schema schema = patchSchema.field(key);
     Merge merge = schema == null ? Merge.PLAIN : schema.merge();
     Object present = original.get(key);
     switch (value) {
       case JsonObject patch -> {
         boolean replaces = merge.patchStrategies().contains("replace");
         JsonObject target =
-            present instanceof JsonObject there && !replaces ? there : new JsonObject();
-        original.put(key, merged(Shape.of(schema), target, patch));
+            present instanceof JsonObject existing && !replaces ? existing : new JsonObject();
+        original.put(key, mergeObject(PatchSchema.of(schema), target, patch));
       }
       case JsonArray patch -> {
-        JsonArray target = present instanceof JsonArray there ? there : new JsonArray();
-        original.put(key, list(schema, merge, target, patch));
+        JsonArray target = present instanceof JsonArray existing ? existing : new JsonArray();
+        original.put(key, mergeList(schema, merge, target, patch));
       }
       default -> original.put(key, value);
     }
   }
 
-  private static List<Object> list(
+  private static List<Object> mergeList(
       @Nullable Schema schema, Merge merge, JsonArray target, JsonArray patch) {
     if (schema == null || schema.kind() != Schema.Kind.LIST || !merge.patchMerges()) {
-      return ListMerge.plain(patch);
+      return StrategicListMerger.stripDirectives(patch);
     }
-    return ListMerge.merged(Shape.of(schema.element()), merge.patchKey(), target, patch);
+    return StrategicListMerger.merge(
+        PatchSchema.of(schema.element()), merge.patchKey(), target, patch);
   }
 }

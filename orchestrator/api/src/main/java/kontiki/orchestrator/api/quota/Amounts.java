@@ -76,20 +76,20 @@ public record Amounts(SortedMap<String, Quantity> byName) {
 
   /** Returns the larger quantity of each resource. */
   public Amounts max(Amounts other) {
-    return combine(other, (mine, its) -> its.compareTo(mine) > 0 ? its : mine);
+    return combine(other, (mine, theirs) -> theirs.compareTo(mine) > 0 ? theirs : mine);
   }
 
   /** Returns these quantities, plus those of the resources that only the other list has. */
   public Amounts orElse(Amounts other) {
-    return combine(other, (mine, its) -> mine);
+    return combine(other, (mine, theirs) -> mine);
   }
 
-  private Amounts combine(Amounts other, BinaryOperator<Quantity> both) {
+  private Amounts combine(Amounts other, BinaryOperator<Quantity> mergeFunction) {
     if (other.isEmpty()) {
       return this;
     }
     SortedMap<String, Quantity> all = new TreeMap<>(byName);
-    other.byName.forEach((name, quantity) -> all.merge(name, quantity, both));
+    other.byName.forEach((name, quantity) -> all.merge(name, quantity, mergeFunction));
     return new Amounts(all);
   }
 
@@ -110,9 +110,9 @@ public record Amounts(SortedMap<String, Quantity> byName) {
   }
 
   public Amounts only(Predicate<String> names) {
-    SortedMap<String, Quantity> some = new TreeMap<>(byName);
-    some.keySet().removeIf(names.negate());
-    return new Amounts(some);
+    SortedMap<String, Quantity> filtered = new TreeMap<>(byName);
+    filtered.keySet().removeIf(names.negate());
+    return new Amounts(filtered);
   }
 
   public Amounts only(Collection<String> names) {
@@ -124,14 +124,14 @@ public record Amounts(SortedMap<String, Quantity> byName) {
    * ignored.
    */
   public List<String> beyond(Amounts limits) {
-    List<String> beyond = new ArrayList<>();
+    List<String> exceeded = new ArrayList<>();
     byName.forEach((name, quantity) -> {
       Quantity limit = limits.get(name);
       if (limit != null && quantity.compareTo(limit) > 0) {
-        beyond.add(name);
+        exceeded.add(name);
       }
     });
-    return beyond;
+    return exceeded;
   }
 
   public JsonObject toTree() {

@@ -9,13 +9,13 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * Pod-level resources override the computed value. Pure.
  */
 public final class PodAmounts {
-  private static final Set<String> OF_POD = Set.of("cpu", "memory");
+  private static final Set<String> POD_LEVEL_RESOURCES = Set.of("cpu", "memory");
 
   private PodAmounts() {}
 
   /** Returns whether a resource can be specified at the pod level. */
   public static boolean isOfPods(String name) {
-    return OF_POD.contains(name) || name.startsWith("hugepages-");
+    return POD_LEVEL_RESOURCES.contains(name) || name.startsWith("hugepages-");
   }
 
   /** Returns the effective requests of a pod spec, excluding overhead. */
@@ -34,32 +34,32 @@ public final class PodAmounts {
   }
 
   /** Returns the {@code requests} or {@code limits} set directly on a container or pod spec. */
-  public static Amounts of(JsonObject container, String which) {
-    return Amounts.of(container.objectAt("resources", which));
+  public static Amounts of(JsonObject container, String field) {
+    return Amounts.of(container.objectAt("resources", field));
   }
 
-  private static Amounts total(JsonObject spec, String which) {
-    return of(spec, which).only(PodAmounts::isOfPods).orElse(ofContainers(spec, which));
+  private static Amounts total(JsonObject spec, String field) {
+    return of(spec, field).only(PodAmounts::isOfPods).orElse(ofContainers(spec, field));
   }
 
   /** Returns the effective requests or limits of the containers, ignoring pod-level resources. */
-  public static Amounts ofContainers(JsonObject spec, String which) {
-    Amounts together = Amounts.NONE;
+  public static Amounts ofContainers(JsonObject spec, String field) {
+    Amounts running = Amounts.NONE;
     for (JsonObject container : spec.objects("containers")) {
-      together = together.plus(of(container, which));
+      running = running.plus(of(container, field));
     }
     Amounts sidecars = Amounts.NONE;
-    Amounts starting = Amounts.NONE;
+    Amounts initPeak = Amounts.NONE;
     for (JsonObject container : spec.objects("initContainers")) {
-      Amounts own = of(container, which);
+      Amounts resources = of(container, field);
       if (container.string("restartPolicy", "").equals("Always")) {
-        together = together.plus(own);
-        sidecars = sidecars.plus(own);
-        starting = starting.max(sidecars);
+        running = running.plus(resources);
+        sidecars = sidecars.plus(resources);
+        initPeak = initPeak.max(sidecars);
       } else {
-        starting = starting.max(sidecars.plus(own));
+        initPeak = initPeak.max(sidecars.plus(resources));
       }
     }
-    return together.max(starting);
+    return running.max(initPeak);
   }
 }

@@ -16,7 +16,7 @@ import kontiki.orchestrator.api.value.Quantity;
  */
 public final class QuotaScopes {
   /** If a quota limits one of these resources, every container must specify it. */
-  private static final Set<String> MUST_STATE =
+  private static final Set<String> REQUIRED_RESOURCES =
       Set.of("cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory");
 
   private QuotaScopes() {}
@@ -36,7 +36,8 @@ public final class QuotaScopes {
     }
     return switch (resource) {
       case QuotaUsage.PODS ->
-          selectors.stream().allMatch(each -> matches(each, QuotaUsage.part(object, "spec")));
+          selectors.stream()
+              .allMatch(each -> matches(each, QuotaUsage.childOrEmpty(object, "spec")));
       case QuotaUsage.CLAIMS -> {
         Set<String> classes = attributesClasses(object);
         yield selectors.stream().allMatch(each -> matchesAny(each, classes));
@@ -48,14 +49,14 @@ public final class QuotaScopes {
   /** Returns the requested, current and target VolumeAttributesClass names of a PVC. */
   private static Set<String> attributesClasses(JsonObject claim) {
     Set<String> names = new TreeSet<>();
-    names.add(text(claim, "spec", "volumeAttributesClassName"));
-    names.add(text(claim, "status", "currentVolumeAttributesClassName"));
-    names.add(text(claim, "status", "modifyVolumeStatus", "targetVolumeAttributesClassName"));
+    names.add(stringAt(claim, "spec", "volumeAttributesClassName"));
+    names.add(stringAt(claim, "status", "currentVolumeAttributesClassName"));
+    names.add(stringAt(claim, "status", "modifyVolumeStatus", "targetVolumeAttributesClassName"));
     names.remove("");
     return names;
   }
 
-  private static String text(JsonObject object, String... path) {
+  private static String stringAt(JsonObject object, String... path) {
     return Objects.requireNonNullElse(object.stringAt(path), "");
   }
 
@@ -73,7 +74,7 @@ public final class QuotaScopes {
       case "BestEffort" -> isBestEffort(podSpec);
       case "NotBestEffort" -> !isBestEffort(podSpec);
       case "PriorityClass" -> matchesClass(selector, podSpec.string("priorityClassName", ""));
-      case "CrossNamespacePodAffinity" -> looksIntoOthers(podSpec);
+      case "CrossNamespacePodAffinity" -> usesCrossNamespaceAffinity(podSpec);
       default -> false;
     };
   }
@@ -90,12 +91,12 @@ public final class QuotaScopes {
   }
 
   private static boolean isBestEffort(JsonObject podSpec) {
-    List<JsonObject> stating = new ArrayList<>(podSpec.objects("containers"));
-    stating.addAll(podSpec.objects("initContainers"));
-    stating.add(podSpec);
-    for (JsonObject each : stating) {
-      for (String which : List.of("requests", "limits")) {
-        Amounts amounts = PodAmounts.of(each, which);
+    List<JsonObject> resourceHolders = new ArrayList<>(podSpec.objects("containers"));
+    resourceHolders.addAll(podSpec.objects("initContainers"));
+    resourceHolders.add(podSpec);
+    for (JsonObject each : resourceHolders) {
+      for (String field : List.of("requests", "limits")) {
+        Amounts amounts = PodAmounts.of(each, field);
         for (String name : List.of("cpu", "memory")) {
           Quantity amount = amounts.get(name);
           if (amount != null && !amount.isZero()) {
@@ -107,7 +108,7 @@ public final class QuotaScopes {
     return true;
   }
 
-  private static boolean looksIntoOthers(JsonObject podSpec) {
+  private static boolean usesCrossNamespaceAffinity(JsonObject podSpec) {
     for (String kind : List.of("podAffinity", "podAntiAffinity")) {
       JsonObject affinity = podSpec.objectAt("affinity", kind);
       if (affinity == null) {
@@ -117,7 +118,7 @@ public final class QuotaScopes {
           new ArrayList<>(affinity.objects("requiredDuringSchedulingIgnoredDuringExecution"));
       affinity
           .objects("preferredDuringSchedulingIgnoredDuringExecution")
-          .forEach(each -> terms.add(QuotaUsage.part(each, "podAffinityTerm")));
+          .forEach(each -> terms.add(QuotaUsage.childOrEmpty(each, "podAffinityTerm")));
       for (JsonObject term : terms) {
         if (!term.strings("namespaces").isEmpty() || term.object("namespaceSelector") != null) {
           return true;
@@ -135,22 +136,23 @@ public final class QuotaScopes {
     Map<String, Set<String>> missing = new TreeMap<>();
     List<JsonObject> containers = new ArrayList<>(podSpec.objects("containers"));
     containers.addAll(podSpec.objects("initContainers"));
-    Amounts ofPod = stated(podSpec);
+    Amounts podLevel = specifiedResources(podSpec);
     for (JsonObject container : containers) {
-      Amounts stated = stated(container);
+      Amounts specified = specifiedResources(container);
       for (String name : limited) {
-        if (MUST_STATE.contains(name) && !stated.has(name) && !ofPod.has(name)) {
+        if (REQUIRED_RESOURCES.contains(name) && !specified.has(name) && !podLevel.has(name)) {
           missing.computeIfAbsent(name, n -> new TreeSet<>()).add(container.string("name", ""));
         }
       }
     }
     List<String> parts = new ArrayList<>();
-    missing.forEach((name, where) -> parts.add(name + " for: " + String.join(",", where)));
+    missing.forEach(
+        (name, containerNames) -> parts.add(name + " for: " + String.join(",", containerNames)));
     return String.join("; ", parts);
   }
 
-  private static Amounts stated(JsonObject container) {
-    return QuotaUsage.compute(
+  private static Amounts specifiedResources(JsonObject container) {
+    return QuotaUsage.computeUsage(
         PodAmounts.of(container, "requests"), PodAmounts.of(container, "limits"));
   }
 }

@@ -30,10 +30,10 @@ public final class QuotaUsage {
   private static final String STORAGE = "requests.storage";
   private static final String NODE_PORTS = "services.nodeports";
   private static final String LOAD_BALANCERS = "services.loadbalancers";
-  private static final String OF_CLASS = ".storageclass.storage.k8s.io/";
+  private static final String STORAGE_CLASS_INFIX = ".storageclass.storage.k8s.io/";
 
   /** The API resources that can also be counted by their plain name, without {@code count/}. */
-  private static final Set<String> OLD_NAMES =
+  private static final Set<String> LEGACY_COUNT_NAMES =
       Set.of("configmaps", "secrets", "replicationcontrollers", "resourcequotas");
 
   private static final List<String> COMPUTE = List.of("cpu", "memory", "ephemeral-storage");
@@ -53,29 +53,29 @@ public final class QuotaUsage {
       return true;
     }
     return switch (resource) {
-      case PODS -> isOfPods(name);
+      case PODS -> isPodResource(name);
       case SERVICES ->
           name.equals(SERVICES) || name.equals(NODE_PORTS) || name.equals(LOAD_BALANCERS);
       case CLAIMS -> {
-        String base = name.substring(name.indexOf(OF_CLASS) < 0 ? 0 : classEnd(name));
+        String base = name.substring(name.indexOf(STORAGE_CLASS_INFIX) < 0 ? 0 : classEnd(name));
         yield base.equals(CLAIMS) || base.equals(STORAGE);
       }
-      case DEVICE_CLAIMS -> name.endsWith(DeviceAmounts.OF_CLASS);
-      default -> OLD_NAMES.contains(resource) && name.equals(resource);
+      case DEVICE_CLAIMS -> name.endsWith(ResourceClaimQuotaUsage.DEVICE_CLASS_SUFFIX);
+      default -> LEGACY_COUNT_NAMES.contains(resource) && name.equals(resource);
     };
   }
 
   /** Returns a child object, or an empty one if it is missing. Does not modify the parent. */
-  static JsonObject part(JsonObject object, String key) {
+  static JsonObject childOrEmpty(JsonObject object, String key) {
     JsonObject found = object.object(key);
     return found == null ? new JsonObject() : found;
   }
 
   private static int classEnd(String name) {
-    return name.indexOf(OF_CLASS) + OF_CLASS.length();
+    return name.indexOf(STORAGE_CLASS_INFIX) + STORAGE_CLASS_INFIX.length();
   }
 
-  private static boolean isOfPods(String name) {
+  private static boolean isPodResource(String name) {
     String base =
         name.startsWith(REQUESTS)
             ? name.substring(REQUESTS.length())
@@ -99,7 +99,7 @@ public final class QuotaUsage {
         return resource;
       }
     }
-    return OLD_NAMES.contains(name) ? name : "";
+    return LEGACY_COUNT_NAMES.contains(name) ? name : "";
   }
 
   /** Returns whether this is an extended resource, advertised by a device plugin or an operator. */
@@ -115,11 +115,12 @@ public final class QuotaUsage {
   public static Amounts of(String resource, JsonObject object, Instant now) {
     Amounts count = Amounts.of(COUNT + resource, ONE);
     return switch (resource) {
-      case PODS -> isLive(object, now) ? count.plus(pod(part(object, "spec"))) : count;
-      case SERVICES -> count.plus(service(part(object, "spec")));
-      case CLAIMS -> count.plus(claim(object));
-      case DEVICE_CLAIMS -> count.plus(DeviceAmounts.of(object));
-      default -> OLD_NAMES.contains(resource) ? count.with(resource, ONE) : count;
+      case PODS ->
+          consumesQuota(object, now) ? count.plus(podUsage(childOrEmpty(object, "spec"))) : count;
+      case SERVICES -> count.plus(serviceUsage(childOrEmpty(object, "spec")));
+      case CLAIMS -> count.plus(pvcUsage(object));
+      case DEVICE_CLAIMS -> count.plus(ResourceClaimQuotaUsage.of(object));
+      default -> LEGACY_COUNT_NAMES.contains(resource) ? count.with(resource, ONE) : count;
     };
   }
 
@@ -127,7 +128,7 @@ public final class QuotaUsage {
    * Returns false for a pod that has finished or is stuck terminating past its grace period. Such a
    * pod counts only toward {@code count/pods}.
    */
-  private static boolean isLive(JsonObject pod, Instant now) {
+  private static boolean consumesQuota(JsonObject pod, Instant now) {
     String phase = String.valueOf(pod.stringAt("status", "phase"));
     if (phase.equals("Succeeded") || phase.equals("Failed")) {
       return false;
@@ -144,15 +145,15 @@ public final class QuotaUsage {
     }
   }
 
-  private static Amounts pod(JsonObject spec) {
+  private static Amounts podUsage(JsonObject spec) {
     Amounts overhead = PodAmounts.overhead(spec);
     Amounts requests = PodAmounts.requests(spec).plus(overhead);
     Amounts limits = PodAmounts.limits(spec).plus(overhead);
-    return compute(requests, limits).with(PODS, ONE);
+    return computeUsage(requests, limits).with(PODS, ONE);
   }
 
   /** Maps requests and limits to their quota resource names. */
-  static Amounts compute(Amounts requests, Amounts limits) {
+  static Amounts computeUsage(Amounts requests, Amounts limits) {
     Amounts usage = Amounts.NONE;
     for (Map.Entry<String, Quantity> request : requests.byName().entrySet()) {
       String name = request.getKey();
@@ -172,21 +173,22 @@ public final class QuotaUsage {
     return usage;
   }
 
-  private static Amounts service(JsonObject spec) {
+  private static Amounts serviceUsage(JsonObject spec) {
     List<JsonObject> ports = spec.objects("ports");
     String type = spec.string("type", "");
-    boolean balanced = type.equals("LoadBalancer");
-    boolean onlyNamed = balanced && Boolean.FALSE.equals(spec.get("allocateLoadBalancerNodePorts"));
+    boolean isLoadBalancer = type.equals("LoadBalancer");
+    boolean explicitPortsOnly =
+        isLoadBalancer && Boolean.FALSE.equals(spec.get("allocateLoadBalancerNodePorts"));
     long nodePorts =
-        onlyNamed
+        explicitPortsOnly
             ? ports.stream().filter(port -> port.integer("nodePort", 0) != 0).count()
-            : balanced || type.equals("NodePort") ? ports.size() : 0;
+            : isLoadBalancer || type.equals("NodePort") ? ports.size() : 0;
     return Amounts.of(SERVICES, ONE)
         .with(NODE_PORTS, Quantity.of(nodePorts))
-        .with(LOAD_BALANCERS, Quantity.of(balanced ? 1 : 0));
+        .with(LOAD_BALANCERS, Quantity.of(isLoadBalancer ? 1 : 0));
   }
 
-  private static Amounts claim(JsonObject claim) {
+  private static Amounts pvcUsage(JsonObject claim) {
     Amounts usage = Amounts.of(CLAIMS, ONE);
     Quantity storage = Amounts.of(claim.objectAt("spec", "resources", "requests")).get("storage");
     Quantity allocated = Amounts.of(claim.objectAt("status", "allocatedResources")).get("storage");
@@ -200,10 +202,11 @@ public final class QuotaUsage {
     }
     String annotated =
         claim.stringAt("metadata", "annotations", "volume.beta.kubernetes.io/storage-class");
-    String named = annotated != null ? annotated : claim.stringAt("spec", "storageClassName");
-    if (named != null && !named.isEmpty()) {
+    String storageClass =
+        annotated != null ? annotated : claim.stringAt("spec", "storageClassName");
+    if (storageClass != null && !storageClass.isEmpty()) {
       for (Map.Entry<String, Quantity> each : usage.byName().entrySet()) {
-        usage = usage.with(named + OF_CLASS + each.getKey(), each.getValue());
+        usage = usage.with(storageClass + STORAGE_CLASS_INFIX + each.getKey(), each.getValue());
       }
     }
     return usage;

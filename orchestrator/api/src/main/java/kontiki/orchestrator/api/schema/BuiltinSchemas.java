@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * resources. Each group version is loaded on first use. Thread-safe.
  */
 public final class BuiltinSchemas {
-  private static final Map<String, String> HOMES =
+  private static final Map<String, String> PACKAGE_OVERRIDES =
       Map.of(
           "", "core",
           "internal.apiserver.k8s.io", "apiserverinternal");
@@ -63,7 +63,7 @@ public final class BuiltinSchemas {
    * Returns all types of a group version by name, in table order, or an empty map if it is unknown.
    */
   public static Map<String, StructType> all(String home) {
-    return LOADED.computeIfAbsent(home, TypeTable::read);
+    return LOADED.computeIfAbsent(home, TypeTableParser::read);
   }
 
   /**
@@ -71,9 +71,9 @@ public final class BuiltinSchemas {
    * first DNS label.
    */
   public static String home(String group) {
-    String exception = HOMES.get(group);
-    if (exception != null) {
-      return exception;
+    String override = PACKAGE_OVERRIDES.get(group);
+    if (override != null) {
+      return override;
     }
     int dot = group.indexOf('.');
     return dot < 0 ? group : group.substring(0, dot);

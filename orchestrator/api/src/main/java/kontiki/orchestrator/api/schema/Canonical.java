@@ -30,18 +30,18 @@ public final class Canonical {
       Field field = type.field(i);
       Object value = slots[i] == ZERO ? null : slots[i];
       if (field.inline()) {
-        inline(field, value, into);
+        emitInline(field, value, into);
       } else if (value != null) {
-        if (!omitted(field, value)) {
+        if (!isOmitted(field, value)) {
           into.append(field.name(), value);
         }
       } else {
-        absent(field, into);
+        emitAbsent(field, into);
       }
     }
   }
 
-  private static void inline(Field field, @Nullable Object value, JsonObject into) {
+  private static void emitInline(Field field, @Nullable Object value, JsonObject into) {
     if (value instanceof JsonObject inlined) {
       inlined.forEach(into::append);
     } else {
@@ -50,7 +50,7 @@ public final class Canonical {
     }
   }
 
-  private static boolean omitted(Field field, Object value) {
+  private static boolean isOmitted(Field field, Object value) {
     if (field.always() || field.pointer()) {
       return false;
     }
@@ -75,7 +75,7 @@ public final class Canonical {
     };
   }
 
-  private static void absent(Field field, JsonObject into) {
+  private static void emitAbsent(Field field, JsonObject into) {
     if (field.pointer()) {
       if (field.always()) {
         into.append(field.name(), null);

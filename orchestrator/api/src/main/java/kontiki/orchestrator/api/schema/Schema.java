@@ -49,28 +49,31 @@ public final class Schema {
   private final Kind kind;
   private final Merge merge;
   private final @Nullable Schema element;
-  private final @Nullable Supplier<StructType> reference;
+  private final @Nullable Supplier<StructType> structSupplier;
   private @Nullable StructType struct;
 
   private Schema(
-      Kind kind, Merge merge, @Nullable Schema element, @Nullable Supplier<StructType> reference) {
+      Kind kind,
+      Merge merge,
+      @Nullable Schema element,
+      @Nullable Supplier<StructType> structSupplier) {
     this.kind = kind;
     this.merge = merge;
     this.element = element;
-    this.reference = reference;
+    this.structSupplier = structSupplier;
   }
 
   public static Schema scalar(Kind kind) {
     return new Schema(kind, Merge.PLAIN, null, null);
   }
 
-  public static Schema struct(Supplier<StructType> reference) {
-    return new Schema(Kind.STRUCT, Merge.PLAIN, null, reference);
+  public static Schema struct(Supplier<StructType> structSupplier) {
+    return new Schema(Kind.STRUCT, Merge.PLAIN, null, structSupplier);
   }
 
   /** Creates a schema of one of the three {@code SCHEMA_OR_*} union kinds. */
-  public static Schema schemaOr(Kind kind, Supplier<StructType> reference) {
-    return new Schema(kind, Merge.PLAIN, null, reference);
+  public static Schema schemaOr(Kind kind, Supplier<StructType> structSupplier) {
+    return new Schema(kind, Merge.PLAIN, null, structSupplier);
   }
 
   public static Schema list(Schema items) {
@@ -81,8 +84,8 @@ public final class Schema {
     return new Schema(Kind.MAP, Merge.PLAIN, values, null);
   }
 
-  public Schema merging(Merge how) {
-    return new Schema(kind, how, element, reference);
+  public Schema merging(Merge strategy) {
+    return new Schema(kind, strategy, element, structSupplier);
   }
 
   public Kind kind() {
@@ -108,10 +111,10 @@ public final class Schema {
   public StructType struct() {
     StructType known = struct;
     if (known == null) {
-      if (reference == null) {
+      if (structSupplier == null) {
         throw new IllegalStateException(kind + " has no struct");
       }
-      known = reference.get();
+      known = structSupplier.get();
       struct = known;
     }
     return known;

@@ -108,20 +108,20 @@ public final class StructType {
 
   /** Returns the fields by JSON key, in Go's order, including those of inlined structs. */
   public Map<String, Field> flat() {
-    Map<String, Field> known = flat;
-    if (known == null) {
-      Map<String, Field> made = new LinkedHashMap<>();
+    Map<String, Field> cached = flat;
+    if (cached == null) {
+      Map<String, Field> result = new LinkedHashMap<>();
       for (Field field : fields) {
         if (field.inline()) {
-          made.putAll(field.schema().struct().flat());
+          result.putAll(field.schema().struct().flat());
         } else {
-          made.put(field.name(), field);
+          result.put(field.name(), field);
         }
       }
-      known = Collections.unmodifiableMap(made);
-      flat = known;
+      cached = Collections.unmodifiableMap(result);
+      flat = cached;
     }
-    return known;
+    return cached;
   }
 
   /** Returns the field for a JSON key, whether declared directly or in an inlined struct. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * shares no objects or lists with the input, except inside raw JSON fields.
  */
 public final class TypedReader {
-  private static final Consumer<String> NOBODY = path -> {};
+  private static final Consumer<String> IGNORE_UNKNOWN = path -> {};
 
   private final Consumer<String> unknownField;
   private final StringBuilder path = new StringBuilder();
@@ -38,7 +38,7 @@ public final class TypedReader {
 
   /** Decodes an object, silently dropping unknown fields. */
   public static JsonObject read(StructType type, JsonObject object) {
-    return read(type, object, NOBODY);
+    return read(type, object, IGNORE_UNKNOWN);
   }
 
   /**
@@ -54,9 +54,9 @@ public final class TypedReader {
 
   /** Decodes a value of any schema at the given field path. */
   public static @Nullable Object readValue(
-      Schema schema, @Nullable Object value, String at, Consumer<String> unknownField) {
+      Schema schema, @Nullable Object value, String fieldPath, Consumer<String> unknownField) {
     TypedReader reader = new TypedReader(unknownField);
-    reader.path.append(at);
+    reader.path.append(fieldPath);
     return value == null ? Canonical.zero(schema) : reader.value(schema, value);
   }
 
@@ -92,7 +92,7 @@ public final class TypedReader {
       Field field = type.own(key);
       if (field != null) {
         slots[field.position()] = field(field, object.valueAt(i));
-      } else if (outermost && !known(type, key)) {
+      } else if (outermost && !isKnownField(type, key)) {
         int length = enter(key);
         unknownField.accept(path.toString());
         path.setLength(length);
@@ -104,7 +104,7 @@ public final class TypedReader {
     return slots;
   }
 
-  private static boolean known(StructType type, String key) {
+  private static boolean isKnownField(StructType type, String key) {
     return type.typed() && (key.equals("kind") || key.equals("apiVersion"))
         || type.find(key) != null;
   }
@@ -128,10 +128,10 @@ public final class TypedReader {
     int length = enter(field.name());
     int fieldsLength = fields.length();
     fields.append('.').append(field.name());
-    Object read = value(field.schema(), value);
+    Object result = value(field.schema(), value);
     path.setLength(length);
     fields.setLength(fieldsLength);
-    return read;
+    return result;
   }
 
   private int enter(String key) {
@@ -173,34 +173,34 @@ public final class TypedReader {
   }
 
   private JsonObject map(Schema element, JsonObject map) {
-    JsonObject read = new JsonObject(map.size());
+    JsonObject result = new JsonObject(map.size());
     for (int i = 0; i < map.size(); i++) {
       Object value = map.valueAt(i);
       int length = enter(map.keyAt(i));
-      read.append(map.keyAt(i), value == null ? Canonical.zero(element) : value(element, value));
+      result.append(map.keyAt(i), value == null ? Canonical.zero(element) : value(element, value));
       path.setLength(length);
     }
-    return Canonical.sorted(read);
+    return Canonical.sorted(result);
   }
 
   private JsonArray list(Schema element, JsonArray items) {
-    JsonArray read = new JsonArray(items.size());
+    JsonArray result = new JsonArray(items.size());
     int length = path.length();
     for (int i = 0; i < items.size(); i++) {
       Object value = items.get(i);
       path.append('[').append(i).append(']');
-      read.append(value == null ? Canonical.zero(element) : value(element, value));
+      result.append(value == null ? Canonical.zero(element) : value(element, value));
       path.setLength(length);
     }
-    return read;
+    return result;
   }
 
   private JsonArray strings(Schema schema, JsonArray items) {
-    JsonArray read = new JsonArray(items.size());
+    JsonArray result = new JsonArray(items.size());
     for (Object item : items) {
-      read.append(item == null ? "" : as(String.class, item, schema));
+      result.append(item == null ? "" : as(String.class, item, schema));
     }
-    return read;
+    return result;
   }
 
   private Object integer(Schema schema, Object value) {
@@ -223,7 +223,10 @@ public final class TypedReader {
     } catch (IllegalArgumentException malformed) {
       throw new TypeMismatchException(
           path.toString(),
-          "illegal base64 data at input byte " + Base64Fault.place(text) + " in " + path);
+          "illegal base64 data at input byte "
+              + Base64ErrorLocator.errorOffset(text)
+              + " in "
+              + path);
     }
   }
 
@@ -274,25 +277,25 @@ public final class TypedReader {
 
   private TypeMismatchException mismatch(Object value, String key, String goType) {
     // Go includes the number in the message only if the target type is numeric too.
-    boolean isShown = value instanceof Number && goType.matches("int(32|64)");
-    String what = isShown ? "number " + Json.writeText(value) : Json.kindOf(value);
+    boolean showNumber = value instanceof Number && goType.matches("int(32|64)");
+    String description = showNumber ? "number " + Json.writeText(value) : Json.kindOf(value);
     int length = key.isEmpty() ? path.length() : enter(key);
-    String at = path.toString();
+    String fieldPath = path.toString();
     path.setLength(length);
     String message =
         "json: cannot unmarshal %s into Go struct field %s%s%s of type %s"
-            .formatted(what, struct, fields, key.isEmpty() ? "" : "." + key, goType);
-    return new TypeMismatchException(at, message, conversion(value, goType, message));
+            .formatted(description, struct, fields, key.isEmpty() ? "" : "." + key, goType);
+    return new TypeMismatchException(fieldPath, message, conversionMessage(value, goType, message));
   }
 
   /**
    * Returns the message of Go's unstructured converter for a value that should be a map or a list.
    */
-  private static String conversion(Object value, String goType, String otherwise) {
+  private static String conversionMessage(Object value, String goType, String fallback) {
     String kind =
         switch (value) {
           case String text -> "string";
-          case Boolean truth -> "bool";
+          case Boolean bool -> "bool";
           case Double real -> "float64";
           case Number whole -> "int64";
           case JsonArray list -> "slice";
@@ -300,7 +303,7 @@ public final class TypedReader {
         };
     return goType.startsWith("map[")
         ? "cannot restore map from " + kind
-        : goType.startsWith("[]") ? "cannot restore slice from " + kind : otherwise;
+        : goType.startsWith("[]") ? "cannot restore slice from " + kind : fallback;
   }
 
   /**

@@ -14,10 +14,10 @@ public record FieldSelector(List<Term> terms) {
   public record Term(String field, boolean equal, String value) {
     @Override
     public String toString() {
-      return field + (equal ? "=" : "!=") + escaped(value);
+      return field + (equal ? "=" : "!=") + escape(value);
     }
 
-    private static String escaped(String text) {
+    private static String escape(String text) {
       return text.replace("\\", "\\\\").replace(",", "\\,").replace("=", "\\=");
     }
   }
@@ -33,7 +33,7 @@ public record FieldSelector(List<Term> terms) {
     for (int i = 0; i <= text.length(); i++) {
       if (i == text.length() || text.charAt(i) == ',') {
         if (!part.isEmpty()) {
-          terms.add(term(part.toString()));
+          terms.add(parseTerm(part.toString()));
         }
         part.setLength(0);
       } else {
@@ -46,36 +46,36 @@ public record FieldSelector(List<Term> terms) {
     return new FieldSelector(terms);
   }
 
-  private static Term term(String part) {
+  private static Term parseTerm(String part) {
     for (int i = 0; i < part.length(); i++) {
       if (part.charAt(i) == '\\') {
         i++;
       } else if (part.startsWith("!=", i)) {
-        return new Term(part.substring(0, i), false, unescaped(part.substring(i + 2)));
+        return new Term(part.substring(0, i), false, unescape(part.substring(i + 2)));
       } else if (part.startsWith("==", i)) {
-        return new Term(part.substring(0, i), true, unescaped(part.substring(i + 2)));
+        return new Term(part.substring(0, i), true, unescape(part.substring(i + 2)));
       } else if (part.charAt(i) == '=') {
-        return new Term(part.substring(0, i), true, unescaped(part.substring(i + 1)));
+        return new Term(part.substring(0, i), true, unescape(part.substring(i + 1)));
       }
     }
     throw new IllegalArgumentException(
         "invalid selector: '%s'; can't understand '%s'".formatted(part, part));
   }
 
-  private static String unescaped(String text) {
-    StringBuilder plain = new StringBuilder(text.length());
+  private static String unescape(String text) {
+    StringBuilder result = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c != '\\') {
-        plain.append(c);
+        result.append(c);
       } else if (i + 1 < text.length() && "\\,=".indexOf(text.charAt(i + 1)) >= 0) {
-        plain.append(text.charAt(++i));
+        result.append(text.charAt(++i));
       } else {
         throw new IllegalArgumentException(
             "invalid field selector: invalid escape sequence in value: " + text);
       }
     }
-    return plain.toString();
+    return result.toString();
   }
 
   /** Returns whether all terms match. A missing field is treated as an empty string. */

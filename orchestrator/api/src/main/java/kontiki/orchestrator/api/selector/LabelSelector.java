@@ -28,7 +28,7 @@ public record LabelSelector(List<Requirement> requirements, boolean nothing) {
   public static LabelSelector parse(String text) {
     return text.isBlank()
         ? EVERYTHING
-        : new LabelSelector(new SelectorText(text).requirements(), false);
+        : new LabelSelector(new LabelSelectorParser(text).requirements(), false);
   }
 
   /**

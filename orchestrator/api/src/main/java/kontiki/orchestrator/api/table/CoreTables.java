@@ -13,7 +13,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  */
 final class CoreTables {
   private static final String ROLE_LABEL = "node-role.kubernetes.io/";
-  private static final String OLD_ROLE_LABEL = "kubernetes.io/role";
+  private static final String LEGACY_ROLE_LABEL = "kubernetes.io/role";
 
   private CoreTables() {}
 
@@ -51,7 +51,7 @@ final class CoreTables {
         "Namespace",
         TableLayout.of(
             (object, row) ->
-                row.name(object).add(Cells.text(object, "status", "phase")).age(object),
+                row.name(object).add(TableCells.text(object, "status", "phase")).age(object),
             "Name",
             "Status",
             "Age"));
@@ -65,7 +65,7 @@ final class CoreTables {
             (object, row) ->
                 row.name(object)
                     .add(object.string("type", ""))
-                    .add(Cells.count(object.object("data")))
+                    .add(TableCells.count(object.object("data")))
                     .age(object),
             "Name",
             "Type",
@@ -79,7 +79,7 @@ final class CoreTables {
         "Lease.coordination.k8s.io",
         TableLayout.of(
             (object, row) ->
-                row.name(object).add(Cells.text(object, "spec", "holderIdentity")).age(object),
+                row.name(object).add(TableCells.text(object, "spec", "holderIdentity")).age(object),
             "Name",
             "Holder",
             "Age"));
@@ -102,12 +102,12 @@ final class CoreTables {
         .add(nodeStatus(node))
         .orNone(roles(node))
         .age(node)
-        .add(Cells.text(node, "status", "nodeInfo", "kubeletVersion"))
+        .add(TableCells.text(node, "status", "nodeInfo", "kubeletVersion"))
         .orNone(address(node, "InternalIP"))
         .orNone(address(node, "ExternalIP"))
-        .add(orUnknown(Cells.text(node, "status", "nodeInfo", "osImage")))
-        .add(orUnknown(Cells.text(node, "status", "nodeInfo", "kernelVersion")))
-        .add(orUnknown(Cells.text(node, "status", "nodeInfo", "containerRuntimeVersion")));
+        .add(orUnknown(TableCells.text(node, "status", "nodeInfo", "osImage")))
+        .add(orUnknown(TableCells.text(node, "status", "nodeInfo", "kernelVersion")))
+        .add(orUnknown(TableCells.text(node, "status", "nodeInfo", "containerRuntimeVersion")));
   }
 
   private static String orUnknown(String text) {
@@ -115,7 +115,7 @@ final class CoreTables {
   }
 
   private static String nodeStatus(JsonObject node) {
-    String ready = Cells.condition(node, "Ready");
+    String ready = TableCells.condition(node, "Ready");
     String status = ready.isEmpty() ? "Unknown" : ready.equals("True") ? "Ready" : "NotReady";
     boolean cordoned = Boolean.TRUE.equals(node.at("spec", "unschedulable"));
     return cordoned ? status + ",SchedulingDisabled" : status;
@@ -128,7 +128,7 @@ final class CoreTables {
       labels.forEach((key, value) -> {
         if (key.startsWith(ROLE_LABEL) && key.length() > ROLE_LABEL.length()) {
           roles.add(key.substring(ROLE_LABEL.length()));
-        } else if (key.equals(OLD_ROLE_LABEL) && value instanceof String role) {
+        } else if (key.equals(LEGACY_ROLE_LABEL) && value instanceof String role) {
           roles.add(role);
         }
       });
@@ -149,12 +149,12 @@ final class CoreTables {
   }
 
   private static void event(JsonObject event, TableLayout.Row row) {
-    JsonObject about =
+    JsonObject involvedObject =
         event.object("involvedObject") == null
             ? event.object("regarding")
             : event.object("involvedObject");
     String first = firstTime(event, "firstTimestamp", "deprecatedFirstTimestamp", "eventTime");
-    String series = Cells.text(event, "series", "lastObservedTime");
+    String series = TableCells.text(event, "series", "lastObservedTime");
     String last =
         series.isEmpty()
             ? firstTime(event, "lastTimestamp", "deprecatedLastTimestamp", "eventTime")
@@ -164,18 +164,18 @@ final class CoreTables {
     row.since(last.isEmpty() ? first : last)
         .add(event.string("type", ""))
         .add(event.string("reason", ""))
-        .add(about == null ? "" : subject(about))
-        .add(about == null ? "" : about.string("fieldPath", ""))
+        .add(involvedObject == null ? "" : objectName(involvedObject))
+        .add(involvedObject == null ? "" : involvedObject.string("fieldPath", ""))
         .add(source(event))
         .add(message.strip())
         .since(first)
-        .add(Cells.integer(event, Math.max(count, 1), "series", "count"))
+        .add(TableCells.integer(event, Math.max(count, 1), "series", "count"))
         .name(event);
   }
 
-  private static String subject(JsonObject about) {
-    String kind = about.string("kind", "").toLowerCase(Locale.ROOT);
-    String name = about.string("name", "");
+  private static String objectName(JsonObject involvedObject) {
+    String kind = involvedObject.string("kind", "").toLowerCase(Locale.ROOT);
+    String name = involvedObject.string("name", "");
     return name.isEmpty() ? kind : kind + "/" + name;
   }
 
@@ -190,11 +190,11 @@ final class CoreTables {
   }
 
   private static String source(JsonObject event) {
-    String component = Cells.text(event, "source", "component");
+    String component = TableCells.text(event, "source", "component");
     if (component.isEmpty()) {
       component = event.string("reportingComponent", event.string("reportingController", ""));
     }
-    String host = Cells.text(event, "source", "host");
+    String host = TableCells.text(event, "source", "host");
     if (host.isEmpty()) {
       host = event.string("reportingInstance", "");
     }
@@ -203,7 +203,8 @@ final class CoreTables {
 
   private static void configMap(JsonObject object, TableLayout.Row row) {
     row.name(object)
-        .add(Cells.count(object.object("data")) + Cells.count(object.object("binaryData")))
+        .add(
+            TableCells.count(object.object("data")) + TableCells.count(object.object("binaryData")))
         .age(object);
   }
 
@@ -215,7 +216,7 @@ final class CoreTables {
       List<String> names = new ArrayList<>(hard.keys());
       names.sort(null);
       for (String name : names) {
-        String used = Cells.text(object, "status", "used", name);
+        String used = TableCells.text(object, "status", "used", name);
         String pair = name + ": " + used + "/" + hard.string(name, "");
         (name.startsWith("limits.") ? limits : requests).add(pair);
       }

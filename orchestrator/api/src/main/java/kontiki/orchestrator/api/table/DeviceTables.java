@@ -22,9 +22,9 @@ final class DeviceTables {
         TableLayout.of(
             (object, row) ->
                 row.name(object)
-                    .add(Cells.text(object, "spec", "nodeName"))
-                    .add(Cells.text(object, "spec", "driver"))
-                    .add(Cells.text(object, "spec", "pool", "name"))
+                    .add(TableCells.text(object, "spec", "nodeName"))
+                    .add(TableCells.text(object, "spec", "driver"))
+                    .add(TableCells.text(object, "spec", "pool", "name"))
                     .age(object),
             "Name",
             "Node",
@@ -44,7 +44,7 @@ final class DeviceTables {
     }
     if (allocated) {
       states.add("allocated");
-      if (Cells.count(claim.listAt("status", "reservedFor")) > 0) {
+      if (TableCells.count(claim.listAt("status", "reservedFor")) > 0) {
         states.add("reserved");
       }
     }

@@ -29,35 +29,35 @@ public final class HumanDuration {
     }
     long minutes = seconds / 60;
     if (minutes < 10) {
-      return two(minutes, "m", seconds % 60, "s");
+      return formatTwoUnits(minutes, "m", seconds % 60, "s");
     }
     if (minutes < 180) {
       return minutes + "m";
     }
-    return hours(minutes);
+    return formatHours(minutes);
   }
 
-  private static String hours(long minutes) {
+  private static String formatHours(long minutes) {
     long hours = minutes / 60;
     if (hours < 8) {
-      return two(hours, "h", minutes % 60, "m");
+      return formatTwoUnits(hours, "h", minutes % 60, "m");
     }
     if (hours < 48) {
       return hours + "h";
     }
     long days = hours / 24;
     if (days < 8) {
-      return two(days, "d", hours % 24, "h");
+      return formatTwoUnits(days, "d", hours % 24, "h");
     }
     if (days < 2 * 365) {
       return days + "d";
     }
     long years = days / 365;
-    return years < 8 ? two(years, "y", days % 365, "d") : years + "y";
+    return years < 8 ? formatTwoUnits(years, "y", days % 365, "d") : years + "y";
   }
 
-  private static String two(long first, String unit, long second, String smaller) {
-    return second == 0 ? first + unit : first + unit + second + smaller;
+  private static String formatTwoUnits(long first, String unit, long second, String secondUnit) {
+    return second == 0 ? first + unit : first + unit + second + secondUnit;
   }
 
   /**

@@ -35,12 +35,12 @@ final class PodTables {
 
   private static void template(JsonObject object, TableLayout.Row row) {
     row.name(object);
-    Cells.containers(row, object, "template", "spec");
-    row.add(Cells.labels(object.objectAt("template", "metadata", "labels")));
+    TableCells.addContainers(row, object, "template", "spec");
+    row.add(TableCells.labels(object.objectAt("template", "metadata", "labels")));
   }
 
   private static void pod(JsonObject pod, TableLayout.Row row) {
-    Summary summary = new Summary(pod);
+    PodStatusSummary summary = new PodStatusSummary(pod);
     row.name(pod)
         .add(summary.ready + "/" + summary.total)
         .add(summary.reason)
@@ -69,13 +69,14 @@ final class PodTables {
     }
     long met =
         gates.stream()
-            .filter(gate -> Cells.condition(pod, gate.string("conditionType", "")).equals("True"))
+            .filter(
+                gate -> TableCells.condition(pod, gate.string("conditionType", "")).equals("True"))
             .count();
     return met + "/" + gates.size();
   }
 
   /** Computes the STATUS, READY and RESTARTS columns from the container statuses. */
-  private static final class Summary {
+  private static final class PodStatusSummary {
     private final JsonObject pod;
     private String reason;
     private int total;
@@ -85,10 +86,10 @@ final class PodTables {
     private @Nullable Instant lastRestart;
     private @Nullable Instant lastSidecarRestart;
 
-    Summary(JsonObject pod) {
+    PodStatusSummary(JsonObject pod) {
       this.pod = pod;
-      String own = Cells.text(pod, "status", "reason");
-      this.reason = own.isEmpty() ? Cells.text(pod, "status", "phase") : own;
+      String podReason = TableCells.text(pod, "status", "reason");
+      this.reason = podReason.isEmpty() ? TableCells.text(pod, "status", "phase") : podReason;
       List<JsonObject> init = list("spec", "initContainers");
       this.total = list("spec", "containers").size();
       for (JsonObject condition : list("status", "conditions")) {
@@ -97,14 +98,15 @@ final class PodTables {
           reason = "SchedulingGated";
         }
       }
-      boolean initializing = initContainers(init);
-      if (!initializing || Cells.condition(pod, "Initialized").equals("True")) {
-        containers();
+      boolean initializing = summarizeInitContainers(init);
+      if (!initializing || TableCells.condition(pod, "Initialized").equals("True")) {
+        summarizeContainers();
       }
       if (pod.stringAt("metadata", "deletionTimestamp") != null) {
-        boolean lost = "NodeLost".equals(own);
-        boolean ended = Set.of("Succeeded", "Failed").contains(Cells.text(pod, "status", "phase"));
-        reason = lost ? "Unknown" : ended ? reason : "Terminating";
+        boolean lost = "NodeLost".equals(podReason);
+        boolean finished =
+            Set.of("Succeeded", "Failed").contains(TableCells.text(pod, "status", "phase"));
+        reason = lost ? "Unknown" : finished ? reason : "Terminating";
       }
     }
 
@@ -120,13 +122,13 @@ final class PodTables {
           : restarts + " (" + HumanDuration.of(Duration.between(last, now)) + " ago)";
     }
 
-    private boolean initContainers(List<JsonObject> init) {
+    private boolean summarizeInitContainers(List<JsonObject> init) {
       Map<String, JsonObject> specs = new HashMap<>();
       Set<String> sidecars = new HashSet<>();
-      for (JsonObject one : init) {
-        specs.put(one.string("name", ""), one);
-        if ("Always".equals(one.string("restartPolicy"))) {
-          sidecars.add(one.string("name", ""));
+      for (JsonObject container : init) {
+        specs.put(container.string("name", ""), container);
+        if ("Always".equals(container.string("restartPolicy"))) {
+          sidecars.add(container.string("name", ""));
           total++;
         }
       }
@@ -134,7 +136,7 @@ final class PodTables {
       for (int i = 0; i < statuses.size(); i++) {
         JsonObject status = statuses.get(i);
         boolean sidecar = sidecars.contains(status.string("name", ""));
-        count(status, sidecar);
+        countRestarts(status, sidecar);
         JsonObject terminated = status.objectAt("state", "terminated");
         if (terminated != null && terminated.integer("exitCode", 0) == 0) {
           continue;
@@ -154,55 +156,56 @@ final class PodTables {
     private static String initReason(
         JsonObject status, @Nullable JsonObject terminated, int position, int count) {
       if (terminated != null) {
-        return "Init:" + ended(terminated);
+        return "Init:" + terminationReason(terminated);
       }
-      String waiting = Cells.text(status, "state", "waiting", "reason");
+      String waiting = TableCells.text(status, "state", "waiting", "reason");
       return waiting.isEmpty() || waiting.equals("PodInitializing")
           ? "Init:" + position + "/" + count
           : "Init:" + waiting;
     }
 
-    private static String ended(JsonObject terminated) {
-      String why = terminated.string("reason", "");
-      if (!why.isEmpty()) {
-        return why;
+    private static String terminationReason(JsonObject terminated) {
+      String terminatedReason = terminated.string("reason", "");
+      if (!terminatedReason.isEmpty()) {
+        return terminatedReason;
       }
       long signal = terminated.integer("signal", 0);
       return signal != 0 ? "Signal:" + signal : "ExitCode:" + terminated.integer("exitCode", 0);
     }
 
-    private void containers() {
+    private void summarizeContainers() {
       restarts = sidecarRestarts;
       lastRestart = lastSidecarRestart;
       boolean running = false;
       List<JsonObject> statuses = list("status", "containerStatuses");
       for (int i = statuses.size() - 1; i >= 0; i--) {
         JsonObject status = statuses.get(i);
-        count(status, false);
-        String waiting = Cells.text(status, "state", "waiting", "reason");
+        countRestarts(status, false);
+        String waiting = TableCells.text(status, "state", "waiting", "reason");
         JsonObject terminated = status.objectAt("state", "terminated");
         if (!waiting.isEmpty()) {
           reason = waiting;
         } else if (terminated != null) {
-          reason = ended(terminated);
+          reason = terminationReason(terminated);
         } else if (status.bool("ready") && status.objectAt("state", "running") != null) {
           running = true;
           ready++;
         }
       }
       if (reason.equals("Completed") && running) {
-        reason = Cells.condition(pod, "Ready").equals("True") ? "Running" : "NotReady";
+        reason = TableCells.condition(pod, "Ready").equals("True") ? "Running" : "NotReady";
       }
     }
 
-    private void count(JsonObject status, boolean sidecar) {
+    private void countRestarts(JsonObject status, boolean sidecar) {
       long count = status.integer("restartCount", 0);
-      Instant ended = HumanDuration.parse(status.stringAt("lastState", "terminated", "finishedAt"));
+      Instant finished =
+          HumanDuration.parse(status.stringAt("lastState", "terminated", "finishedAt"));
       restarts += count;
-      lastRestart = later(lastRestart, ended);
+      lastRestart = later(lastRestart, finished);
       if (sidecar) {
         sidecarRestarts += count;
-        lastSidecarRestart = later(lastSidecarRestart, ended);
+        lastSidecarRestart = later(lastSidecarRestart, finished);
       }
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Priority and Fairness.
  */
 final class PolicyTables {
-  private static final int SHOWN_TARGETS = 2;
+  private static final int MAX_DISPLAYED_TARGETS = 2;
 
   private PolicyTables() {}
 
@@ -64,8 +64,8 @@ final class PolicyTables {
             "Name",
             "Handler",
             "Age"));
-    admission(all);
-    fairness(all);
+    addAdmission(all);
+    addFlowControl(all);
   }
 
   private static long replicas(JsonObject scale, String part) {
@@ -73,7 +73,7 @@ final class PolicyTables {
     return replicas == null ? 0 : replicas;
   }
 
-  private static void admission(Map<String, TableLayout> all) {
+  private static void addAdmission(Map<String, TableLayout> all) {
     TableLayout webhooks =
         TableLayout.of(
             (object, row) ->
@@ -92,7 +92,7 @@ final class PolicyTables {
         TableLayout.of(
             (object, row) ->
                 row.name(object)
-                    .add(Cells.text(object, "spec", "policyName"))
+                    .add(TableCells.text(object, "spec", "policyName"))
                     .add(paramRef(object.objectAt("spec", "paramRef")))
                     .age(object),
             "Name",
@@ -107,7 +107,7 @@ final class PolicyTables {
     return TableLayout.of(
         (object, row) ->
             row.name(object)
-                .add(Cells.count(object.listAt("spec", list)))
+                .add(TableCells.count(object.listAt("spec", list)))
                 .add(paramKind(object.objectAt("spec", "paramKind")))
                 .age(object),
         "Name",
@@ -116,7 +116,7 @@ final class PolicyTables {
         "Age");
   }
 
-  private static void fairness(Map<String, TableLayout> all) {
+  private static void addFlowControl(Map<String, TableLayout> all) {
     all.put(
         "FlowSchema.flowcontrol.apiserver.k8s.io",
         TableLayout.of(
@@ -144,7 +144,7 @@ final class PolicyTables {
     row.name(object)
         .add(orNotApplicable(object.at("spec", "minAvailable")))
         .add(orNotApplicable(object.at("spec", "maxUnavailable")))
-        .add(Cells.integer(object, 0, "status", "disruptionsAllowed"))
+        .add(TableCells.integer(object, 0, "status", "disruptionsAllowed"))
         .age(object);
   }
 
@@ -155,13 +155,13 @@ final class PolicyTables {
   private static void autoscaler(JsonObject object, TableLayout.Row row) {
     row.name(object)
         .add(
-            Cells.text(object, "spec", "scaleTargetRef", "kind")
+            TableCells.text(object, "spec", "scaleTargetRef", "kind")
                 + "/"
-                + Cells.text(object, "spec", "scaleTargetRef", "name"))
+                + TableCells.text(object, "spec", "scaleTargetRef", "name"))
         .add(targets(object))
         .add(orUnset(object.at("spec", "minReplicas")))
         .add(orUnset(object.at("spec", "maxReplicas")))
-        .add(Cells.integer(object, 0, "status", "currentReplicas"))
+        .add(TableCells.integer(object, 0, "status", "currentReplicas"))
         .age(object);
   }
 
@@ -175,21 +175,21 @@ final class PolicyTables {
       Long now = object.integerAt("status", "currentCPUUtilizationPercentage");
       return "cpu: " + (now == null ? "<unknown>" : now + "%") + "/" + percent + "%";
     }
-    List<String> shown = new ArrayList<>();
+    List<String> formatted = new ArrayList<>();
     JsonObject spec = object.object("spec");
     JsonObject status = object.object("status");
     List<JsonObject> current = status == null ? List.of() : status.objects("currentMetrics");
-    List<JsonObject> wanted = spec == null ? List.of() : spec.objects("metrics");
-    for (int i = 0; i < wanted.size(); i++) {
-      shown.add(target(wanted.get(i), i < current.size() ? current.get(i) : null));
+    List<JsonObject> specMetrics = spec == null ? List.of() : spec.objects("metrics");
+    for (int i = 0; i < specMetrics.size(); i++) {
+      formatted.add(target(specMetrics.get(i), i < current.size() ? current.get(i) : null));
     }
-    if (shown.size() > SHOWN_TARGETS) {
-      return String.join(", ", shown.subList(0, SHOWN_TARGETS))
+    if (formatted.size() > MAX_DISPLAYED_TARGETS) {
+      return String.join(", ", formatted.subList(0, MAX_DISPLAYED_TARGETS))
           + " + "
-          + (shown.size() - SHOWN_TARGETS)
+          + (formatted.size() - MAX_DISPLAYED_TARGETS)
           + " more...";
     }
-    return shown.isEmpty() ? "<none>" : String.join(", ", shown);
+    return formatted.isEmpty() ? "<none>" : String.join(", ", formatted);
   }
 
   private static String target(JsonObject metric, @Nullable JsonObject now) {
@@ -199,29 +199,32 @@ final class PolicyTables {
     if (source == null) {
       return "<unknown>";
     }
-    JsonObject goal = source.object("target");
+    JsonObject metricTarget = source.object("target");
     JsonObject current = now == null ? null : now.objectAt(key, "current");
-    boolean ofContainers = key.equals("resource") || key.equals("containerResource");
-    String name = ofContainers ? source.string("name", "") + ": " : "";
+    boolean isResourceMetric = key.equals("resource") || key.equals("containerResource");
+    String name = isResourceMetric ? source.string("name", "") + ": " : "";
     boolean average =
-        !ofContainers && !key.equals("pods") && goal != null && goal.has("averageValue");
+        !isResourceMetric
+            && !key.equals("pods")
+            && metricTarget != null
+            && metricTarget.has("averageValue");
     return name
         + metricValue(current, "<unknown>")
         + "/"
-        + metricValue(goal, "<auto>")
+        + metricValue(metricTarget, "<auto>")
         + (average ? " (avg)" : "");
   }
 
-  private static String metricValue(@Nullable JsonObject value, String otherwise) {
+  private static String metricValue(@Nullable JsonObject value, String fallback) {
     if (value == null) {
-      return otherwise;
+      return fallback;
     }
     Long percent = value.integer("averageUtilization");
     if (percent != null) {
       return percent + "%";
     }
     String average = value.string("averageValue", "");
-    return average.isEmpty() ? value.string("value", otherwise) : average;
+    return average.isEmpty() ? value.string("value", fallback) : average;
   }
 
   private static void priorityClass(JsonObject object, TableLayout.Row row) {
@@ -242,14 +245,14 @@ final class PolicyTables {
     }
     String name = ref.string("name", "");
     String namespace = ref.string("namespace", "*");
-    return namespace + "/" + (name.isEmpty() ? Cells.selector(ref.object("selector")) : name);
+    return namespace + "/" + (name.isEmpty() ? TableCells.selector(ref.object("selector")) : name);
   }
 
   private static void flowSchema(JsonObject object, TableLayout.Row row) {
-    String dangling = Cells.condition(object, "Dangling");
+    String dangling = TableCells.condition(object, "Dangling");
     row.name(object)
-        .add(Cells.text(object, "spec", "priorityLevelConfiguration", "name"))
-        .add(Cells.integer(object, 0, "spec", "matchingPrecedence"))
+        .add(TableCells.text(object, "spec", "priorityLevelConfiguration", "name"))
+        .add(TableCells.integer(object, 0, "spec", "matchingPrecedence"))
         .orNone(object.stringAt("spec", "distinguisherMethod", "type"))
         .age(object)
         .add(dangling.isEmpty() ? "?" : dangling);
@@ -257,7 +260,7 @@ final class PolicyTables {
 
   private static void priorityLevel(JsonObject object, TableLayout.Row row) {
     row.name(object)
-        .add(Cells.text(object, "spec", "type"))
+        .add(TableCells.text(object, "spec", "type"))
         .add(orNone(object.at("spec", "limited", "nominalConcurrencyShares")));
     for (String name : List.of("queues", "handSize", "queueLengthLimit")) {
       row.add(orNone(object.at("spec", "limited", "limitResponse", "queuing", name)));

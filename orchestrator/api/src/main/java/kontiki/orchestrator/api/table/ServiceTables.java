@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * and ServiceCIDRs.
  */
 final class ServiceTables {
-  private static final int SHOWN_ENDPOINTS = 3;
+  private static final int MAX_DISPLAYED_ENDPOINTS = 3;
 
   private ServiceTables() {}
 
@@ -45,7 +45,7 @@ final class ServiceTables {
         TableLayout.of(
             (object, row) ->
                 row.name(object)
-                    .add(Cells.selector(object.objectAt("spec", "podSelector")))
+                    .add(TableCells.selector(object.objectAt("spec", "podSelector")))
                     .age(object),
             "Name",
             "Pod-Selector",
@@ -67,20 +67,20 @@ final class ServiceTables {
   }
 
   private static void service(JsonObject object, TableLayout.Row row) {
-    String type = Cells.text(object, "spec", "type");
+    String type = TableCells.text(object, "spec", "type");
     row.name(object)
         .add(type)
         .orNone(object.stringAt("spec", "clusterIP"))
         .add(externalAddress(object, type))
         .add(ports(object))
         .age(object)
-        .add(Cells.labels(object.objectAt("spec", "selector")));
+        .add(TableCells.labels(object.objectAt("spec", "selector")));
   }
 
   private static String externalAddress(JsonObject object, String type) {
     List<String> addresses = new ArrayList<>();
     if (type.equals("ExternalName")) {
-      return Cells.text(object, "spec", "externalName");
+      return TableCells.text(object, "spec", "externalName");
     }
     if (type.equals("LoadBalancer")) {
       addresses.addAll(loadBalancer(object));
@@ -98,9 +98,9 @@ final class ServiceTables {
   private static List<String> loadBalancer(JsonObject object) {
     JsonObject status = object.objectAt("status", "loadBalancer");
     TreeSet<String> addresses = new TreeSet<>();
-    for (JsonObject one : status == null ? List.<JsonObject>of() : status.objects("ingress")) {
-      String ip = one.string("ip", "");
-      addresses.add(ip.isEmpty() ? one.string("hostname", "") : ip);
+    for (JsonObject entry : status == null ? List.<JsonObject>of() : status.objects("ingress")) {
+      String ip = entry.string("ip", "");
+      addresses.add(ip.isEmpty() ? entry.string("hostname", "") : ip);
     }
     return List.copyOf(addresses);
   }
@@ -111,7 +111,7 @@ final class ServiceTables {
     if (ports.isEmpty()) {
       return "<none>";
     }
-    return Cells.joined(
+    return TableCells.join(
         ports,
         port -> {
           long nodePort = port.integer("nodePort", 0);
@@ -139,17 +139,18 @@ final class ServiceTables {
         }
       }
     }
-    row.name(object).add(firstOf(all, subsets.isEmpty() ? "<none>" : "")).age(object);
+    row.name(object).add(formatTruncated(all, subsets.isEmpty() ? "<none>" : "")).age(object);
   }
 
-  private static String firstOf(List<String> all, String otherwise) {
+  private static String formatTruncated(List<String> all, String fallback) {
     if (all.isEmpty()) {
-      return otherwise;
+      return fallback;
     }
-    String shown = String.join(",", all.subList(0, Math.min(SHOWN_ENDPOINTS, all.size())));
-    return all.size() > SHOWN_ENDPOINTS
-        ? shown + " + " + (all.size() - SHOWN_ENDPOINTS) + " more..."
-        : shown;
+    String formatted =
+        String.join(",", all.subList(0, Math.min(MAX_DISPLAYED_ENDPOINTS, all.size())));
+    return all.size() > MAX_DISPLAYED_ENDPOINTS
+        ? formatted + " + " + (all.size() - MAX_DISPLAYED_ENDPOINTS) + " more..."
+        : formatted;
   }
 
   private static void endpointSlice(JsonObject object, TableLayout.Row row) {
@@ -160,11 +161,11 @@ final class ServiceTables {
       ports.add(number != null ? String.valueOf(number) : name.isEmpty() ? "*" : name);
     }
     List<String> addresses = new ArrayList<>();
-    object.objects("endpoints").forEach(one -> addresses.addAll(one.strings("addresses")));
+    object.objects("endpoints").forEach(entry -> addresses.addAll(entry.strings("addresses")));
     row.name(object)
         .add(object.string("addressType", ""))
-        .add(firstOf(ports, "<unset>"))
-        .add(firstOf(addresses, "<unset>"))
+        .add(formatTruncated(ports, "<unset>"))
+        .add(formatTruncated(addresses, "<unset>"))
         .age(object);
   }
 
@@ -179,7 +180,7 @@ final class ServiceTables {
     boolean tls = spec != null && !spec.objects("tls").isEmpty();
     row.name(object)
         .orNone(object.stringAt("spec", "ingressClassName"))
-        .add(hosts.isEmpty() ? "*" : firstOf(hosts, "*"))
+        .add(hosts.isEmpty() ? "*" : formatTruncated(hosts, "*"))
         .add(String.join(",", loadBalancer(object)))
         .add(tls ? "80, 443" : "80")
         .age(object);
@@ -188,7 +189,7 @@ final class ServiceTables {
   private static void ingressClass(JsonObject object, TableLayout.Row row) {
     JsonObject parameters = object.objectAt("spec", "parameters");
     row.name(object)
-        .add(Cells.text(object, "spec", "controller"))
+        .add(TableCells.text(object, "spec", "controller"))
         .add(parameters == null ? "<none>" : parametersName(parameters))
         .age(object);
   }

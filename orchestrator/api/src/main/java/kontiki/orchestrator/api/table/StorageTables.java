@@ -9,16 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Table layouts for PVs, PVCs, StorageClasses, VolumeAttachments and CSI objects. */
 final class StorageTables {
-  private static final String BETA_CLASS = "volume.beta.kubernetes.io/storage-class";
-  private static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
+  private static final String BETA_CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
+  private static final String DEFAULT_CLASS_ANNOTATION =
+      "storageclass.kubernetes.io/is-default-class";
 
-  private static final Map<String, String> MODES = new LinkedHashMap<>();
+  private static final Map<String, String> ACCESS_MODE_ABBREVIATIONS = new LinkedHashMap<>();
 
   static {
-    MODES.put("ReadWriteOnce", "RWO");
-    MODES.put("ReadOnlyMany", "ROX");
-    MODES.put("ReadWriteMany", "RWX");
-    MODES.put("ReadWriteOncePod", "RWOP");
+    ACCESS_MODE_ABBREVIATIONS.put("ReadWriteOnce", "RWO");
+    ACCESS_MODE_ABBREVIATIONS.put("ReadOnlyMany", "ROX");
+    ACCESS_MODE_ABBREVIATIONS.put("ReadWriteMany", "RWX");
+    ACCESS_MODE_ABBREVIATIONS.put("ReadWriteOncePod", "RWOP");
   }
 
   private StorageTables() {}
@@ -103,24 +104,24 @@ final class StorageTables {
   private static void volume(JsonObject object, TableLayout.Row row) {
     JsonObject claim = object.objectAt("spec", "claimRef");
     row.name(object)
-        .add(Cells.text(object, "spec", "capacity", "storage"))
+        .add(TableCells.text(object, "spec", "capacity", "storage"))
         .add(accessModes(object.object("spec")))
-        .add(Cells.text(object, "spec", "persistentVolumeReclaimPolicy"))
+        .add(TableCells.text(object, "spec", "persistentVolumeReclaimPolicy"))
         .add(status(object))
         .add(claim == null ? "" : claim.string("namespace", "") + "/" + claim.string("name", ""))
         .add(className(object))
         .add(attributesClass(object))
-        .add(Cells.text(object, "status", "reason"))
+        .add(TableCells.text(object, "status", "reason"))
         .age(object)
         .add(mode(object));
   }
 
   private static void claim(JsonObject object, TableLayout.Row row) {
-    String volume = Cells.text(object, "spec", "volumeName");
+    String volume = TableCells.text(object, "spec", "volumeName");
     row.name(object)
         .add(status(object))
         .add(volume)
-        .add(volume.isEmpty() ? "" : Cells.text(object, "status", "capacity", "storage"))
+        .add(volume.isEmpty() ? "" : TableCells.text(object, "status", "capacity", "storage"))
         .add(volume.isEmpty() ? "" : accessModes(object.object("status")))
         .add(className(object))
         .add(attributesClass(object))
@@ -130,43 +131,44 @@ final class StorageTables {
 
   private static String status(JsonObject object) {
     return object.stringAt("metadata", "deletionTimestamp") == null
-        ? Cells.text(object, "status", "phase")
+        ? TableCells.text(object, "status", "phase")
         : "Terminating";
   }
 
   private static String className(JsonObject object) {
     JsonObject annotations = object.objectAt("metadata", "annotations");
-    String old = annotations == null ? "" : annotations.string(BETA_CLASS, "");
-    return old.isEmpty() ? Cells.text(object, "spec", "storageClassName") : old;
+    String betaClass = annotations == null ? "" : annotations.string(BETA_CLASS_ANNOTATION, "");
+    return betaClass.isEmpty() ? TableCells.text(object, "spec", "storageClassName") : betaClass;
   }
 
   private static String attributesClass(JsonObject object) {
-    String name = Cells.text(object, "spec", "volumeAttributesClassName");
+    String name = TableCells.text(object, "spec", "volumeAttributesClassName");
     return name.isEmpty() ? "<unset>" : name;
   }
 
   private static String mode(JsonObject object) {
-    String mode = Cells.text(object, "spec", "volumeMode");
+    String mode = TableCells.text(object, "spec", "volumeMode");
     return mode.isEmpty() ? "<unset>" : mode;
   }
 
   /**
    * Returns the abbreviated access modes in a fixed order, regardless of their order in the object.
    */
-  private static String accessModes(@Nullable JsonObject of) {
-    List<String> modes = of == null ? List.of() : of.strings("accessModes");
-    List<String> shown = new ArrayList<>();
-    MODES.forEach((mode, letters) -> {
+  private static String accessModes(@Nullable JsonObject specOrStatus) {
+    List<String> modes = specOrStatus == null ? List.of() : specOrStatus.strings("accessModes");
+    List<String> abbreviations = new ArrayList<>();
+    ACCESS_MODE_ABBREVIATIONS.forEach((mode, abbreviation) -> {
       if (modes.contains(mode)) {
-        shown.add(letters);
+        abbreviations.add(abbreviation);
       }
     });
-    return String.join(",", shown);
+    return String.join(",", abbreviations);
   }
 
   private static void storageClass(JsonObject object, TableLayout.Row row) {
     JsonObject annotations = object.objectAt("metadata", "annotations");
-    boolean isDefault = annotations != null && annotations.string(DEFAULT_CLASS, "").equals("true");
+    boolean isDefault =
+        annotations != null && annotations.string(DEFAULT_CLASS_ANNOTATION, "").equals("true");
     String name = String.valueOf(object.stringAt("metadata", "name"));
     row.add(isDefault ? name + " (default)" : name)
         .add(object.string("provisioner", ""))
@@ -178,9 +180,9 @@ final class StorageTables {
 
   private static void attachment(JsonObject object, TableLayout.Row row) {
     row.name(object)
-        .add(Cells.text(object, "spec", "attacher"))
-        .add(Cells.text(object, "spec", "source", "persistentVolumeName"))
-        .add(Cells.text(object, "spec", "nodeName"))
+        .add(TableCells.text(object, "spec", "attacher"))
+        .add(TableCells.text(object, "spec", "source", "persistentVolumeName"))
+        .add(TableCells.text(object, "spec", "nodeName"))
         .add(String.valueOf(Boolean.TRUE.equals(object.at("status", "attached"))))
         .age(object);
   }
@@ -192,18 +194,18 @@ final class StorageTables {
 
   private static void csiDriver(JsonObject object, TableLayout.Row row) {
     JsonObject spec = object.object("spec");
-    JsonObject known = spec == null ? new JsonObject() : spec;
-    List<String> modes = known.strings("volumeLifecycleModes");
-    List<JsonObject> tokens = known.objects("tokenRequests");
+    JsonObject driverSpec = spec == null ? new JsonObject() : spec;
+    List<String> modes = driverSpec.strings("volumeLifecycleModes");
+    List<JsonObject> tokens = driverSpec.objects("tokenRequests");
     row.name(object)
-        .add(String.valueOf(!Boolean.FALSE.equals(known.get("attachRequired"))))
-        .add(String.valueOf(known.bool("podInfoOnMount")))
-        .add(String.valueOf(known.bool("storageCapacity")))
+        .add(String.valueOf(!Boolean.FALSE.equals(driverSpec.get("attachRequired"))))
+        .add(String.valueOf(driverSpec.bool("podInfoOnMount")))
+        .add(String.valueOf(driverSpec.bool("storageCapacity")))
         .add(
             tokens.isEmpty()
                 ? "<unset>"
-                : Cells.joined(tokens, token -> token.string("audience", "")))
-        .add(String.valueOf(known.bool("requiresRepublish")))
+                : TableCells.join(tokens, token -> token.string("audience", "")))
+        .add(String.valueOf(driverSpec.bool("requiresRepublish")))
         .orNone(String.join(",", modes))
         .age(object);
   }

@@ -78,11 +78,11 @@ public record TableLayout(List<Column> columns, Printer printer) {
     }
   }
 
-  private static final String NAME =
+  private static final String NAME_DESCRIPTION =
       "Name must be unique within a namespace. Is required when creating resources, although some"
           + " resources may allow a client to request the generation of an appropriate name"
           + " automatically.";
-  private static final String AGE =
+  private static final String AGE_DESCRIPTION =
       "CreationTimestamp is a timestamp representing the server time when this object was created.";
 
   /**
@@ -91,10 +91,10 @@ public record TableLayout(List<Column> columns, Printer printer) {
    */
   static TableLayout of(Printer printer, String... names) {
     List<Column> columns = new ArrayList<>();
-    for (String word : names) {
-      boolean wide = word.startsWith("-");
-      boolean integer = word.startsWith("#");
-      String name = wide || integer ? word.substring(1) : word;
+    for (String columnSpec : names) {
+      boolean wide = columnSpec.startsWith("-");
+      boolean integer = columnSpec.startsWith("#");
+      String name = wide || integer ? columnSpec.substring(1) : columnSpec;
       columns.add(
           new Column(
               name,
@@ -108,8 +108,8 @@ public record TableLayout(List<Column> columns, Printer printer) {
 
   private static String description(String name) {
     return switch (name) {
-      case "Name" -> NAME;
-      case "Age", "Created At" -> AGE;
+      case "Name" -> NAME_DESCRIPTION;
+      case "Age", "Created At" -> AGE_DESCRIPTION;
       default -> name + " of the object, from its spec or status.";
     };
   }

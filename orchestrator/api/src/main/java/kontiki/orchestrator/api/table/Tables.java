@@ -23,10 +23,10 @@ public final class Tables {
     ServiceTables.addTo(all);
     CoreTables.addTo(all);
     StorageTables.addTo(all);
-    AccessTables.addTo(all);
+    RbacAndExtensionTables.addTo(all);
     PolicyTables.addTo(all);
     DeviceTables.addTo(all);
-    UsageTables.addTo(all);
+    ResourceMetricsTables.addTo(all);
     return Map.copyOf(all);
   }
 

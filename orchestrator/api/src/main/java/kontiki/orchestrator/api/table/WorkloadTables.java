@@ -1,6 +1,6 @@
 package kontiki.orchestrator.api.table;
 
-import static kontiki.orchestrator.api.table.Cells.integer;
+import static kontiki.orchestrator.api.table.TableCells.integer;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -101,8 +101,8 @@ final class WorkloadTables {
         .add(integer(object, 0, "status", "updatedReplicas"))
         .add(integer(object, 0, "status", "availableReplicas"))
         .age(object);
-    Cells.containers(row, object, "spec", "template", "spec");
-    row.add(Cells.selector(object.objectAt("spec", "selector")));
+    TableCells.addContainers(row, object, "spec", "template", "spec");
+    row.add(TableCells.selector(object.objectAt("spec", "selector")));
   }
 
   private static void replicas(JsonObject object, TableLayout.Row row) {
@@ -111,17 +111,17 @@ final class WorkloadTables {
         .add(integer(object, 0, "status", "replicas"))
         .add(integer(object, 0, "status", "readyReplicas"))
         .age(object);
-    Cells.containers(row, object, "spec", "template", "spec");
+    TableCells.addContainers(row, object, "spec", "template", "spec");
     JsonObject selector = object.objectAt("spec", "selector");
     boolean plain =
         selector != null && !selector.has("matchLabels") && !selector.has("matchExpressions");
-    row.add(plain ? Cells.labels(selector) : Cells.selector(selector));
+    row.add(plain ? TableCells.labels(selector) : TableCells.selector(selector));
   }
 
   private static void statefulSet(JsonObject object, TableLayout.Row row) {
     long ready = integer(object, 0, "status", "readyReplicas");
     row.name(object).add(ready + "/" + integer(object, 1, "spec", "replicas")).age(object);
-    Cells.containers(row, object, "spec", "template", "spec");
+    TableCells.addContainers(row, object, "spec", "template", "spec");
   }
 
   private static void daemonSet(JsonObject object, TableLayout.Row row) {
@@ -131,17 +131,17 @@ final class WorkloadTables {
         .add(integer(object, 0, "status", "numberReady"))
         .add(integer(object, 0, "status", "updatedNumberScheduled"))
         .add(integer(object, 0, "status", "numberAvailable"))
-        .add(Cells.labels(object.objectAt("spec", "template", "spec", "nodeSelector")))
+        .add(TableCells.labels(object.objectAt("spec", "template", "spec", "nodeSelector")))
         .age(object);
-    Cells.containers(row, object, "spec", "template", "spec");
-    row.add(Cells.selector(object.objectAt("spec", "selector")));
+    TableCells.addContainers(row, object, "spec", "template", "spec");
+    row.add(TableCells.selector(object.objectAt("spec", "selector")));
   }
 
   private static void job(JsonObject object, TableLayout.Row row) {
     row.name(object).add(jobStatus(object)).add(completions(object));
     row.add(jobDuration(object, row.now())).age(object);
-    Cells.containers(row, object, "spec", "template", "spec");
-    row.add(Cells.selector(object.objectAt("spec", "selector")));
+    TableCells.addContainers(row, object, "spec", "template", "spec");
+    row.add(TableCells.selector(object.objectAt("spec", "selector")));
   }
 
   private static String jobStatus(JsonObject object) {
@@ -151,7 +151,7 @@ final class WorkloadTables {
       if (deleted && type.equals("Suspended")) {
         return "Terminating";
       }
-      if (Cells.condition(object, type).equals("True")) {
+      if (TableCells.condition(object, type).equals("True")) {
         return type;
       }
     }
@@ -160,9 +160,9 @@ final class WorkloadTables {
 
   private static String completions(JsonObject object) {
     long succeeded = integer(object, 0, "status", "succeeded");
-    Long wanted = object.integerAt("spec", "completions");
-    if (wanted != null) {
-      return succeeded + "/" + wanted;
+    Long desired = object.integerAt("spec", "completions");
+    if (desired != null) {
+      return succeeded + "/" + desired;
     }
     long parallel = integer(object, 0, "spec", "parallelism");
     return parallel > 1 ? succeeded + "/1 of " + parallel : succeeded + "/1";
@@ -170,10 +170,10 @@ final class WorkloadTables {
 
   private static String jobDuration(JsonObject object, Instant now) {
     Instant started = HumanDuration.parse(object.stringAt("status", "startTime"));
-    Instant ended = HumanDuration.parse(object.stringAt("status", "completionTime"));
+    Instant completed = HumanDuration.parse(object.stringAt("status", "completionTime"));
     return started == null
         ? ""
-        : HumanDuration.of(Duration.between(started, ended == null ? now : ended));
+        : HumanDuration.of(Duration.between(started, completed == null ? now : completed));
   }
 
   private static void cronJob(JsonObject object, TableLayout.Row row) {
@@ -181,19 +181,19 @@ final class WorkloadTables {
     String last = object.stringAt("status", "lastScheduleTime");
     Object suspend = object.at("spec", "suspend");
     row.name(object)
-        .add(Cells.text(object, "spec", "schedule"))
+        .add(TableCells.text(object, "spec", "schedule"))
         .orNone(zone)
         .add(Boolean.TRUE.equals(suspend) ? "True" : "False");
     JsonArray active = object.listAt("status", "active");
-    row.add(Cells.count(active));
+    row.add(TableCells.count(active));
     if (last == null) {
       row.add("<none>");
     } else {
       row.since(last);
     }
     row.age(object);
-    Cells.containers(row, object, "spec", "jobTemplate", "spec", "template", "spec");
-    row.add(Cells.selector(object.objectAt("spec", "jobTemplate", "spec", "selector")));
+    TableCells.addContainers(row, object, "spec", "jobTemplate", "spec", "template", "spec");
+    row.add(TableCells.selector(object.objectAt("spec", "jobTemplate", "spec", "selector")));
   }
 
   private static void controllerRevision(JsonObject object, TableLayout.Row row) {

@@ -28,12 +28,12 @@ public final class Json {
   /** Parses one document. Throws {@link TreeSyntaxException} if it is malformed or too large. */
   public static @Nullable Object parse(byte[] document, JsonLimits limits) {
     if (limits.equals(JsonLimits.TRUSTED)) {
-      CompactParsing.Read read = CompactParsing.read(document, limits.depth());
+      CompactJsonParser.ParseResult read = CompactJsonParser.read(document, limits.depth());
       if (read != null) {
         return read.value();
       }
     }
-    return JsonParsing.read(document, limits, null);
+    return JsonTreeParser.read(document, limits, null);
   }
 
   /**
@@ -42,7 +42,7 @@ public final class Json {
    */
   public static @Nullable Object parse(
       byte[] document, JsonLimits limits, Consumer<String> duplicateField) {
-    return JsonParsing.read(document, limits, duplicateField);
+    return JsonTreeParser.read(document, limits, duplicateField);
   }
 
   public static JsonObject parseObject(byte[] document) {
@@ -74,7 +74,7 @@ public final class Json {
       case JsonObject object -> "object";
       case List<?> list -> "array";
       case String text -> "string";
-      case Boolean truth -> "bool";
+      case Boolean flag -> "bool";
       case Number number -> "number";
       default -> value.getClass().getSimpleName();
     };

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * list items.
  *
  * <p>Mutable and not thread-safe. A tree that is shared between threads must not be modified: take
- * a {@link #deepCopy} first. Lookups are linear in small objects. Objects with {@value #INDEX_FROM}
- * or more keys have an index, so building a very large object takes linear time.
+ * a {@link #deepCopy} first. Lookups are linear in small objects. Objects with {@value
+ * #INDEX_THRESHOLD} or more keys have an index, so building a very large object takes linear time.
  */
 public final class JsonObject {
-  private static final int INDEX_FROM = 24;
-  private static final @Nullable Object[] NOTHING = {};
+  private static final int INDEX_THRESHOLD = 24;
+  private static final @Nullable Object[] EMPTY_ENTRIES = {};
 
   private @Nullable Object[] entries;
   private int size;
@@ -37,23 +37,23 @@ public final class JsonObject {
    * one, so a key is at most {@code removals} positions before its recorded position.
    */
   private static final class Index {
-    static final int MOST_REMOVALS = 256;
+    static final int MAX_REMOVALS = 256;
 
-    final Map<String, Integer> places;
+    final Map<String, Integer> positions;
     int removals;
 
     Index(int size) {
-      places = new HashMap<>(size * 2);
+      positions = new HashMap<>(size * 2);
     }
   }
 
   public JsonObject() {
-    entries = NOTHING;
+    entries = EMPTY_ENTRIES;
   }
 
   /** Creates an empty object with room for {@code capacity} keys. */
   public JsonObject(int capacity) {
-    entries = capacity == 0 ? NOTHING : new @Nullable Object[capacity * 2];
+    entries = capacity == 0 ? EMPTY_ENTRIES : new @Nullable Object[capacity * 2];
   }
 
   /** Creates an object from alternating keys and values. */
@@ -93,9 +93,9 @@ public final class JsonObject {
 
   /** Returns the position of a key, or -1 if it is absent. */
   public int indexOf(String key) {
-    if (size >= INDEX_FROM) {
-      Integer place = indexed().places.get(key);
-      return place == null ? -1 : movedFrom(place, key);
+    if (size >= INDEX_THRESHOLD) {
+      Integer indexedPosition = ensureIndex().positions.get(key);
+      return indexedPosition == null ? -1 : currentPosition(indexedPosition, key);
     }
     int end = 2 * size;
     for (int i = 0; i < end; i += 2) {
@@ -111,24 +111,24 @@ public final class JsonObject {
     return -1;
   }
 
-  private int movedFrom(int place, String key) {
-    int position = Math.min(place, size - 1);
+  private int currentPosition(int indexedPosition, String key) {
+    int position = Math.min(indexedPosition, size - 1);
     while (!key.equals(entries[2 * position])) {
       position--;
     }
     return position;
   }
 
-  private Index indexed() {
-    Index known = index;
-    if (known == null) {
-      known = new Index(size);
+  private Index ensureIndex() {
+    Index current = index;
+    if (current == null) {
+      current = new Index(size);
       for (int i = 0; i < size; i++) {
-        known.places.put(keyAt(i), i);
+        current.positions.put(keyAt(i), i);
       }
-      index = known;
+      index = current;
     }
-    return known;
+    return current;
   }
 
   public boolean has(String key) {
@@ -160,7 +160,7 @@ public final class JsonObject {
     entries[2 * size] = key;
     entries[2 * size + 1] = treeValue(value);
     if (index != null) {
-      index.places.put(key, size);
+      index.positions.put(key, size);
     }
     size++;
   }
@@ -179,8 +179,8 @@ public final class JsonObject {
   public void removeAt(int position) {
     Objects.checkIndex(position, size);
     if (index != null) {
-      index.places.remove(keyAt(position));
-      index = ++index.removals > Index.MOST_REMOVALS ? null : index;
+      index.positions.remove(keyAt(position));
+      index = ++index.removals > Index.MAX_REMOVALS ? null : index;
     }
     int after = 2 * (position + 1);
     System.arraycopy(entries, after, entries, after - 2, 2 * size - after);
@@ -194,8 +194,8 @@ public final class JsonObject {
     return get(key) instanceof String text ? text : null;
   }
 
-  public String string(String key, String otherwise) {
-    return get(key) instanceof String text ? text : otherwise;
+  public String string(String key, String fallback) {
+    return get(key) instanceof String text ? text : fallback;
   }
 
   /** Returns the value of a key if it is an object, otherwise null. */
@@ -208,9 +208,9 @@ public final class JsonObject {
     if (get(key) instanceof JsonObject object) {
       return object;
     }
-    JsonObject made = new JsonObject();
-    put(key, made);
-    return made;
+    JsonObject created = new JsonObject();
+    put(key, created);
+    return created;
   }
 
   /** Returns the value of a key if it is a list, otherwise null. */
@@ -223,9 +223,9 @@ public final class JsonObject {
     if (get(key) instanceof JsonArray list) {
       return list;
     }
-    JsonArray made = new JsonArray();
-    put(key, made);
-    return made;
+    JsonArray created = new JsonArray();
+    put(key, created);
+    return created;
   }
 
   /** Returns the objects in the list under a key, skipping items of other types. */
@@ -243,8 +243,8 @@ public final class JsonObject {
     return get(key) instanceof Long number ? number : null;
   }
 
-  public long integer(String key, long otherwise) {
-    return get(key) instanceof Long number ? number : otherwise;
+  public long integer(String key, long fallback) {
+    return get(key) instanceof Long number ? number : fallback;
   }
 
   /** Returns whether the value of a key is {@code true}. */
@@ -254,14 +254,14 @@ public final class JsonObject {
 
   /** Returns the value at a path of keys, or null if there is none. */
   public @Nullable Object at(String... path) {
-    Object here = this;
+    Object node = this;
     for (String key : path) {
-      if (!(here instanceof JsonObject object)) {
+      if (!(node instanceof JsonObject object)) {
         return null;
       }
-      here = object.get(key);
+      node = object.get(key);
     }
-    return here;
+    return node;
   }
 
   public @Nullable String stringAt(String... path) {
@@ -319,7 +319,7 @@ public final class JsonObject {
       case JsonObject object -> object;
       case JsonArray array -> array;
       case Long number -> number;
-      case Boolean truth -> truth;
+      case Boolean flag -> flag;
       case Double number -> number;
       case BigInteger number -> number;
       case Integer number -> number.longValue();
@@ -340,8 +340,10 @@ public final class JsonObject {
     }
     for (int i = 0; i < size; i++) {
       String key = keyAt(i);
-      int there = i < object.size && key.equals(object.entries[2 * i]) ? i : object.indexOf(key);
-      if (there < 0 || !Json.equal(entries[2 * i + 1], object.entries[2 * there + 1])) {
+      int otherPosition =
+          i < object.size && key.equals(object.entries[2 * i]) ? i : object.indexOf(key);
+      if (otherPosition < 0
+          || !Json.equal(entries[2 * i + 1], object.entries[2 * otherPosition + 1])) {
         return false;
       }
     }

@@ -75,7 +75,7 @@ public final class JsonWriter {
       case JsonObject object -> object(object);
       case List<?> list -> array(list);
       case Long number -> ascii(Long.toString(number));
-      case Boolean truth -> ascii(truth ? "true" : "false");
+      case Boolean flag -> ascii(flag ? "true" : "false");
       case Double number -> ascii(number(number));
       case BigInteger number -> ascii(number.toString());
       default -> throw new IllegalArgumentException("not a JSON value: " + value.getClass());
@@ -180,7 +180,7 @@ public final class JsonWriter {
         bytes[length++] = (byte) (0x80 | point >> 6 & 0x3f);
         bytes[length++] = (byte) (0x80 | point & 0x3f);
       } else {
-        three(Character.isSurrogate(c) ? '\ufffd' : c);
+        writeThreeByteUtf8(Character.isSurrogate(c) ? '\ufffd' : c);
       }
     }
   }
@@ -196,7 +196,7 @@ public final class JsonWriter {
     }
   }
 
-  private void three(char c) {
+  private void writeThreeByteUtf8(char c) {
     bytes[length++] = (byte) (0xe0 | c >> 12);
     bytes[length++] = (byte) (0x80 | c >> 6 & 0x3f);
     bytes[length++] = (byte) (0x80 | c & 0x3f);
@@ -215,9 +215,9 @@ public final class JsonWriter {
     bytes[length++] = (byte) c;
   }
 
-  private void ensure(int more) {
-    if (bytes.length - length < more) {
-      bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + more));
+  private void ensure(int needed) {
+    if (bytes.length - length < needed) {
+      bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + needed));
     }
   }
 

@@ -10,17 +10,17 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 public final class Lately<T> {
   private static final int BITS = 15;
 
-  private final AtomicReferenceArray<T> known = new AtomicReferenceArray<>(1 << BITS);
+  private final AtomicReferenceArray<T> slots = new AtomicReferenceArray<>(1 << BITS);
 
   /** Returns the cached value that equals this one, or caches and returns this one. */
   public T one(T value) {
     int hash = 31 * value.getClass().getName().hashCode() + value.hashCode();
-    int place = (hash * 0x9E3779B9) >>> (Integer.SIZE - BITS);
-    T before = known.get(place);
-    if (before != null && before.getClass() == value.getClass() && value.equals(before)) {
-      return before;
+    int slot = (hash * 0x9E3779B9) >>> (Integer.SIZE - BITS);
+    T cached = slots.get(slot);
+    if (cached != null && cached.getClass() == value.getClass() && value.equals(cached)) {
+      return cached;
     }
-    known.set(place, value);
+    slots.set(slot, value);
     return value;
   }
 }

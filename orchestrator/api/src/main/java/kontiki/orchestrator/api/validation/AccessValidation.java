@@ -11,37 +11,37 @@ final class AccessValidation {
 
   private AccessValidation() {}
 
-  static void role(Part role, @Nullable JsonObject old) {
-    role.parts("rules").forEach(rule -> rule(rule, true));
+  static void role(FieldValidator role, @Nullable JsonObject old) {
+    role.children("rules").forEach(rule -> rule(rule, true));
   }
 
-  static void clusterRole(Part role, @Nullable JsonObject old) {
-    role.parts("rules").forEach(rule -> rule(rule, false));
+  static void clusterRole(FieldValidator role, @Nullable JsonObject old) {
+    role.children("rules").forEach(rule -> rule(rule, false));
     if (!role.has("aggregationRule")) {
       return;
     }
-    Part aggregation = role.part("aggregationRule");
-    List<Part> selectors = aggregation.parts("clusterRoleSelectors");
+    FieldValidator aggregation = role.child("aggregationRule");
+    List<FieldValidator> selectors = aggregation.children("clusterRoleSelectors");
     if (selectors.isEmpty()) {
       aggregation.required(
           "clusterRoleSelectors",
           "at least one clusterRoleSelector required if aggregationRule is non-nil");
     }
-    selectors.forEach(LabelRules::selector);
+    selectors.forEach(LabelValidation::selector);
   }
 
-  private static void rule(Part rule, boolean namespaced) {
-    if (rule.texts("verbs").isEmpty()) {
+  private static void rule(FieldValidator rule, boolean namespaced) {
+    if (rule.strings("verbs").isEmpty()) {
       rule.required("verbs", "verbs must contain at least one value");
     }
-    boolean groups = !rule.texts("apiGroups").isEmpty();
-    boolean resources = !rule.texts("resources").isEmpty();
-    List<String> urls = rule.texts("nonResourceURLs");
+    boolean groups = !rule.strings("apiGroups").isEmpty();
+    boolean resources = !rule.strings("resources").isEmpty();
+    List<String> urls = rule.strings("nonResourceURLs");
     if (!urls.isEmpty()) {
       if (namespaced) {
         rule.invalid("nonResourceURLs", urls, "namespaced rules cannot apply to non-resource URLs");
       }
-      if (groups || resources || !rule.texts("resourceNames").isEmpty()) {
+      if (groups || resources || !rule.strings("resourceNames").isEmpty()) {
         rule.invalid(
             "nonResourceURLs",
             urls,
@@ -57,21 +57,21 @@ final class AccessValidation {
     }
   }
 
-  static void roleBinding(Part binding, @Nullable JsonObject old) {
+  static void roleBinding(FieldValidator binding, @Nullable JsonObject old) {
     binding(binding, old, List.of("Role", "ClusterRole"), true);
   }
 
-  static void clusterRoleBinding(Part binding, @Nullable JsonObject old) {
+  static void clusterRoleBinding(FieldValidator binding, @Nullable JsonObject old) {
     binding(binding, old, List.of("ClusterRole"), false);
   }
 
   private static void binding(
-      Part binding, @Nullable JsonObject old, List<String> kinds, boolean namespaced) {
-    Part role = binding.part("roleRef");
-    only(role, "apiGroup", List.of(RBAC));
-    only(role, "kind", kinds);
-    role.presentAndFormed("name", Names::pathSegment);
-    binding.parts("subjects").forEach(subject -> subject(subject, namespaced));
+      FieldValidator binding, @Nullable JsonObject old, List<String> kinds, boolean namespaced) {
+    FieldValidator role = binding.child("roleRef");
+    requireSupportedValue(role, "apiGroup", List.of(RBAC));
+    requireSupportedValue(role, "kind", kinds);
+    role.requireFormat("name", Names::pathSegment);
+    binding.children("subjects").forEach(subject -> subject(subject, namespaced));
     if (old != null && !role.fields().equals(old.get("roleRef"))) {
       binding.invalid("roleRef", role.fields(), "cannot change roleRef");
     }
@@ -81,36 +81,37 @@ final class AccessValidation {
    * Checks that a field has one of the supported values. A missing field is treated as an empty
    * string.
    */
-  private static void only(Part part, String name, List<String> supported) {
-    if (!supported.contains(part.text(name))) {
-      part.unsupported(name, part.text(name), supported);
+  private static void requireSupportedValue(
+      FieldValidator part, String name, List<String> supported) {
+    if (!supported.contains(part.string(name))) {
+      part.unsupported(name, part.string(name), supported);
     }
   }
 
-  private static void subject(Part subject, boolean namespaced) {
-    subject.present("name");
-    switch (subject.text("kind")) {
+  private static void subject(FieldValidator subject, boolean namespaced) {
+    subject.requireNonEmpty("name");
+    switch (subject.string("kind")) {
       case "ServiceAccount" -> {
-        subject.formed("name", Names::dnsSubdomain);
-        only(subject, "apiGroup", List.of(""));
+        subject.checkFormat("name", Names::dnsSubdomain);
+        requireSupportedValue(subject, "apiGroup", List.of(""));
         if (!namespaced) {
-          subject.present("namespace");
+          subject.requireNonEmpty("namespace");
         }
       }
-      case "User", "Group" -> only(subject, "apiGroup", List.of(RBAC));
-      default -> only(subject, "kind", List.of("ServiceAccount", "User", "Group"));
+      case "User", "Group" -> requireSupportedValue(subject, "apiGroup", List.of(RBAC));
+      default -> requireSupportedValue(subject, "kind", List.of("ServiceAccount", "User", "Group"));
     }
   }
 
-  static void certificate(Part request, @Nullable JsonObject old) {
-    Part spec = request.part("spec");
-    if (spec.text("request").isEmpty()) {
+  static void certificate(FieldValidator request, @Nullable JsonObject old) {
+    FieldValidator spec = request.child("spec");
+    if (spec.string("request").isEmpty()) {
       spec.invalid("request", "", "PEM block type must be CERTIFICATE REQUEST");
     }
-    if (spec.texts("usages").isEmpty()) {
+    if (spec.strings("usages").isEmpty()) {
       spec.required("usages", "");
     }
-    SignerNames.check(spec, "signerName");
+    SignerNameValidation.check(spec, "signerName");
     Long seconds = spec.number("expirationSeconds");
     if (seconds != null && seconds < 600) {
       spec.invalid(

@@ -17,59 +17,59 @@ final class AdmissionPolicyValidation {
   private static final List<String> REASONS =
       List.of("Forbidden", "Invalid", "RequestEntityTooLarge");
   private static final List<String> ACTIONS = List.of("Audit", "Deny", "Warn");
-  private static final int MOST_ANNOTATIONS = 20;
+  private static final int MAX_AUDIT_ANNOTATIONS = 20;
 
   private AdmissionPolicyValidation() {}
 
-  static void validating(Part policy, @Nullable JsonObject old) {
-    Part spec = policy.part("spec");
+  static void validating(FieldValidator policy, @Nullable JsonObject old) {
+    FieldValidator spec = policy.child("spec");
     if (old != null && spec.fields().equals(old.object("spec"))) {
       return;
     }
     PolicyScope scope = scope(spec);
-    List<Part> validations = spec.parts("validations");
-    List<Part> annotations = spec.parts("auditAnnotations");
+    List<FieldValidator> validations = spec.children("validations");
+    List<FieldValidator> annotations = spec.children("auditAnnotations");
     if (validations.isEmpty() && annotations.isEmpty()) {
-      String words = "validations or auditAnnotations must contain at least one item";
-      spec.required("validations", words);
-      spec.required("auditAnnotations", words);
+      String detail = "validations or auditAnnotations must contain at least one item";
+      spec.required("validations", detail);
+      spec.required("auditAnnotations", detail);
     }
     if (scope != null) {
       validations.forEach(validation -> validation(validation, scope));
     }
-    if (annotations.size() > MOST_ANNOTATIONS) {
+    if (annotations.size() > MAX_AUDIT_ANNOTATIONS) {
       spec.invalid(
           "auditAnnotations",
           spec.value("auditAnnotations"),
-          "must not have more than " + MOST_ANNOTATIONS + " auditAnnotations");
+          "must not have more than " + MAX_AUDIT_ANNOTATIONS + " auditAnnotations");
     }
-    Part.distinct(annotations, "key");
-    for (Part annotation : annotations) {
-      String key = policy.part("metadata").text("name") + "/" + annotation.text("key");
-      annotation.named("key", key, Names.qualifiedName(key));
+    FieldValidator.checkUnique(annotations, "key");
+    for (FieldValidator annotation : annotations) {
+      String key = policy.child("metadata").string("name") + "/" + annotation.string("key");
+      annotation.addInvalid("key", key, Names.qualifiedName(key));
       if (scope != null) {
         check(annotation, "valueExpression", scope, "string", "null");
       }
     }
   }
 
-  private static void check(Part part, String name, PolicyScope scope, String... types) {
-    part.errors().addAll(scope.check(part.text(name), part.path(name), types));
+  private static void check(FieldValidator part, String name, PolicyScope scope, String... types) {
+    part.errors().addAll(scope.check(part.string(name), part.path(name), types));
   }
 
   /**
    * Validates the fields common to all policies and returns their CEL scope, or null if the
    * variables are invalid.
    */
-  private static @Nullable PolicyScope scope(Part spec) {
+  private static @Nullable PolicyScope scope(FieldValidator spec) {
     spec.oneOf("failurePolicy", List.of("Fail", "Ignore"));
     if (spec.has("paramKind")) {
-      spec.part("paramKind").present("apiVersion");
-      spec.part("paramKind").present("kind");
+      spec.child("paramKind").requireNonEmpty("apiVersion");
+      spec.child("paramKind").requireNonEmpty("kind");
     }
     if (spec.has("matchConstraints")) {
-      resources(spec.part("matchConstraints"));
-      if (spec.part("matchConstraints").parts("resourceRules").isEmpty()) {
+      resources(spec.child("matchConstraints"));
+      if (spec.child("matchConstraints").children("resourceRules").isEmpty()) {
         spec.required("matchConstraints.resourceRules", "");
       }
     } else {
@@ -88,27 +88,27 @@ final class AdmissionPolicyValidation {
     return scope;
   }
 
-  private static void resources(Part matching) {
+  private static void resources(FieldValidator matching) {
     matching.oneOf("matchPolicy", List.of("Equivalent", "Exact"));
-    LabelRules.selector(matching, "namespaceSelector");
-    LabelRules.selector(matching, "objectSelector");
-    matching.parts("resourceRules").forEach(WebhookValidation::rule);
-    matching.parts("excludeResourceRules").forEach(WebhookValidation::rule);
+    LabelValidation.selector(matching, "namespaceSelector");
+    LabelValidation.selector(matching, "objectSelector");
+    matching.children("resourceRules").forEach(WebhookValidation::rule);
+    matching.children("excludeResourceRules").forEach(WebhookValidation::rule);
   }
 
-  private static void validation(Part validation, PolicyScope scope) {
-    if (validation.text("expression").isBlank()) {
+  private static void validation(FieldValidator validation, PolicyScope scope) {
+    if (validation.string("expression").isBlank()) {
       validation.required("expression", "expression is not specified");
     } else {
       check(validation, "expression", scope, "bool");
     }
-    String says = validation.text("messageExpression");
-    if (!says.isEmpty() && says.isBlank()) {
-      validation.invalid("messageExpression", says, "must be non-empty if specified");
-    } else if (!says.isEmpty()) {
+    String messageExpression = validation.string("messageExpression");
+    if (!messageExpression.isEmpty() && messageExpression.isBlank()) {
+      validation.invalid("messageExpression", messageExpression, "must be non-empty if specified");
+    } else if (!messageExpression.isEmpty()) {
       check(validation, "messageExpression", scope, "string");
     }
-    String message = validation.text("message");
+    String message = validation.string("message");
     if (!message.isEmpty() && message.isBlank()) {
       validation.invalid("message", message, "message must be non-empty if specified");
     } else if (message.strip().contains("\n")) {
@@ -117,14 +117,14 @@ final class AdmissionPolicyValidation {
     validation.oneOf("reason", REASONS);
   }
 
-  static void mutating(Part policy, @Nullable JsonObject old) {
-    Part spec = policy.part("spec");
+  static void mutating(FieldValidator policy, @Nullable JsonObject old) {
+    FieldValidator spec = policy.child("spec");
     if (old != null && spec.fields().equals(old.object("spec"))) {
       return;
     }
     PolicyScope scope = scope(spec);
-    spec.chosen("reinvocationPolicy", List.of("IfNeeded", "Never"));
-    List<Part> mutations = spec.parts("mutations");
+    spec.requireOneOf("reinvocationPolicy", List.of("IfNeeded", "Never"));
+    List<FieldValidator> mutations = spec.children("mutations");
     if (mutations.isEmpty()) {
       spec.required("mutations", "mutations must contain at least one item");
     }
@@ -133,11 +133,11 @@ final class AdmissionPolicyValidation {
     }
   }
 
-  private static void mutation(Part mutation, PolicyScope scope) {
-    if (!mutation.present("patchType")) {
+  private static void mutation(FieldValidator mutation, PolicyScope scope) {
+    if (!mutation.requireNonEmpty("patchType")) {
       return;
     }
-    String type = mutation.text("patchType");
+    String type = mutation.string("patchType");
     String key =
         switch (type) {
           case "ApplyConfiguration" -> "applyConfiguration";
@@ -148,23 +148,23 @@ final class AdmissionPolicyValidation {
       mutation.oneOf("patchType", List.of("ApplyConfiguration", "JSONPatch"));
     } else if (!mutation.has(key)) {
       mutation.required(key, "must be specified when patchType is " + type);
-    } else if (mutation.part(key).text("expression").isBlank()) {
+    } else if (mutation.child(key).string("expression").isBlank()) {
       mutation.required(key + ".expression", "expression is not specified");
     } else {
       try {
         scope.mutation(mutation.fields());
-      } catch (CompilationException wrong) {
+      } catch (CompilationException e) {
         mutation
-            .part(key)
-            .invalid("expression", mutation.part(key).text("expression"), wrong.getMessage());
+            .child(key)
+            .invalid("expression", mutation.child(key).string("expression"), e.getMessage());
       }
     }
   }
 
-  static void validatingBinding(Part binding, @Nullable JsonObject old) {
+  static void validatingBinding(FieldValidator binding, @Nullable JsonObject old) {
     binding(binding, old);
-    Part spec = binding.part("spec");
-    List<String> actions = spec.texts("validationActions");
+    FieldValidator spec = binding.child("spec");
+    List<String> actions = spec.strings("validationActions");
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < actions.size(); i++) {
       String at = "validationActions[" + i + "]";
@@ -187,18 +187,18 @@ final class AdmissionPolicyValidation {
     }
   }
 
-  static void binding(Part binding, @Nullable JsonObject old) {
-    Part spec = binding.part("spec");
-    spec.presentAndFormed("policyName", Names::dnsSubdomain);
+  static void binding(FieldValidator binding, @Nullable JsonObject old) {
+    FieldValidator spec = binding.child("spec");
+    spec.requireFormat("policyName", Names::dnsSubdomain);
     if (spec.has("paramRef")) {
-      Part params = spec.part("paramRef");
-      if (params.text("name").isEmpty() != params.has("selector")) {
+      FieldValidator params = spec.child("paramRef");
+      if (params.string("name").isEmpty() != params.has("selector")) {
         params.forbidden("name", "name and selector are mutually exclusive, and one is required");
       }
-      params.chosen("parameterNotFoundAction", List.of("Allow", "Deny"));
+      params.requireOneOf("parameterNotFoundAction", List.of("Allow", "Deny"));
     }
     if (spec.has("matchResources")) {
-      resources(spec.part("matchResources"));
+      resources(spec.child("matchResources"));
     }
   }
 }

@@ -8,46 +8,46 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates HorizontalPodAutoscalers of all API versions. Stateless. */
 final class AutoscalerValidation {
-  private static final long WINDOW_MAX = 3_600;
-  private static final long PERIOD_MAX = 1_800;
+  private static final long MAX_STABILIZATION_WINDOW_SECONDS = 3_600;
+  private static final long MAX_PERIOD_SECONDS = 1_800;
   private static final List<String> TYPES =
       List.of("ContainerResource", "External", "Object", "Pods", "Resource");
 
   private AutoscalerValidation() {}
 
-  static void autoscaler(Part autoscaler, @Nullable JsonObject old) {
-    Part spec = autoscaler.part("spec");
-    long least = spec.number("minReplicas", 1);
-    long most = spec.number("maxReplicas", 0);
-    if (least < 1) {
-      spec.invalid("minReplicas", least, "must be greater than or equal to 1");
+  static void autoscaler(FieldValidator autoscaler, @Nullable JsonObject old) {
+    FieldValidator spec = autoscaler.child("spec");
+    long minReplicas = spec.number("minReplicas", 1);
+    long maxReplicas = spec.number("maxReplicas", 0);
+    if (minReplicas < 1) {
+      spec.invalid("minReplicas", minReplicas, "must be greater than or equal to 1");
     }
-    if (most < 1) {
-      spec.invalid("maxReplicas", most, "must be greater than 0");
+    if (maxReplicas < 1) {
+      spec.invalid("maxReplicas", maxReplicas, "must be greater than 0");
     }
-    if (most < least) {
-      spec.invalid("maxReplicas", most, "must be greater than or equal to `minReplicas`");
+    if (maxReplicas < minReplicas) {
+      spec.invalid("maxReplicas", maxReplicas, "must be greater than or equal to `minReplicas`");
     }
-    object(spec.part("scaleTargetRef"));
-    Long load = spec.number("targetCPUUtilizationPercentage");
-    if (load != null && load < 1) {
-      spec.invalid("targetCPUUtilizationPercentage", load, "must be greater than 0");
+    objectReference(spec.child("scaleTargetRef"));
+    Long utilization = spec.number("targetCPUUtilizationPercentage");
+    if (utilization != null && utilization < 1) {
+      spec.invalid("targetCPUUtilizationPercentage", utilization, "must be greater than 0");
     }
-    spec.parts("metrics").forEach(AutoscalerValidation::metric);
+    spec.children("metrics").forEach(AutoscalerValidation::metric);
     for (String direction : List.of("scaleUp", "scaleDown")) {
-      if (spec.part("behavior").has(direction)) {
-        behavior(spec.part("behavior").part(direction));
+      if (spec.child("behavior").has(direction)) {
+        behavior(spec.child("behavior").child(direction));
       }
     }
   }
 
-  private static void object(Part reference) {
-    reference.presentAndFormed("kind", Names::pathSegment);
-    reference.presentAndFormed("name", Names::pathSegment);
+  private static void objectReference(FieldValidator reference) {
+    reference.requireFormat("kind", Names::pathSegment);
+    reference.requireFormat("name", Names::pathSegment);
   }
 
-  private static void metric(Part metric) {
-    String type = metric.text("type");
+  private static void metric(FieldValidator metric) {
+    String type = metric.string("type");
     if (type.isEmpty()) {
       metric.required("type", "must specify a metric source type");
     }
@@ -65,34 +65,34 @@ final class AutoscalerValidation {
       }
     }
     if (metric.has(source)) {
-      source(metric.part(source), source);
+      source(metric.child(source), source);
     }
   }
 
-  private static void source(Part source, String kind) {
-    boolean ofContainers = kind.equals("resource") || kind.equals("containerResource");
+  private static void source(FieldValidator source, String kind) {
+    boolean isResourceMetric = kind.equals("resource") || kind.equals("containerResource");
     if (kind.equals("object")) {
-      object(source.part("describedObject"));
+      objectReference(source.child("describedObject"));
     }
-    if (!ofContainers) {
-      Part metric = source.part("metric");
-      if (metric.text("name").isEmpty()) {
+    if (!isResourceMetric) {
+      FieldValidator metric = source.child("metric");
+      if (metric.string("name").isEmpty()) {
         metric.required("name", "must specify a metric name");
       }
-      metric.formed("name", Names::pathSegment);
-    } else if (source.text("name").isEmpty()) {
+      metric.checkFormat("name", Names::pathSegment);
+    } else if (source.string("name").isEmpty()) {
       source.required("name", "must specify a resource name");
     }
-    if (kind.equals("containerResource") && source.text("container").isEmpty()) {
+    if (kind.equals("containerResource") && source.string("container").isEmpty()) {
       source.required("container", "must specify a container");
     }
-    Part target = source.part("target");
+    FieldValidator target = source.child("target");
     target(target);
-    wanted(target, kind);
+    requiredTargetFields(target, kind);
   }
 
-  private static void target(Part target) {
-    String type = target.text("type");
+  private static void target(FieldValidator target) {
+    String type = target.string("type");
     if (type.isEmpty()) {
       target.required("type", "must specify a metric target type");
     }
@@ -112,7 +112,7 @@ final class AutoscalerValidation {
   }
 
   /** Checks that the target sets the fields that its metric source type requires. */
-  private static void wanted(Part target, String kind) {
+  private static void requiredTargetFields(FieldValidator target, String kind) {
     boolean average = target.has("averageValue");
     switch (kind) {
       case "pods" -> {
@@ -146,33 +146,35 @@ final class AutoscalerValidation {
     }
   }
 
-  private static void behavior(Part rules) {
+  private static void behavior(FieldValidator rules) {
     Long window = rules.number("stabilizationWindowSeconds");
     if (window != null && window < 0) {
       rules.invalid("stabilizationWindowSeconds", window, "must be greater than or equal to zero");
-    } else if (window != null && window > WINDOW_MAX) {
+    } else if (window != null && window > MAX_STABILIZATION_WINDOW_SECONDS) {
       rules.invalid(
-          "stabilizationWindowSeconds", window, "must be less than or equal to " + WINDOW_MAX);
+          "stabilizationWindowSeconds",
+          window,
+          "must be less than or equal to " + MAX_STABILIZATION_WINDOW_SECONDS);
     }
     rules.oneOf("selectPolicy", List.of("Disabled", "Max", "Min"));
-    List<Part> policies = rules.parts("policies");
+    List<FieldValidator> policies = rules.children("policies");
     if (policies.isEmpty()) {
       rules.required("policies", "must specify at least one Policy");
     }
-    for (Part policy : policies) {
-      if (!List.of("Percent", "Pods").contains(policy.text("type"))) {
-        policy.unsupported("type", policy.text("type"), List.of("Percent", "Pods"));
+    for (FieldValidator policy : policies) {
+      if (!List.of("Percent", "Pods").contains(policy.string("type"))) {
+        policy.unsupported("type", policy.string("type"), List.of("Percent", "Pods"));
       }
       for (String name : List.of("value", "periodSeconds")) {
         if (policy.number(name, 0) <= 0) {
           policy.invalid(name, policy.number(name, 0), "must be greater than zero");
         }
       }
-      if (policy.number("periodSeconds", 0) > PERIOD_MAX) {
+      if (policy.number("periodSeconds", 0) > MAX_PERIOD_SECONDS) {
         policy.invalid(
             "periodSeconds",
             policy.value("periodSeconds"),
-            "must be less than or equal to " + PERIOD_MAX);
+            "must be less than or equal to " + MAX_PERIOD_SECONDS);
       }
     }
   }

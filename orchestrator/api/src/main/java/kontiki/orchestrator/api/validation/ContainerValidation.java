@@ -18,28 +18,28 @@ final class ContainerValidation {
 
   private ContainerValidation() {}
 
-  static void check(PodContext pod) {
-    Set<String> names = regular(pod);
-    initial(pod, names);
-    ephemeral(pod, names);
+  static void check(PodValidationContext pod) {
+    Set<String> names = regularContainers(pod);
+    initContainers(pod, names);
+    ephemeralContainers(pod, names);
   }
 
   /**
    * Validates the regular containers and returns their names, which init and ephemeral containers
    * must not reuse.
    */
-  private static Set<String> regular(PodContext pod) {
+  private static Set<String> regularContainers(PodValidationContext pod) {
     Set<String> names = new HashSet<>();
-    List<Part> containers = pod.spec().parts("containers");
+    List<FieldValidator> containers = pod.spec().children("containers");
     if (containers.isEmpty()) {
       pod.spec().required("containers", "");
     }
-    for (Part container : containers) {
+    for (FieldValidator container : containers) {
       common(container, pod);
-      if (!names.add(container.text("name"))) {
-        container.duplicate("name", container.text("name"));
+      if (!names.add(container.string("name"))) {
+        container.duplicate("name", container.string("name"));
       }
-      HandlerValidation.check(container, pod);
+      ProbeAndHookValidation.check(container, pod);
       if (container.has("restartPolicy")) {
         container.forbidden("restartPolicy", "may not be set for non-init containers");
       }
@@ -48,17 +48,17 @@ final class ContainerValidation {
     return names;
   }
 
-  private static void initial(PodContext pod, Set<String> names) {
-    for (Part container : pod.spec().parts("initContainers")) {
+  private static void initContainers(PodValidationContext pod, Set<String> names) {
+    for (FieldValidator container : pod.spec().children("initContainers")) {
       common(container, pod);
       container.oneOf("restartPolicy", List.of("Always"));
-      String name = container.text("name");
+      String name = container.string("name");
       if (!name.isEmpty() && !names.add(name)) {
         container.duplicate("name", name);
       }
       hostPorts(List.of(container));
       if (isSidecar(container.fields())) {
-        HandlerValidation.check(container, pod);
+        ProbeAndHookValidation.check(container, pod);
         continue;
       }
       if (container.has("lifecycle")) {
@@ -80,15 +80,15 @@ final class ContainerValidation {
     return "Always".equals(container.string("restartPolicy"));
   }
 
-  private static void ephemeral(PodContext pod, Set<String> others) {
+  private static void ephemeralContainers(PodValidationContext pod, Set<String> others) {
     Set<String> names = new HashSet<>(others);
-    for (Part container : pod.spec().parts("ephemeralContainers")) {
+    for (FieldValidator container : pod.spec().children("ephemeralContainers")) {
       common(container, pod);
       image(container);
-      if (!names.add(container.text("name"))) {
-        container.duplicate("name", container.text("name"));
+      if (!names.add(container.string("name"))) {
+        container.duplicate("name", container.string("name"));
       }
-      String target = container.text("targetContainerName");
+      String target = container.string("targetContainerName");
       if (!target.isEmpty() && !others.contains(target)) {
         container.notFound("targetContainerName", target);
       }
@@ -102,13 +102,13 @@ final class ContainerValidation {
               "readinessProbe",
               "startupProbe",
               "lifecycle")) {
-        if (!isNothing(container.value(key))) {
+        if (!isEmptyValue(container.value(key))) {
           container.forbidden(key, NOT_EPHEMERAL);
         }
       }
-      for (Part mount : container.parts("volumeMounts")) {
+      for (FieldValidator mount : container.children("volumeMounts")) {
         for (String key : List.of("subPath", "subPathExpr")) {
-          if (!mount.text(key).isEmpty()) {
+          if (!mount.string(key).isEmpty()) {
             mount.forbidden(key, NOT_EPHEMERAL);
           }
         }
@@ -116,41 +116,41 @@ final class ContainerValidation {
     }
   }
 
-  private static boolean isNothing(@Nullable Object value) {
+  private static boolean isEmptyValue(@Nullable Object value) {
     return value == null
         || value instanceof JsonObject object && object.isEmpty()
         || value instanceof List<?> list && list.isEmpty();
   }
 
   /** Rejects whitespace around the image name. Applies to pods but not to pod templates. */
-  static void image(Part container) {
-    String image = container.text("image");
+  static void image(FieldValidator container) {
+    String image = container.string("image");
     if (!image.strip().equals(image)) {
       container.invalid("image", image, "must not have leading or trailing whitespace");
     }
   }
 
-  private static void common(Part container, PodContext pod) {
-    container.presentAndFormed("name", Names::dnsLabel);
-    container.present("image");
-    container.chosen("terminationMessagePolicy", List.of("File", "FallbackToLogsOnError"));
+  private static void common(FieldValidator container, PodValidationContext pod) {
+    container.requireFormat("name", Names::dnsLabel);
+    container.requireNonEmpty("image");
+    container.requireOneOf("terminationMessagePolicy", List.of("File", "FallbackToLogsOnError"));
     ports(container);
-    EnvironmentValidation.check(container);
-    MountValidation.check(container, pod.volumes());
-    container.chosen("imagePullPolicy", List.of("Always", "IfNotPresent", "Never"));
-    ResourceValidation.container(container.part("resources"), pod.claims());
-    resizePolicy(container, pod.spec().text("restartPolicy"));
-    SecurityValidation.container(container, pod.hostUsers());
+    EnvVarValidation.check(container);
+    VolumeMountValidation.check(container, pod.volumes());
+    container.requireOneOf("imagePullPolicy", List.of("Always", "IfNotPresent", "Never"));
+    ResourceRequirementsValidation.container(container.child("resources"), pod.claims());
+    resizePolicy(container, pod.spec().string("restartPolicy"));
+    SecurityContextValidation.container(container, pod.hostUsers());
   }
 
-  private static void ports(Part container) {
+  private static void ports(FieldValidator container) {
     Set<String> names = new HashSet<>();
-    for (Part port : container.parts("ports")) {
-      String name = port.text("name");
+    for (FieldValidator port : container.children("ports")) {
+      String name = port.string("name");
       if (!name.isEmpty()) {
-        List<String> wrong = Names.portName(name);
-        port.named("name", name, wrong);
-        if (wrong.isEmpty() && !names.add(name)) {
+        List<String> errors = Names.portName(name);
+        port.addInvalid("name", name, errors);
+        if (errors.isEmpty() && !names.add(name)) {
           port.duplicate("name", name);
         }
       }
@@ -162,11 +162,11 @@ final class ContainerValidation {
       if (port.number("hostPort", 0) != 0) {
         portNumber(port, "hostPort");
       }
-      port.chosen("protocol", PROTOCOLS);
+      port.requireOneOf("protocol", PROTOCOLS);
     }
   }
 
-  static void portNumber(Part part, String name) {
+  static void portNumber(FieldValidator part, String name) {
     long number = part.number(name, 0);
     for (String problem : Names.portNumber(number)) {
       part.invalid(name, number, problem);
@@ -174,33 +174,33 @@ final class ContainerValidation {
   }
 
   /** Checks that containers that run at the same time do not use the same host port. */
-  private static void hostPorts(List<Part> containers) {
+  private static void hostPorts(List<FieldValidator> containers) {
     Set<String> taken = new HashSet<>();
-    for (Part container : containers) {
-      for (Part port : container.parts("ports")) {
+    for (FieldValidator container : containers) {
+      for (FieldValidator port : container.children("ports")) {
         long number = port.number("hostPort", 0);
         if (number != 0) {
-          String place = port.text("protocol") + "/" + port.text("hostIP") + "/" + number;
-          if (!taken.add(place)) {
-            port.duplicate("hostPort", place);
+          String hostPortKey = port.string("protocol") + "/" + port.string("hostIP") + "/" + number;
+          if (!taken.add(hostPortKey)) {
+            port.duplicate("hostPort", hostPortKey);
           }
         }
       }
     }
   }
 
-  private static void resizePolicy(Part container, String restartPolicy) {
+  private static void resizePolicy(FieldValidator container, String restartPolicy) {
     Set<String> seen = new HashSet<>();
     int index = 0;
-    for (Part policy : container.parts("resizePolicy")) {
-      String resource = policy.text("resourceName");
+    for (FieldValidator policy : container.children("resizePolicy")) {
+      String resource = policy.string("resourceName");
       if (!seen.add(resource)) {
         container.duplicate("resizePolicy[" + index + "]", resource);
       }
       index++;
-      choice(container, resource, List.of("cpu", "memory"));
-      String restart = policy.text("restartPolicy");
-      choice(container, restart, List.of("NotRequired", "RestartContainer"));
+      checkResizePolicyValue(container, resource, List.of("cpu", "memory"));
+      String restart = policy.string("restartPolicy");
+      checkResizePolicyValue(container, restart, List.of("NotRequired", "RestartContainer"));
       if (restartPolicy.equals("Never") && !restart.equals("NotRequired")) {
         container.invalid(
             "resizePolicy", restart, "must be 'NotRequired' when `restartPolicy` is 'Never'");
@@ -209,7 +209,8 @@ final class ContainerValidation {
   }
 
   /** Kubernetes reports an invalid item at the path of the whole list. */
-  private static void choice(Part container, String value, List<String> supported) {
+  private static void checkResizePolicyValue(
+      FieldValidator container, String value, List<String> supported) {
     if (value.isEmpty()) {
       container.required("resizePolicy", "");
     } else if (!supported.contains(value)) {

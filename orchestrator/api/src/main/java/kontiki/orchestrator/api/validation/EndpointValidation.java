@@ -15,37 +15,38 @@ final class EndpointValidation {
 
   private EndpointValidation() {}
 
-  static void endpoints(Part endpoints, @Nullable JsonObject old) {
+  static void endpoints(FieldValidator endpoints, @Nullable JsonObject old) {
     if (old != null && endpoints.fields().equals(old)) {
       return;
     }
-    for (Part subset : endpoints.parts("subsets")) {
-      if (subset.parts("addresses").isEmpty() && subset.parts("notReadyAddresses").isEmpty()) {
+    for (FieldValidator subset : endpoints.children("subsets")) {
+      if (subset.children("addresses").isEmpty()
+          && subset.children("notReadyAddresses").isEmpty()) {
         subset.required("", "must specify `addresses` or `notReadyAddresses`");
       }
       for (String list : List.of("addresses", "notReadyAddresses")) {
-        for (Part address : subset.parts(list)) {
-          PodSpecValidation.address(address, "ip", address.text("ip"));
-          address.formed("hostname", Names::dnsLabel);
-          address.formed("nodeName", Names::dnsSubdomain);
-          reachable(address, "ip", address.text("ip"));
+        for (FieldValidator address : subset.children(list)) {
+          PodSpecValidation.address(address, "ip", address.string("ip"));
+          address.checkFormat("hostname", Names::dnsLabel);
+          address.checkFormat("nodeName", Names::dnsSubdomain);
+          checkNonSpecialIp(address, "ip", address.string("ip"));
         }
       }
-      List<Part> ports = subset.parts("ports");
-      for (Part port : ports) {
+      List<FieldValidator> ports = subset.children("ports");
+      for (FieldValidator port : ports) {
         if (ports.size() > 1) {
-          port.present("name");
+          port.requireNonEmpty("name");
         }
-        port.formed("name", Names::dnsLabel);
+        port.checkFormat("name", Names::dnsLabel);
         ContainerValidation.portNumber(port, "port");
-        port.chosen("protocol", ContainerValidation.PROTOCOLS);
-        port.formed("appProtocol", Names::qualifiedName);
+        port.requireOneOf("protocol", ContainerValidation.PROTOCOLS);
+        port.checkFormat("appProtocol", Names::qualifiedName);
       }
     }
   }
 
   /** Rejects unspecified, loopback and link-local addresses, which cannot be endpoints. */
-  static void reachable(Part part, String at, String ip) {
+  static void checkNonSpecialIp(FieldValidator part, String at, String ip) {
     if (!IpAddresses.isAddress(ip)) {
       return;
     }
@@ -63,13 +64,13 @@ final class EndpointValidation {
     }
   }
 
-  static void slice(Part slice, @Nullable JsonObject old) {
-    slice.chosen("addressType", List.of("FQDN", "IPv4", "IPv6"));
-    List<Part> endpoints = slice.parts("endpoints");
+  static void slice(FieldValidator slice, @Nullable JsonObject old) {
+    slice.requireOneOf("addressType", List.of("FQDN", "IPv4", "IPv6"));
+    List<FieldValidator> endpoints = slice.children("endpoints");
     slice.tooMany("endpoints", endpoints.size(), ENDPOINTS_MAX);
-    String type = slice.text("addressType");
-    for (Part endpoint : endpoints) {
-      List<String> addresses = endpoint.texts("addresses");
+    String type = slice.string("addressType");
+    for (FieldValidator endpoint : endpoints) {
+      List<String> addresses = endpoint.strings("addresses");
       if (addresses.isEmpty()) {
         endpoint.required("addresses", "must contain at least 1 address");
       }
@@ -77,39 +78,39 @@ final class EndpointValidation {
       for (int i = 0; i < addresses.size(); i++) {
         address(endpoint, i, addresses.get(i), type);
       }
-      endpoint.formed("nodeName", Names::dnsSubdomain);
-      LabelRules.labels(endpoint, "deprecatedTopology");
-      endpoint.formed("hostname", Names::dnsLabel);
+      endpoint.checkFormat("nodeName", Names::dnsSubdomain);
+      LabelValidation.labels(endpoint, "deprecatedTopology");
+      endpoint.checkFormat("hostname", Names::dnsLabel);
     }
-    List<Part> ports = slice.parts("ports");
+    List<FieldValidator> ports = slice.children("ports");
     slice.tooMany("ports", ports.size(), PORTS_MAX);
-    for (Part port : ports) {
-      port.formed("name", Names::dnsLabel);
-      port.chosen("protocol", ContainerValidation.PROTOCOLS);
+    for (FieldValidator port : ports) {
+      port.checkFormat("name", Names::dnsLabel);
+      port.requireOneOf("protocol", ContainerValidation.PROTOCOLS);
       if (port.has("port")) {
         ContainerValidation.portNumber(port, "port");
       }
-      port.formed("appProtocol", Names::qualifiedName);
+      port.checkFormat("appProtocol", Names::qualifiedName);
     }
-    Part.distinct(ports, "name");
+    FieldValidator.checkUnique(ports, "name");
     if (old != null) {
-      slice.same("addressType", old);
+      slice.checkImmutable("addressType", old);
     }
   }
 
-  private static void address(Part endpoint, int index, String address, String type) {
+  private static void address(FieldValidator endpoint, int index, String address, String type) {
     switch (type) {
       case "IPv4", "IPv6" -> {
-        boolean sound = type.equals("IPv4") ? IpAddresses.isV4(address) : IpAddresses.isV6(address);
-        if (!sound) {
+        boolean valid = type.equals("IPv4") ? IpAddresses.isV4(address) : IpAddresses.isV6(address);
+        if (!valid) {
           endpoint.invalid(
               "addresses[" + index + "]", address, "must be a valid " + type + " address");
         } else {
-          reachable(endpoint, "addresses[" + index + "]", address);
+          checkNonSpecialIp(endpoint, "addresses[" + index + "]", address);
         }
       }
       case "FQDN" ->
-          endpoint.named("addresses[" + index + "]", address, Names.dnsSubdomain(address));
+          endpoint.addInvalid("addresses[" + index + "]", address, Names.dnsSubdomain(address));
       default -> {
         // The invalid address type has already been reported.
       }

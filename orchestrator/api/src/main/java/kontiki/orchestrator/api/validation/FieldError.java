@@ -29,12 +29,12 @@ public record FieldError(Type type, String field, @Nullable Object value, String
     TYPE_INVALID("FieldValueTypeInvalid", "Invalid value", true);
 
     private final String reason;
-    private final String words;
+    private final String label;
     private final boolean showsValue;
 
-    Type(String reason, String words, boolean showsValue) {
+    Type(String reason, String label, boolean showsValue) {
       this.reason = reason;
-      this.words = words;
+      this.label = label;
       this.showsValue = showsValue;
     }
 
@@ -58,15 +58,15 @@ public record FieldError(Type type, String field, @Nullable Object value, String
 
   /** Returns the message to use in a StatusCause, which omits the field path. */
   public String message() {
-    String shown = type.showsValue && value != OMITTED ? ": " + shown() : "";
-    return type.words + shown + (detail.isEmpty() ? "" : ": " + detail);
+    String valuePart = type.showsValue && value != OMITTED ? ": " + formatValue() : "";
+    return type.label + valuePart + (detail.isEmpty() ? "" : ": " + detail);
   }
 
   /**
    * Formats the value as JSON. Plain strings are not HTML-escaped, but strings nested in other
    * values are.
    */
-  private String shown() {
+  private String formatValue() {
     String json = Json.writeText(value);
     return value instanceof String text && text.indexOf('\\') < 0
         ? json.replace("\\u003c", "<").replace("\\u003e", ">").replace("\\u0026", "&")

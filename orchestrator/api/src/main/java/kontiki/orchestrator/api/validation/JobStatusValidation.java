@@ -16,88 +16,91 @@ final class JobStatusValidation {
   private static final String FAILURE_TARGET = "FailureTarget";
   private static final String CRITERIA_MET = "SuccessCriteriaMet";
 
-  private final Part status;
-  private final JsonObject now;
-  private final JsonObject before;
+  private final FieldValidator status;
+  private final JsonObject newStatus;
+  private final JsonObject oldStatus;
   private final JsonObject spec;
   private final boolean complete;
   private final boolean failed;
   private final boolean completeChanged;
   private final boolean failedChanged;
-  private final boolean endChanged;
+  private final boolean finishedChanged;
 
-  private JobStatusValidation(Part job, JsonObject old) {
-    this.status = job.part("status");
-    this.now = status.fields();
-    this.before = Validation.part(old, "status");
-    this.spec = job.part("spec").fields();
-    this.complete = is(now, "Complete");
-    this.failed = is(now, "Failed");
-    boolean wasComplete = is(before, "Complete");
-    boolean hadFailed = is(before, "Failed");
+  private JobStatusValidation(FieldValidator job, JsonObject old) {
+    this.status = job.child("status");
+    this.newStatus = status.fields();
+    this.oldStatus = Validation.objectOrEmpty(old, "status");
+    this.spec = job.child("spec").fields();
+    this.complete = isConditionTrue(newStatus, "Complete");
+    this.failed = isConditionTrue(newStatus, "Failed");
+    boolean wasComplete = isConditionTrue(oldStatus, "Complete");
+    boolean hadFailed = isConditionTrue(oldStatus, "Failed");
     this.completeChanged = complete != wasComplete;
     this.failedChanged = failed != hadFailed;
-    this.endChanged = (complete || failed) != (wasComplete || hadFailed);
+    this.finishedChanged = (complete || failed) != (wasComplete || hadFailed);
   }
 
-  static void update(Part job, JsonObject old) {
+  static void update(FieldValidator job, JsonObject old) {
     JobStatusValidation rules = new JobStatusValidation(job, old);
     rules.status.notNegative("active", "succeeded", "failed", "ready", "terminating");
-    rules.uncounted();
-    rules.times();
-    rules.end();
-    rules.indexes();
-    rules.counts();
-    rules.criteria();
-    rules.steps();
+    rules.checkUncountedPods();
+    rules.checkCompletionTime();
+    rules.checkFinished();
+    rules.checkIndexes();
+    rules.checkPodCounts();
+    rules.checkSuccessCriteria();
+    rules.checkTransitions();
   }
 
-  private static boolean is(JsonObject status, String condition) {
-    return says(status, condition, "True");
+  private static boolean isConditionTrue(JsonObject status, String condition) {
+    return hasCondition(status, condition, "True");
   }
 
-  private static boolean says(JsonObject status, String condition, String value) {
+  private static boolean hasCondition(JsonObject status, String condition, String value) {
     return status.objects("conditions").stream()
         .anyMatch(each ->
             each.string("type", "").equals(condition) && each.string("status", "").equals(value));
   }
 
   private boolean changed(String name) {
-    return !Objects.equals(now.get(name), before.get(name));
+    return !Objects.equals(newStatus.get(name), oldStatus.get(name));
   }
 
   private boolean countChanged(String name) {
-    return now.integer(name, 0) != before.integer(name, 0);
+    return newStatus.integer(name, 0) != oldStatus.integer(name, 0);
   }
 
-  private void conditions(String words) {
-    status.invalid("conditions", FieldError.OMITTED, words);
+  private void invalidConditions(String detail) {
+    status.invalid("conditions", FieldError.OMITTED, detail);
   }
 
   /** Validates the UIDs of terminated pods that are not yet included in the counters. */
-  private void uncounted() {
-    Part uncounted = status.part("uncountedTerminatedPods");
+  private void checkUncountedPods() {
+    FieldValidator uncounted = status.child("uncountedTerminatedPods");
     Set<String> seen = new HashSet<>();
     for (String list : List.of("succeeded", "failed")) {
-      List<String> uids = uncounted.texts(list);
+      List<String> uids = uncounted.strings(list);
       for (int i = 0; i < uids.size(); i++) {
-        String place = list + "[" + i + "]";
+        String fieldPath = list + "[" + i + "]";
         if (uids.get(i).isEmpty()) {
-          uncounted.invalid(place, "", "must not be empty");
+          uncounted.invalid(fieldPath, "", "must not be empty");
         } else if (!seen.add(uids.get(i))) {
-          uncounted.duplicate(place, uids.get(i));
+          uncounted.duplicate(fieldPath, uids.get(i));
         }
       }
     }
   }
 
-  private void times() {
+  private void checkCompletionTime() {
     if ((completeChanged || failedChanged) && complete && failed) {
-      conditions("cannot set Complete=True and Failed=true conditions");
+      invalidConditions("cannot set Complete=True and Failed=true conditions");
     }
-    boolean targetChanged = is(now, FAILURE_TARGET) != is(before, FAILURE_TARGET);
-    if ((completeChanged || targetChanged) && complete && is(now, FAILURE_TARGET)) {
-      conditions("cannot set Complete=True and FailureTarget=true conditions");
+    boolean targetChanged =
+        isConditionTrue(newStatus, FAILURE_TARGET) != isConditionTrue(oldStatus, FAILURE_TARGET);
+    if ((completeChanged || targetChanged)
+        && complete
+        && isConditionTrue(newStatus, FAILURE_TARGET)) {
+      invalidConditions("cannot set Complete=True and FailureTarget=true conditions");
     }
     boolean timeChanged = changed("completionTime");
     if ((completeChanged || timeChanged) && !complete && status.has("completionTime")) {
@@ -112,8 +115,8 @@ final class JobStatusValidation {
     if ((changed("startTime") || timeChanged)
         && status.has("startTime")
         && status.has("completionTime")
-        && Timestamps.epochSecond(status.text("completionTime"))
-            < Timestamps.epochSecond(status.text("startTime"))) {
+        && Timestamps.epochSecond(status.string("completionTime"))
+            < Timestamps.epochSecond(status.string("startTime"))) {
       status.invalid(
           "completionTime",
           status.value("completionTime"),
@@ -122,45 +125,49 @@ final class JobStatusValidation {
   }
 
   /** Validates the terminal conditions and the status of a finished Job. */
-  private void end() {
-    boolean metChanged = is(now, CRITERIA_MET) != is(before, CRITERIA_MET);
-    if ((failedChanged || changed("failedIndexes")) && failed && !is(now, FAILURE_TARGET)) {
-      conditions("cannot set Failed=True condition without the FailureTarget=true condition");
+  private void checkFinished() {
+    boolean metChanged =
+        isConditionTrue(newStatus, CRITERIA_MET) != isConditionTrue(oldStatus, CRITERIA_MET);
+    if ((failedChanged || changed("failedIndexes"))
+        && failed
+        && !isConditionTrue(newStatus, FAILURE_TARGET)) {
+      invalidConditions(
+          "cannot set Failed=True condition without the FailureTarget=true condition");
     }
-    if ((completeChanged || metChanged) && complete && !is(now, CRITERIA_MET)) {
-      conditions(
+    if ((completeChanged || metChanged) && complete && !isConditionTrue(newStatus, CRITERIA_MET)) {
+      invalidConditions(
           "cannot set Complete=True condition without the SuccessCriteriaMet=true condition");
     }
     if (!complete && !failed) {
       return;
     }
-    if ((endChanged || countChanged("active")) && now.integer("active", 0) > 0) {
+    if ((finishedChanged || countChanged("active")) && newStatus.integer("active", 0) > 0) {
       status.invalid("active", status.value("active"), "active>0 is invalid for finished job");
     }
     boolean neverStarts = spec.bool("suspend") && spec.integer("completions", -1) == 0;
-    if ((endChanged || changed("startTime")) && !neverStarts && !status.has("startTime")) {
+    if ((finishedChanged || changed("startTime")) && !neverStarts && !status.has("startTime")) {
       status.required("startTime", "startTime is required for finished job");
     }
-    Part uncounted = status.part("uncountedTerminatedPods");
-    if ((endChanged || changed("uncountedTerminatedPods"))
-        && !(uncounted.texts("succeeded").isEmpty() && uncounted.texts("failed").isEmpty())) {
+    FieldValidator uncounted = status.child("uncountedTerminatedPods");
+    if ((finishedChanged || changed("uncountedTerminatedPods"))
+        && !(uncounted.strings("succeeded").isEmpty() && uncounted.strings("failed").isEmpty())) {
       status.invalid(
           "uncountedTerminatedPods", uncounted.fields(), "must be empty for finished job");
     }
   }
 
-  private void indexes() {
+  private void checkIndexes() {
     Long completions = spec.integer("completions");
     boolean perIndex = spec.get("backoffLimitPerIndex") != null;
     boolean completedChanged =
-        !status.text("completedIndexes").equals(before.string("completedIndexes", ""));
+        !status.string("completedIndexes").equals(oldStatus.string("completedIndexes", ""));
     boolean failedIndexesChanged = changed("failedIndexes");
-    String completed = status.text("completedIndexes");
+    String completed = status.string("completedIndexes");
     if (completedChanged && completions != null) {
-      formed("completedIndexes", completions);
+      checkIndexFormat("completedIndexes", completions);
     }
     if (failedIndexesChanged && completions != null && perIndex) {
-      formed("failedIndexes", completions);
+      checkIndexFormat("failedIndexes", completions);
     }
     if (completedChanged
         && !completed.isEmpty()
@@ -177,7 +184,8 @@ final class JobStatusValidation {
           "cannot set non-null failedIndexes when backoffLimitPerIndex is null");
     }
     if ((completedChanged || failedIndexesChanged) && completions != null) {
-      long common = JobIndexes.common(completed, status.text("failedIndexes"), completions);
+      long common =
+          JobIndexParser.firstOverlap(completed, status.string("failedIndexes"), completions);
       if (common >= 0) {
         status.invalid(
             "failedIndexes",
@@ -187,37 +195,37 @@ final class JobStatusValidation {
     }
   }
 
-  private void formed(String name, long completions) {
-    String problem = JobIndexes.problem(status.text(name), completions);
+  private void checkIndexFormat(String name, long completions) {
+    String problem = JobIndexParser.problem(status.string(name), completions);
     if (problem != null) {
-      status.invalid(name, status.text(name), "error parsing " + name + ": " + problem);
+      status.invalid(name, status.string(name), "error parsing " + name + ": " + problem);
     }
   }
 
-  private void counts() {
-    if ((endChanged || changed("terminating"))
+  private void checkPodCounts() {
+    if ((finishedChanged || changed("terminating"))
         && (complete || failed)
-        && now.integer("terminating", 0) > 0) {
+        && newStatus.integer("terminating", 0) > 0) {
       status.invalid(
           "terminating", status.value("terminating"), "terminating>0 is invalid for finished job");
     }
     if (status.has("ready")
         && (changed("ready") || countChanged("active"))
-        && now.integer("ready", 0) > now.integer("active", 0)) {
+        && newStatus.integer("ready", 0) > newStatus.integer("active", 0)) {
       status.invalid("ready", status.value("ready"), "cannot set more ready pods than active");
     }
   }
 
-  private void criteria() {
-    boolean met = is(now, CRITERIA_MET);
+  private void checkSuccessCriteria() {
+    boolean met = isConditionTrue(newStatus, CRITERIA_MET);
     if (met && failed) {
-      conditions("cannot set SuccessCriteriaMet=True and Failed=true conditions");
+      invalidConditions("cannot set SuccessCriteriaMet=True and Failed=true conditions");
     }
-    if (met && is(now, FAILURE_TARGET)) {
-      conditions("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions");
+    if (met && isConditionTrue(newStatus, FAILURE_TARGET)) {
+      invalidConditions("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions");
     }
     if (!met && complete && spec.get("successPolicy") != null) {
-      conditions(
+      invalidConditions(
           "cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True");
     }
   }
@@ -226,29 +234,31 @@ final class JobStatusValidation {
    * Rejects updates that revert a terminal condition, decrease a counter or change an immutable
    * timestamp.
    */
-  private void steps() {
-    for (String end : List.of("Failed", "Complete", FAILURE_TARGET)) {
-      if (is(before, end) && !is(now, end)) {
-        conditions("cannot disable the terminal " + end + "=True condition");
+  private void checkTransitions() {
+    for (String conditionType : List.of("Failed", "Complete", FAILURE_TARGET)) {
+      if (isConditionTrue(oldStatus, conditionType) && !isConditionTrue(newStatus, conditionType)) {
+        invalidConditions("cannot disable the terminal " + conditionType + "=True condition");
       }
     }
-    if (now.integer("failed", 0) < before.integer("failed", 0)) {
-      status.invalid("failed", now.integer("failed", 0), "cannot decrease the failed counter");
+    if (newStatus.integer("failed", 0) < oldStatus.integer("failed", 0)) {
+      status.invalid(
+          "failed", newStatus.integer("failed", 0), "cannot decrease the failed counter");
     }
     boolean canShrink =
         "Indexed".equals(spec.string("completionMode"))
             && Objects.equals(spec.get("completions"), spec.get("parallelism"));
-    if (!canShrink && now.integer("succeeded", 0) < before.integer("succeeded", 0)) {
+    if (!canShrink && newStatus.integer("succeeded", 0) < oldStatus.integer("succeeded", 0)) {
       status.invalid(
-          "succeeded", now.integer("succeeded", 0), "cannot decrease the succeeded counter");
+          "succeeded", newStatus.integer("succeeded", 0), "cannot decrease the succeeded counter");
     }
     if (status.has("completionTime")
-        && before.get("completionTime") != null
+        && oldStatus.get("completionTime") != null
         && changed("completionTime")) {
-      status.invalid("completionTime", status.value("completionTime"), Part.IMMUTABLE);
+      status.invalid("completionTime", status.value("completionTime"), FieldValidator.IMMUTABLE);
     }
-    boolean resumes = is(before, "Suspended") && says(now, "Suspended", "False");
-    if (before.get("startTime") != null
+    boolean resumes =
+        isConditionTrue(oldStatus, "Suspended") && hasCondition(newStatus, "Suspended", "False");
+    if (oldStatus.get("startTime") != null
         && changed("startTime")
         && !resumes
         && !spec.bool("suspend")) {
@@ -257,11 +267,14 @@ final class JobStatusValidation {
           status.value("startTime"),
           "field is immutable for unsuspended job once set");
     }
-    if (is(before, CRITERIA_MET) && !is(now, CRITERIA_MET)) {
-      conditions("cannot disable the SuccessCriteriaMet=True condition");
+    if (isConditionTrue(oldStatus, CRITERIA_MET) && !isConditionTrue(newStatus, CRITERIA_MET)) {
+      invalidConditions("cannot disable the SuccessCriteriaMet=True condition");
     }
-    if (is(before, "Complete") && !is(before, CRITERIA_MET) && is(now, CRITERIA_MET)) {
-      conditions("cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions");
+    if (isConditionTrue(oldStatus, "Complete")
+        && !isConditionTrue(oldStatus, CRITERIA_MET)
+        && isConditionTrue(newStatus, CRITERIA_MET)) {
+      invalidConditions(
+          "cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions");
     }
   }
 }

@@ -25,16 +25,17 @@ final class JobValidation {
 
   private JobValidation() {}
 
-  static void job(Part job, @Nullable JsonObject old) {
-    Part spec = job.part("spec");
+  static void job(FieldValidator job, @Nullable JsonObject old) {
+    FieldValidator spec = job.child("spec");
     common(spec);
     if (spec.has("selector")) {
-      LabelRules.selector(spec, "selector");
+      LabelValidation.selector(spec, "selector");
     } else {
       spec.required("selector", "");
     }
     try {
-      WorkloadValidation.fits(spec, LabelSelector.of(spec.fields().object("selector")));
+      WorkloadValidation.checkSelectorMatchesTemplate(
+          spec, LabelSelector.of(spec.fields().object("selector")));
     } catch (IllegalArgumentException e) {
       return; // The invalid selector was reported above.
     }
@@ -43,23 +44,25 @@ final class JobValidation {
     }
   }
 
-  private static void update(Part spec, JsonObject old) {
-    JsonObject before = Validation.part(old, "spec");
+  private static void update(FieldValidator spec, JsonObject old) {
+    JsonObject before = Validation.objectOrEmpty(old, "spec");
     Object completions = spec.value("completions");
     if (!Objects.equals(completions, before.get("completions"))) {
-      if (!spec.text("completionMode").equals("Indexed")) {
-        spec.same("completions", before);
+      if (!spec.string("completionMode").equals("Indexed")) {
+        spec.checkImmutable("completions", before);
       } else if (!Objects.equals(completions, spec.value("parallelism"))) {
         spec.invalid(
             "completions", completions, "can only be modified in tandem with spec.parallelism");
       }
     }
-    spec.same("selector", before);
-    boolean waits = before.bool("suspend") && old.stringAt("status", "startTime") == null;
-    JsonObject template = spec.part("template").fields();
-    JsonObject known = Validation.part(before, "template");
-    if (!(waits ? steady(template) : template).equals(waits ? steady(known) : known)) {
-      spec.invalid("template", template, Part.IMMUTABLE);
+    spec.checkImmutable("selector", before);
+    boolean suspendedBeforeStart =
+        before.bool("suspend") && old.stringAt("status", "startTime") == null;
+    JsonObject template = spec.child("template").fields();
+    JsonObject oldTemplate = Validation.objectOrEmpty(before, "template");
+    if (!(suspendedBeforeStart ? withoutSchedulingDirectives(template) : template)
+        .equals(suspendedBeforeStart ? withoutSchedulingDirectives(oldTemplate) : oldTemplate)) {
+      spec.invalid("template", template, FieldValidator.IMMUTABLE);
     }
     for (String name :
         List.of(
@@ -68,7 +71,7 @@ final class JobValidation {
             "backoffLimitPerIndex",
             "managedBy",
             "successPolicy")) {
-      spec.same(name, before);
+      spec.checkImmutable(name, before);
     }
   }
 
@@ -76,27 +79,27 @@ final class JobValidation {
    * Returns a copy of the template without the scheduling directives, which may change until the
    * Job starts.
    */
-  private static JsonObject steady(JsonObject template) {
-    JsonObject steady = template.deepCopy();
-    JsonObject metadata = steady.ensureObject("metadata");
+  private static JsonObject withoutSchedulingDirectives(JsonObject template) {
+    JsonObject stripped = template.deepCopy();
+    JsonObject metadata = stripped.ensureObject("metadata");
     metadata.remove("labels");
     metadata.remove("annotations");
-    JsonObject spec = steady.ensureObject("spec");
+    JsonObject spec = stripped.ensureObject("spec");
     for (String key : List.of("nodeSelector", "tolerations", "schedulingGates")) {
       spec.remove(key);
     }
     spec.ensureObject("affinity").remove("nodeAffinity");
-    return steady;
+    return stripped;
   }
 
-  static void cronJob(Part object, @Nullable JsonObject old) {
-    Part metadata = object.part("metadata");
-    if (old == null && metadata.text("name").length() > CRON_NAME_MAX) {
+  static void cronJob(FieldValidator object, @Nullable JsonObject old) {
+    FieldValidator metadata = object.child("metadata");
+    if (old == null && metadata.string("name").length() > CRON_NAME_MAX) {
       metadata.invalid(
-          "name", metadata.text("name"), "must be no more than " + CRON_NAME_MAX + " characters");
+          "name", metadata.string("name"), "must be no more than " + CRON_NAME_MAX + " characters");
     }
-    Part spec = object.part("spec");
-    String schedule = spec.text("schedule");
+    FieldValidator spec = object.child("spec");
+    String schedule = spec.string("schedule");
     if (schedule.isEmpty()) {
       spec.required("schedule", "");
     } else {
@@ -112,26 +115,26 @@ final class JobValidation {
       }
     }
     if (spec.has("timeZone")) {
-      String zone = spec.text("timeZone");
+      String zone = spec.string("timeZone");
       String problem = CronSchedule.zoneProblem(zone);
       if (problem != null) {
         spec.invalid("timeZone", zone, problem);
       }
     }
     spec.notNegative("startingDeadlineSeconds");
-    spec.chosen("concurrencyPolicy", List.of("Allow", "Forbid", "Replace"));
-    Part template = spec.part("jobTemplate").part("spec");
+    spec.requireOneOf("concurrencyPolicy", List.of("Allow", "Forbid", "Replace"));
+    FieldValidator template = spec.child("jobTemplate").child("spec");
     common(template);
     if (template.has("selector")) {
       template.invalid("selector", template.value("selector"), "`selector` will be auto-generated");
     }
-    if (template.flag("manualSelector")) {
+    if (template.bool("manualSelector")) {
       template.unsupported("manualSelector", true, List.of("nil", "false"));
     }
     spec.notNegative("successfulJobsHistoryLimit", "failedJobsHistoryLimit");
   }
 
-  private static void common(Part spec) {
+  private static void common(FieldValidator spec) {
     spec.notNegative(
         "parallelism",
         "completions",
@@ -143,11 +146,11 @@ final class JobValidation {
     if (spec.has("maxFailedIndexes") && !spec.has("backoffLimitPerIndex")) {
       spec.required("backoffLimitPerIndex", "when maxFailedIndexes is specified");
     }
-    if (spec.text("managedBy").length() > NAME_MAX) {
+    if (spec.string("managedBy").length() > NAME_MAX) {
       spec.tooLong("managedBy", NAME_MAX);
     }
     spec.oneOf("completionMode", List.of("NonIndexed", "Indexed"));
-    if (spec.text("completionMode").equals("Indexed")) {
+    if (spec.string("completionMode").equals("Indexed")) {
       indexed(spec);
     } else {
       for (String name : List.of("backoffLimitPerIndex", "maxFailedIndexes", "successPolicy")) {
@@ -161,25 +164,25 @@ final class JobValidation {
     }
     Long completions = spec.number("completions");
     if (spec.has("successPolicy")
-        && spec.text("completionMode").equals("Indexed")
+        && spec.string("completionMode").equals("Indexed")
         && completions != null) {
-      successPolicy(spec.part("successPolicy"), completions);
+      successPolicy(spec.child("successPolicy"), completions);
     }
-    boolean fails = spec.has("podFailurePolicy");
+    boolean hasFailurePolicy = spec.has("podFailurePolicy");
     spec.oneOf(
         "podReplacementPolicy",
-        fails ? List.of("Failed") : List.of("Failed", "TerminatingOrFailed"));
-    PodValidation.template(spec.part("template"));
-    restartPolicy(spec.part("template").part("spec"), fails);
+        hasFailurePolicy ? List.of("Failed") : List.of("Failed", "TerminatingOrFailed"));
+    PodValidation.template(spec.child("template"));
+    restartPolicy(spec.child("template").child("spec"), hasFailurePolicy);
   }
 
-  private static void restartPolicy(Part pod, boolean fails) {
-    String restart = pod.text("restartPolicy");
+  private static void restartPolicy(FieldValidator pod, boolean hasFailurePolicy) {
+    String restart = pod.string("restartPolicy");
     if (restart.isEmpty() || restart.equals("Always")) {
       pod.required("restartPolicy", "valid values: \"OnFailure\", \"Never\"");
     } else if (!restart.equals("OnFailure") && !restart.equals("Never")) {
       pod.unsupported("restartPolicy", restart, List.of("OnFailure", "Never"));
-    } else if (fails && !restart.equals("Never")) {
+    } else if (hasFailurePolicy && !restart.equals("Never")) {
       pod.invalid(
           "restartPolicy",
           restart,
@@ -187,7 +190,7 @@ final class JobValidation {
     }
   }
 
-  private static void indexed(Part spec) {
+  private static void indexed(FieldValidator spec) {
     Long completions = spec.number("completions");
     if (completions == null) {
       spec.required("completions", "when completion mode is Indexed");
@@ -205,25 +208,28 @@ final class JobValidation {
     }
   }
 
-  private static void failurePolicy(Part spec) {
-    Part policy = spec.part("podFailurePolicy");
-    List<Part> rules = policy.parts("rules");
+  private static void failurePolicy(FieldValidator spec) {
+    FieldValidator policy = spec.child("podFailurePolicy");
+    List<FieldValidator> rules = policy.children("rules");
     policy.tooMany("rules", rules.size(), RULES_MAX);
     Set<String> names = new HashSet<>();
     for (String list : List.of("containers", "initContainers")) {
-      spec.part("template").part("spec").parts(list).forEach(each -> names.add(each.text("name")));
+      spec.child("template")
+          .child("spec")
+          .children(list)
+          .forEach(each -> names.add(each.string("name")));
     }
-    for (Part rule : rules) {
-      choice(rule, "action", List.of("Count", "FailIndex", "FailJob", "Ignore"));
+    for (FieldValidator rule : rules) {
+      requireOneOf(rule, "action", List.of("Count", "FailIndex", "FailJob", "Ignore"));
       boolean codes = rule.has("onExitCodes");
-      List<Part> conditions = rule.parts("onPodConditions");
+      List<FieldValidator> conditions = rule.children("onPodConditions");
       if (codes) {
-        exitCodes(rule.part("onExitCodes"), names);
+        exitCodes(rule.child("onExitCodes"), names);
       }
       rule.tooMany("onPodConditions", conditions.size(), RULES_MAX);
-      for (Part condition : conditions) {
-        LabelRules.key(condition, "type");
-        choice(condition, "status", List.of("False", "True", "Unknown"));
+      for (FieldValidator condition : conditions) {
+        LabelValidation.key(condition, "type");
+        requireOneOf(condition, "status", List.of("False", "True", "Unknown"));
       }
       if (codes && !conditions.isEmpty()) {
         rule.invalid(
@@ -239,21 +245,21 @@ final class JobValidation {
     }
   }
 
-  private static void successPolicy(Part policy, long completions) {
-    List<Part> rules = policy.parts("rules");
+  private static void successPolicy(FieldValidator policy, long completions) {
+    List<FieldValidator> rules = policy.children("rules");
     if (rules.isEmpty()) {
       policy.required(
           "rules", "at least one rules must be specified when the successPolicy is specified");
     }
     policy.tooMany("rules", rules.size(), RULES_MAX);
-    for (Part rule : rules) {
+    for (FieldValidator rule : rules) {
       Long count = rule.number("succeededCount");
-      String indexes = rule.text("succeededIndexes");
+      String indexes = rule.string("succeededIndexes");
       boolean listed = rule.has("succeededIndexes");
       if (count == null && !listed) {
         rule.required("", "at least one of succeededCount or succeededIndexes must be specified");
       }
-      String problem = JobIndexes.problem(indexes, completions);
+      String problem = JobIndexParser.problem(indexes, completions);
       if (indexes.length() > INDEXES_MAX) {
         rule.tooLong("succeededIndexes", INDEXES_MAX);
       }
@@ -264,24 +270,29 @@ final class JobValidation {
       if (count != null) {
         atMost(rule, count, completions, "the number of specified completions");
         if (listed) {
-          long named = problem == null ? JobIndexes.count(indexes, completions) : 0;
+          long indexCount = problem == null ? JobIndexParser.count(indexes, completions) : 0;
           atMost(
-              rule, count, named, "the number of indexes in the specified succeededIndexes field");
+              rule,
+              count,
+              indexCount,
+              "the number of indexes in the specified succeededIndexes field");
         }
       }
     }
   }
 
-  private static void atMost(Part rule, long count, long most, String what) {
-    if (count > most) {
+  private static void atMost(FieldValidator rule, long count, long max, String description) {
+    if (count > max) {
       rule.invalid(
-          "succeededCount", count, "must be less than or equal to " + most + " (" + what + ")");
+          "succeededCount",
+          count,
+          "must be less than or equal to " + max + " (" + description + ")");
     }
   }
 
-  private static void exitCodes(Part codes, Set<String> containers) {
-    choice(codes, "operator", List.of("In", "NotIn"));
-    String container = codes.text("containerName");
+  private static void exitCodes(FieldValidator codes, Set<String> containers) {
+    requireOneOf(codes, "operator", List.of("In", "NotIn"));
+    String container = codes.string("containerName");
     if (!container.isEmpty() && !containers.contains(container)) {
       codes.invalid(
           "containerName",
@@ -301,7 +312,7 @@ final class JobValidation {
       if (!seen.add(value)) {
         codes.duplicate("values[" + i + "]", value);
       }
-      if (value == 0 && codes.text("operator").equals("In")) {
+      if (value == 0 && codes.string("operator").equals("In")) {
         codes.invalid("values[" + i + "]", value, "must not be 0 for the In operator");
       }
       ordered &= i == 0 || (Long) values.get(i - 1) <= value;
@@ -311,8 +322,8 @@ final class JobValidation {
     }
   }
 
-  private static void choice(Part part, String name, List<String> supported) {
-    if (part.text(name).isEmpty()) {
+  private static void requireOneOf(FieldValidator part, String name, List<String> supported) {
+    if (part.string(name).isEmpty()) {
       part.required(name, "valid values: [\"" + String.join("\" \"", supported) + "\"]");
     } else {
       part.oneOf(name, supported);

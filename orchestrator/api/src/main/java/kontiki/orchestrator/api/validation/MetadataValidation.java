@@ -19,7 +19,7 @@ final class MetadataValidation {
   /** Maximum total size of all annotation keys and values, in bytes. */
   private static final int ANNOTATIONS_MAX = 256 * 1024;
 
-  private static final Set<String> FINALIZERS =
+  private static final Set<String> STANDARD_FINALIZERS =
       Set.of("kubernetes", "orphan", "foregroundDeletion");
 
   /** API groups whose finalizer names need no domain, as with custom resources. */
@@ -27,7 +27,7 @@ final class MetadataValidation {
       Set.of("apiextensions.k8s.io", "apiregistration.k8s.io", "admissionregistration.k8s.io");
 
   /** Name validators by resource. Names of other resources must be DNS subdomains. */
-  private static final Map<String, Function<String, List<String>>> FORMS =
+  private static final Map<String, Function<String, List<String>>> NAME_VALIDATORS =
       Map.ofEntries(
           Map.entry("namespaces", Names::dnsLabel),
           Map.entry("services", Names::dns1035Label),
@@ -42,38 +42,38 @@ final class MetadataValidation {
 
   private MetadataValidation() {}
 
-  static void create(ResourceType type, Part metadata) {
-    Function<String, List<String>> form =
-        FORMS.getOrDefault(type.groupResource(), Names::dnsSubdomain);
-    String prefix = metadata.text("generateName");
+  static void create(ResourceType type, FieldValidator metadata) {
+    Function<String, List<String>> nameValidator =
+        NAME_VALIDATORS.getOrDefault(type.groupResource(), Names::dnsSubdomain);
+    String prefix = metadata.string("generateName");
     if (!prefix.isEmpty()) {
-      metadata.named("generateName", prefix, form.apply(asName(prefix)));
+      metadata.addInvalid("generateName", prefix, nameValidator.apply(maskTrailingDash(prefix)));
     }
-    if (metadata.text("name").isEmpty()) {
+    if (metadata.string("name").isEmpty()) {
       metadata.required("name", "name or generateName is required");
     } else {
-      metadata.formed("name", form);
+      metadata.checkFormat("name", nameValidator);
     }
     if (type.namespaced()) {
-      metadata.presentAndFormed("namespace", Names::dnsLabel);
+      metadata.requireFormat("namespace", Names::dnsLabel);
     }
     common(metadata);
     finalizers(type, metadata);
   }
 
   /** Masks a trailing dash, which is valid in {@code generateName} because a suffix is appended. */
-  private static String asName(String prefix) {
+  private static String maskTrailingDash(String prefix) {
     return prefix.length() > 1 && prefix.endsWith("-")
         ? prefix.substring(0, prefix.length() - 2) + "a"
         : prefix;
   }
 
-  static void update(ResourceType type, Part metadata, JsonObject old) {
+  static void update(ResourceType type, FieldValidator metadata, JsonObject old) {
     if (old.get("deletionTimestamp") != null) {
-      Set<String> more = new TreeSet<>(metadata.texts("finalizers"));
-      old.strings("finalizers").forEach(more::remove);
-      if (!more.isEmpty()) {
-        String names = more.stream().map(Json::writeText).collect(Collectors.joining(", "));
+      Set<String> added = new TreeSet<>(metadata.strings("finalizers"));
+      old.strings("finalizers").forEach(added::remove);
+      if (!added.isEmpty()) {
+        String names = added.stream().map(Json::writeText).collect(Collectors.joining(", "));
         metadata.forbidden(
             "finalizers",
             "no new finalizers can be added if the object is being deleted, found new finalizers"
@@ -82,24 +82,24 @@ final class MetadataValidation {
                 + "}");
       }
     }
-    metadata.same("name", old);
-    metadata.same("namespace", old);
+    metadata.checkImmutable("name", old);
+    metadata.checkImmutable("namespace", old);
     common(metadata);
     finalizers(type, metadata);
   }
 
-  private static void common(Part metadata) {
-    LabelRules.labels(metadata, "labels");
+  private static void common(FieldValidator metadata) {
+    LabelValidation.labels(metadata, "labels");
     annotations(metadata, "annotations");
     owners(metadata);
   }
 
-  static void annotations(Part metadata, String name) {
+  static void annotations(FieldValidator metadata, String name) {
     JsonObject annotations = metadata.fields().object(name);
     long size = 0;
     for (int i = 0; annotations != null && i < annotations.size(); i++) {
       String key = annotations.keyAt(i);
-      metadata.named(name, key, Names.qualifiedName(key.toLowerCase(Locale.ROOT)));
+      metadata.addInvalid(name, key, Names.qualifiedName(key.toLowerCase(Locale.ROOT)));
       size += key.length() + (annotations.valueAt(i) instanceof String text ? text.length() : 0);
     }
     if (size > ANNOTATIONS_MAX) {
@@ -107,19 +107,19 @@ final class MetadataValidation {
     }
   }
 
-  private static void owners(Part metadata) {
+  private static void owners(FieldValidator metadata) {
     String controller = "";
-    for (Part owner : metadata.parts("ownerReferences")) {
+    for (FieldValidator owner : metadata.children("ownerReferences")) {
       for (String key : List.of("apiVersion", "kind", "name", "uid")) {
-        if (owner.text(key).isEmpty()) {
+        if (owner.string(key).isEmpty()) {
           metadata.invalid(
               "ownerReferences." + key,
               "",
               key.equals("apiVersion") ? "version must not be empty" : "must not be empty");
         }
       }
-      String name = owner.text("kind") + "/" + owner.text("name");
-      if (owner.flag("controller") && !controller.isEmpty()) {
+      String name = owner.string("kind") + "/" + owner.string("name");
+      if (owner.bool("controller") && !controller.isEmpty()) {
         metadata.invalid(
             "ownerReferences",
             metadata.value("ownerReferences"),
@@ -127,19 +127,19 @@ final class MetadataValidation {
                 + controller
                 + " and "
                 + name);
-      } else if (owner.flag("controller")) {
+      } else if (owner.bool("controller")) {
         controller = name;
       }
     }
   }
 
-  private static void finalizers(ResourceType type, Part metadata) {
-    List<String> finalizers = metadata.texts("finalizers");
-    boolean known = type.builtin() && !EXTENSION_GROUPS.contains(type.group());
+  private static void finalizers(ResourceType type, FieldValidator metadata) {
+    List<String> finalizers = metadata.strings("finalizers");
+    boolean requiresDomain = type.builtin() && !EXTENSION_GROUPS.contains(type.group());
     for (int i = 0; i < finalizers.size(); i++) {
       String name = finalizers.get(i);
-      metadata.named("finalizers", name, Names.qualifiedName(name));
-      if (known && name.indexOf('/') < 0 && !FINALIZERS.contains(name)) {
+      metadata.addInvalid("finalizers", name, Names.qualifiedName(name));
+      if (requiresDomain && name.indexOf('/') < 0 && !STANDARD_FINALIZERS.contains(name)) {
         metadata.invalid(
             "finalizers[" + i + "]",
             name,

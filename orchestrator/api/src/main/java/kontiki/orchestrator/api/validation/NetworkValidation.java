@@ -11,60 +11,61 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 final class NetworkValidation {
-  private static final String CLASS = "kubernetes.io/ingress.class";
+  private static final String INGRESS_CLASS_ANNOTATION = "kubernetes.io/ingress.class";
   private static final int CONTROLLER_MAX = 250;
 
   private NetworkValidation() {}
 
-  static void ingress(Part ingress, @Nullable JsonObject old) {
-    Part spec = ingress.part("spec");
-    List<Part> rules = spec.parts("rules");
+  static void ingress(FieldValidator ingress, @Nullable JsonObject old) {
+    FieldValidator spec = ingress.child("spec");
+    List<FieldValidator> rules = spec.children("rules");
     if (rules.isEmpty() && !spec.has("defaultBackend")) {
       spec.invalid("", spec.value("rules"), "either `defaultBackend` or `rules` must be specified");
     }
     if (spec.has("defaultBackend")) {
-      backend(spec.part("defaultBackend"));
+      backend(spec.child("defaultBackend"));
     }
-    for (Part rule : rules) {
-      String host = rule.text("host");
+    for (FieldValidator rule : rules) {
+      String host = rule.string("host");
       if (IpAddresses.isAddress(host)) {
         rule.invalid("host", host, "must be a DNS name, not an IP address");
       }
       if (!host.isEmpty()) {
-        rule.named("host", host, Names.dnsName(host));
+        rule.addInvalid("host", host, Names.dnsName(host));
       }
       if (rule.has("http")) {
-        paths(rule.part("http"));
+        paths(rule.child("http"));
       }
     }
-    for (Part tls : spec.parts("tls")) {
-      List<String> hosts = tls.texts("hosts");
+    for (FieldValidator tls : spec.children("tls")) {
+      List<String> hosts = tls.strings("hosts");
       for (int i = 0; i < hosts.size(); i++) {
-        tls.named("hosts[" + i + "]", hosts.get(i), Names.dnsName(hosts.get(i)));
+        tls.addInvalid("hosts[" + i + "]", hosts.get(i), Names.dnsName(hosts.get(i)));
       }
-      tls.formed("secretName", Names::dnsSubdomain);
+      tls.checkFormat("secretName", Names::dnsSubdomain);
     }
-    spec.formed("ingressClassName", Names::dnsSubdomain);
-    String annotated = ingress.part("metadata").part("annotations").text(CLASS);
+    spec.checkFormat("ingressClassName", Names::dnsSubdomain);
+    String annotated =
+        ingress.child("metadata").child("annotations").string(INGRESS_CLASS_ANNOTATION);
     if (old == null
         && !annotated.isEmpty()
         && spec.has("ingressClassName")
-        && !annotated.equals(spec.text("ingressClassName"))) {
+        && !annotated.equals(spec.string("ingressClassName"))) {
       ingress.invalid(
-          "annotations." + CLASS,
+          "annotations." + INGRESS_CLASS_ANNOTATION,
           annotated,
           "must match `ingressClassName` when both are specified");
     }
   }
 
-  private static void paths(Part http) {
-    List<Part> paths = http.parts("paths");
+  private static void paths(FieldValidator http) {
+    List<FieldValidator> paths = http.children("paths");
     if (paths.isEmpty()) {
       http.required("paths", "");
     }
-    for (Part each : paths) {
-      String path = each.text("path");
-      String type = each.text("pathType");
+    for (FieldValidator each : paths) {
+      String path = each.string("path");
+      String type = each.string("pathType");
       if (type.isEmpty()) {
         each.required("pathType", "pathType must be specified");
         continue;
@@ -75,13 +76,13 @@ final class NetworkValidation {
         each.invalid("path", path, "must be an absolute path");
       }
       if (!specific) {
-        plain(each, path);
+        checkPathSequences(each, path);
       }
-      backend(each.part("backend"));
+      backend(each.child("backend"));
     }
   }
 
-  private static void plain(Part part, String path) {
+  private static void checkPathSequences(FieldValidator part, String path) {
     for (String sequence : List.of("//", "/./", "/../", "%2f", "%2F")) {
       if (path.contains(sequence)) {
         part.invalid("path", path, "must not contain '" + sequence + "'");
@@ -94,21 +95,21 @@ final class NetworkValidation {
     }
   }
 
-  private static void backend(Part backend) {
+  private static void backend(FieldValidator backend) {
     if (backend.has("resource") && backend.has("service")) {
       backend.invalid("", "", "cannot set both resource and service backends");
     } else if (backend.has("resource")) {
-      reference(backend.part("resource"));
+      reference(backend.child("resource"));
     } else if (backend.has("service")) {
-      Part service = backend.part("service");
-      service.presentAndFormed("name", Names::dns1035Label);
-      Part port = service.part("port");
-      boolean named = !port.text("name").isEmpty();
+      FieldValidator service = backend.child("service");
+      service.requireFormat("name", Names::dns1035Label);
+      FieldValidator port = service.child("port");
+      boolean named = !port.string("name").isEmpty();
       boolean numbered = port.number("number", 0) != 0;
       if (named && numbered) {
         backend.invalid("", "", "cannot set both port name & port number");
       } else if (named) {
-        port.formed("name", Names::portName);
+        port.checkFormat("name", Names::portName);
       } else if (numbered) {
         ContainerValidation.portNumber(port, "number");
       } else {
@@ -119,23 +120,23 @@ final class NetworkValidation {
     }
   }
 
-  private static void reference(Part reference) {
-    reference.formed("apiGroup", Names::dnsSubdomain);
+  private static void reference(FieldValidator reference) {
+    reference.checkFormat("apiGroup", Names::dnsSubdomain);
     for (String name : List.of("kind", "name")) {
-      if (reference.text(name).isEmpty()) {
+      if (reference.string(name).isEmpty()) {
         reference.required(name, name + " is required");
       } else {
-        reference.formed(name, Names::pathSegment);
+        reference.checkFormat(name, Names::pathSegment);
       }
     }
   }
 
-  static void ingressClass(Part type, @Nullable JsonObject old) {
-    Part spec = type.part("spec");
+  static void ingressClass(FieldValidator type, @Nullable JsonObject old) {
+    FieldValidator spec = type.child("spec");
     if (old != null) {
-      spec.same("controller", Validation.part(old, "spec"));
+      spec.checkImmutable("controller", Validation.objectOrEmpty(old, "spec"));
     }
-    String controller = spec.text("controller");
+    String controller = spec.string("controller");
     if (controller.length() > CONTROLLER_MAX) {
       spec.tooLong("controller", CONTROLLER_MAX);
     }
@@ -147,33 +148,33 @@ final class NetworkValidation {
           "controller", controller, "must be a domain-prefixed path (such as \"acme.io/foo\")");
     } else {
       String domain = controller.substring(0, slash);
-      spec.named("controller", domain, Names.dnsSubdomain(domain));
+      spec.addInvalid("controller", domain, Names.dnsSubdomain(domain));
     }
     if (spec.has("parameters")) {
-      parameters(spec.part("parameters"));
+      parameters(spec.child("parameters"));
     }
   }
 
-  private static void parameters(Part parameters) {
+  private static void parameters(FieldValidator parameters) {
     reference(parameters);
-    String scope = parameters.text("scope");
-    parameters.chosen("scope", List.of("Cluster", "Namespace"));
-    boolean placed = parameters.has("namespace");
-    if (scope.equals("Namespace") && !placed) {
+    String scope = parameters.string("scope");
+    parameters.requireOneOf("scope", List.of("Cluster", "Namespace"));
+    boolean hasNamespace = parameters.has("namespace");
+    if (scope.equals("Namespace") && !hasNamespace) {
       parameters.required("namespace", "`parameters.scope` is set to 'Namespace'");
-    } else if (scope.equals("Cluster") && placed) {
+    } else if (scope.equals("Cluster") && hasNamespace) {
       parameters.forbidden("namespace", "`parameters.scope` is set to 'Cluster'");
     } else {
-      parameters.formed("namespace", Names::dnsLabel);
+      parameters.checkFormat("namespace", Names::dnsLabel);
     }
   }
 
-  static void networkPolicy(Part policy, @Nullable JsonObject old) {
-    Part spec = policy.part("spec");
-    LabelRules.selector(spec, "podSelector");
+  static void networkPolicy(FieldValidator policy, @Nullable JsonObject old) {
+    FieldValidator spec = policy.child("spec");
+    LabelValidation.selector(spec, "podSelector");
     direction(spec, "ingress", "from");
     direction(spec, "egress", "to");
-    List<String> types = spec.texts("policyTypes");
+    List<String> types = spec.strings("policyTypes");
     if (types.size() > 2) {
       spec.invalid("policyTypes", types, "may not specify more than two policyTypes");
       return;
@@ -185,14 +186,14 @@ final class NetworkValidation {
     }
   }
 
-  private static void direction(Part spec, String list, String peers) {
-    for (Part rule : spec.parts(list)) {
-      rule.parts("ports").forEach(NetworkValidation::port);
-      rule.parts(peers).forEach(NetworkValidation::peer);
+  private static void direction(FieldValidator spec, String list, String peers) {
+    for (FieldValidator rule : spec.children(list)) {
+      rule.children("ports").forEach(NetworkValidation::port);
+      rule.children(peers).forEach(NetworkValidation::peer);
     }
   }
 
-  private static void port(Part port) {
+  private static void port(FieldValidator port) {
     port.oneOf("protocol", List.of("TCP", "UDP", "SCTP"));
     Long end = port.number("endPort");
     if (port.value("port") instanceof Long first) {
@@ -213,16 +214,16 @@ final class NetworkValidation {
               + (port.has("port") ? "non-numeric" : "not specified"));
     }
     if (port.has("port")) {
-      port.named("port", port.text("port"), Names.portName(port.text("port")));
+      port.addInvalid("port", port.string("port"), Names.portName(port.string("port")));
     }
   }
 
-  private static void peer(Part peer) {
-    LabelRules.selector(peer, "podSelector");
-    LabelRules.selector(peer, "namespaceSelector");
+  private static void peer(FieldValidator peer) {
+    LabelValidation.selector(peer, "podSelector");
+    LabelValidation.selector(peer, "namespaceSelector");
     boolean selects = peer.has("podSelector") || peer.has("namespaceSelector");
     if (peer.has("ipBlock")) {
-      block(peer.part("ipBlock"));
+      ipBlock(peer.child("ipBlock"));
       if (selects) {
         peer.forbidden("", "may not specify both ipBlock and another peer");
       }
@@ -231,19 +232,19 @@ final class NetworkValidation {
     }
   }
 
-  private static void block(Part block) {
-    String cidr = block.text("cidr");
-    if (!block.present("cidr")) {
+  private static void ipBlock(FieldValidator block) {
+    String cidr = block.string("cidr");
+    if (!block.requireNonEmpty("cidr")) {
       return;
     }
     if (!IpAddresses.isCidr(cidr)) {
-      block.invalid("cidr", cidr, NodeValidation.CIDR);
+      block.invalid("cidr", cidr, NodeValidation.INVALID_CIDR);
       return;
     }
-    List<String> except = block.texts("except");
+    List<String> except = block.strings("except");
     for (int i = 0; i < except.size(); i++) {
       if (!IpAddresses.isCidr(except.get(i))) {
-        block.invalid("except[" + i + "]", except.get(i), NodeValidation.CIDR);
+        block.invalid("except[" + i + "]", except.get(i), NodeValidation.INVALID_CIDR);
       } else if (!IpAddresses.isStrictlyWithin(except.get(i), cidr)) {
         block.invalid("except[" + i + "]", except.get(i), "must be a strict subset of `cidr`");
       }

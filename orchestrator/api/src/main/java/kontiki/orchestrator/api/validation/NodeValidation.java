@@ -10,44 +10,45 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates Nodes, RuntimeClasses, PriorityClasses and Leases. Stateless. */
 final class NodeValidation {
-  static final String CIDR = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
+  static final String INVALID_CIDR =
+      "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
   private static final long HIGHEST_USER_PRIORITY = 1_000_000_000;
 
   private NodeValidation() {}
 
-  static void node(Part node, @Nullable JsonObject old) {
-    Part spec = node.part("spec");
+  static void node(FieldValidator node, @Nullable JsonObject old) {
+    FieldValidator spec = node.child("spec");
     taints(spec);
-    List<String> ranges = spec.texts("podCIDRs");
-    for (int i = 0; i < ranges.size(); i++) {
-      if (!IpAddresses.isCidr(ranges.get(i))) {
-        spec.invalid("podCIDRs[" + i + "]", ranges.get(i), CIDR);
+    List<String> podCidrs = spec.strings("podCIDRs");
+    for (int i = 0; i < podCidrs.size(); i++) {
+      if (!IpAddresses.isCidr(podCidrs.get(i))) {
+        spec.invalid("podCIDRs[" + i + "]", podCidrs.get(i), INVALID_CIDR);
       }
     }
     if (old == null) {
       return;
     }
-    JsonObject before = Validation.part(old, "spec");
-    if (!before.strings("podCIDRs").isEmpty() && !before.strings("podCIDRs").equals(ranges)) {
+    JsonObject before = Validation.objectOrEmpty(old, "spec");
+    if (!before.strings("podCIDRs").isEmpty() && !before.strings("podCIDRs").equals(podCidrs)) {
       spec.forbidden("podCIDRs", "node updates may not change podCIDR except from \"\" to valid");
     }
     String provider = before.string("providerID", "");
-    if (!provider.isEmpty() && !provider.equals(spec.text("providerID"))) {
+    if (!provider.isEmpty() && !provider.equals(spec.string("providerID"))) {
       spec.forbidden(
           "providerID", "node updates may not change providerID except from \"\" to valid");
     }
   }
 
-  private static void taints(Part spec) {
+  private static void taints(FieldValidator spec) {
     Set<String> seen = new HashSet<>();
-    for (Part taint : spec.parts("taints")) {
-      LabelRules.key(taint, "key");
-      List<String> wrong = Names.labelValue(taint.text("value"));
-      if (!wrong.isEmpty()) {
-        taint.invalid("value", taint.text("value"), String.join(";", wrong));
+    for (FieldValidator taint : spec.children("taints")) {
+      LabelValidation.key(taint, "key");
+      List<String> errors = Names.labelValue(taint.string("value"));
+      if (!errors.isEmpty()) {
+        taint.invalid("value", taint.string("value"), String.join(";", errors));
       }
-      taint.chosen("effect", SchedulingValidation.EFFECTS);
-      if (!seen.add(taint.text("key") + ":" + taint.text("effect"))) {
+      taint.requireOneOf("effect", SchedulingValidation.EFFECTS);
+      if (!seen.add(taint.string("key") + ":" + taint.string("effect"))) {
         taint.error(
             FieldError.Type.DUPLICATE,
             "",
@@ -57,26 +58,26 @@ final class NodeValidation {
     }
   }
 
-  static void runtimeClass(Part type, @Nullable JsonObject old) {
-    type.named("handler", type.text("handler"), Names.dnsLabel(type.text("handler")));
-    type.part("overhead")
-        .part("podFixed")
+  static void runtimeClass(FieldValidator type, @Nullable JsonObject old) {
+    type.addInvalid("handler", type.string("handler"), Names.dnsLabel(type.string("handler")));
+    type.child("overhead")
+        .child("podFixed")
         .fields()
         .forEach((name, amount) -> {
           String at = "overhead.podFixed.limits[" + name + "]";
-          ResourceValidation.containerResource(type, at, name);
-          ResourceValidation.amount(type, at, name, amount);
+          ResourceRequirementsValidation.containerResource(type, at, name);
+          ResourceRequirementsValidation.amount(type, at, name, amount);
         });
-    LabelRules.labels(type.part("scheduling"), "nodeSelector");
-    SchedulingValidation.tolerations(type.part("scheduling"));
+    LabelValidation.labels(type.child("scheduling"), "nodeSelector");
+    SchedulingValidation.tolerations(type.child("scheduling"));
     if (old != null) {
-      type.same("handler", old);
+      type.checkImmutable("handler", old);
     }
   }
 
-  static void priorityClass(Part type, @Nullable JsonObject old) {
-    Part metadata = type.part("metadata");
-    String name = metadata.text("name");
+  static void priorityClass(FieldValidator type, @Nullable JsonObject old) {
+    FieldValidator metadata = type.child("metadata");
+    String name = metadata.string("name");
     boolean system = name.equals("system-node-critical") || name.equals("system-cluster-critical");
     if (name.startsWith("system-") && !system) {
       metadata.forbidden(
@@ -93,12 +94,12 @@ final class NodeValidation {
       if (type.number("value", 0) != old.integer("value", 0)) {
         type.forbidden("value", "may not be changed in an update.");
       }
-      type.same("preemptionPolicy", old);
+      type.checkImmutable("preemptionPolicy", old);
     }
   }
 
-  static void lease(Part lease, @Nullable JsonObject old) {
-    Part spec = lease.part("spec");
+  static void lease(FieldValidator lease, @Nullable JsonObject old) {
+    FieldValidator spec = lease.child("spec");
     Long seconds = spec.number("leaseDurationSeconds");
     if (seconds != null && seconds <= 0) {
       spec.invalid("leaseDurationSeconds", seconds, "must be greater than 0");

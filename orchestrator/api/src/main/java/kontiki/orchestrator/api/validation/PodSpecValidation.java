@@ -13,12 +13,12 @@ import kontiki.orchestrator.api.value.Names;
 final class PodSpecValidation {
   private static final int NAMESERVERS_MAX = 3;
   private static final int SEARCHES_MAX = 32;
-  private static final int SEARCH_LETTERS_MAX = 2_048;
+  private static final int SEARCH_CHARS_MAX = 2_048;
   private static final int HOSTNAME_MAX = 64;
-  private static final String WITH_HOST_USERS = "when `hostUsers` is false";
+  private static final String HOST_USERS_FALSE = "when `hostUsers` is false";
 
   /** Validators for the optional fields that hold an object name or a hostname. */
-  private static final Map<String, Function<String, List<String>>> NAMES =
+  private static final Map<String, Function<String, List<String>>> NAME_VALIDATORS =
       Map.of(
           "serviceAccountName", Names::dnsSubdomain,
           "nodeName", Names::dnsSubdomain,
@@ -32,28 +32,29 @@ final class PodSpecValidation {
   /**
    * @param podName empty for a pod template
    */
-  static void check(Part spec, String podName) {
-    PodContext pod = PodContext.of(spec, VolumeValidation.check(spec, podName));
+  static void check(FieldValidator spec, String podName) {
+    PodValidationContext pod = PodValidationContext.of(spec, VolumeValidation.check(spec, podName));
     claims(spec);
     ContainerValidation.check(pod);
-    ResourceValidation.pod(spec);
+    ResourceRequirementsValidation.pod(spec);
     hostNetworkPorts(spec, !podName.isEmpty());
-    spec.chosen("restartPolicy", List.of("Always", "OnFailure", "Never"));
-    spec.chosen("dnsPolicy", List.of("ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"));
-    LabelRules.labels(spec, "nodeSelector");
-    SecurityValidation.pod(spec);
+    spec.requireOneOf("restartPolicy", List.of("Always", "OnFailure", "Never"));
+    spec.requireOneOf(
+        "dnsPolicy", List.of("ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"));
+    LabelValidation.labels(spec, "nodeSelector");
+    SecurityContextValidation.pod(spec);
     SchedulingValidation.affinity(spec);
     dns(spec);
-    for (Part gate : spec.parts("readinessGates")) {
-      LabelRules.key(gate, "conditionType");
+    for (FieldValidator gate : spec.children("readinessGates")) {
+      LabelValidation.key(gate, "conditionType");
     }
     SchedulingValidation.gates(spec);
-    SchedulingValidation.spreading(spec);
+    SchedulingValidation.topologySpreadConstraints(spec);
     hostUsers(spec, pod);
     hostnameOverride(spec);
     name(spec, "serviceAccountName");
     name(spec, "nodeName");
-    spec.within("activeDeadlineSeconds", 1, Integer.MAX_VALUE);
+    spec.checkRange("activeDeadlineSeconds", 1, Integer.MAX_VALUE);
     name(spec, "hostname");
     name(spec, "subdomain");
     SchedulingValidation.tolerations(spec);
@@ -62,43 +63,43 @@ final class PodSpecValidation {
     name(spec, "runtimeClassName");
     spec.oneOf("preemptionPolicy", List.of("PreemptLowerPriority", "Never"));
     overhead(spec);
-    OperatingSystemValidation.check(spec);
+    PodOsValidation.check(spec);
   }
 
-  private static void name(Part spec, String key) {
-    spec.formed(key, NAMES.getOrDefault(key, name -> List.of()));
+  private static void name(FieldValidator spec, String key) {
+    spec.checkFormat(key, NAME_VALIDATORS.getOrDefault(key, name -> List.of()));
   }
 
-  private static void claims(Part spec) {
-    List<Part> claims = spec.parts("resourceClaims");
-    for (Part claim : claims) {
-      claim.presentAndFormed("name", Names::dnsLabel);
+  private static void claims(FieldValidator spec) {
+    List<FieldValidator> claims = spec.children("resourceClaims");
+    for (FieldValidator claim : claims) {
+      claim.requireFormat("name", Names::dnsLabel);
       boolean named = claim.has("resourceClaimName");
-      boolean made = claim.has("resourceClaimTemplateName");
-      if (named && made) {
+      boolean fromTemplate = claim.has("resourceClaimTemplateName");
+      if (named && fromTemplate) {
         claim.invalid(
             "",
             claim.fields(),
             "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified");
-      } else if (!named && !made) {
+      } else if (!named && !fromTemplate) {
         claim.invalid(
             "",
             claim.fields(),
             "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`");
       }
-      claim.formed("resourceClaimName", Names::dnsSubdomain);
-      claim.formed("resourceClaimTemplateName", Names::dnsSubdomain);
+      claim.checkFormat("resourceClaimName", Names::dnsSubdomain);
+      claim.checkFormat("resourceClaimTemplateName", Names::dnsSubdomain);
     }
-    Part.distinct(claims, "name");
+    FieldValidator.checkUnique(claims, "name");
   }
 
   /** Checks that hostPort equals containerPort if the pod uses the host network. */
-  private static void hostNetworkPorts(Part spec, boolean isPod) {
-    if (!spec.flag("hostNetwork")) {
+  private static void hostNetworkPorts(FieldValidator spec, boolean isPod) {
+    if (!spec.bool("hostNetwork")) {
       return;
     }
-    for (Part container : spec.parts("containers")) {
-      for (Part port : container.parts("ports")) {
+    for (FieldValidator container : spec.children("containers")) {
+      for (FieldValidator port : container.children("ports")) {
         long host = port.number("hostPort", 0);
         if ((isPod || host != 0) && host != port.number("containerPort", 0)) {
           port.invalid("hostPort", host, "must match `containerPort` when `hostNetwork` is true");
@@ -107,10 +108,10 @@ final class PodSpecValidation {
     }
   }
 
-  private static void dns(Part spec) {
-    Part config = spec.part("dnsConfig");
-    List<String> servers = config.texts("nameservers");
-    if (spec.text("dnsPolicy").equals("None") && servers.isEmpty()) {
+  private static void dns(FieldValidator spec) {
+    FieldValidator config = spec.child("dnsConfig");
+    List<String> servers = config.strings("nameservers");
+    if (spec.string("dnsPolicy").equals("None") && servers.isEmpty()) {
       if (spec.has("dnsConfig")) {
         config.required(
             "nameservers", "must provide at least one DNS nameserver when `dnsPolicy` is None");
@@ -128,101 +129,101 @@ final class PodSpecValidation {
     for (int i = 0; i < servers.size(); i++) {
       address(config, "nameservers[" + i + "]", servers.get(i));
     }
-    searches(config, config.texts("searches"));
+    searches(config, config.strings("searches"));
     int index = 0;
-    for (Part option : config.parts("options")) {
-      if (option.text("name").isEmpty()) {
+    for (FieldValidator option : config.children("options")) {
+      if (option.string("name").isEmpty()) {
         config.required("options[" + index + "]", "must not be empty");
       }
       index++;
     }
   }
 
-  private static void searches(Part config, List<String> searches) {
+  private static void searches(FieldValidator config, List<String> searches) {
     if (searches.size() > SEARCHES_MAX) {
       config.invalid(
           "searches",
           config.value("searches"),
           "must not have more than " + SEARCHES_MAX + " search paths");
     }
-    if (String.join(" ", searches).length() > SEARCH_LETTERS_MAX) {
+    if (String.join(" ", searches).length() > SEARCH_CHARS_MAX) {
       config.invalid(
           "searches",
           config.value("searches"),
           "must not have more than "
-              + SEARCH_LETTERS_MAX
+              + SEARCH_CHARS_MAX
               + " characters (including spaces) in the search list");
     }
     for (int i = 0; i < searches.size(); i++) {
       String search = searches.get(i);
       if (!search.equals(".")) {
-        String bare = search.endsWith(".") ? search.substring(0, search.length() - 1) : search;
-        config.named("searches[" + i + "]", bare, Names.searchDomain(bare));
+        String trimmed = search.endsWith(".") ? search.substring(0, search.length() - 1) : search;
+        config.addInvalid("searches[" + i + "]", trimmed, Names.searchDomain(trimmed));
       }
     }
   }
 
-  static void address(Part part, String name, String address) {
+  static void address(FieldValidator part, String name, String address) {
     if (!IpAddresses.isAddress(address)) {
       part.invalid(name, address, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)");
     }
   }
 
-  private static void hostUsers(Part spec, PodContext pod) {
+  private static void hostUsers(FieldValidator spec, PodValidationContext pod) {
     if (pod.hostUsers()) {
       return;
     }
-    if (spec.flag("hostNetwork")) {
-      spec.forbidden("hostNetwork", WITH_HOST_USERS);
+    if (spec.bool("hostNetwork")) {
+      spec.forbidden("hostNetwork", HOST_USERS_FALSE);
     }
-    if (spec.flag("hostPID")) {
-      spec.forbidden("HostPID", WITH_HOST_USERS);
+    if (spec.bool("hostPID")) {
+      spec.forbidden("HostPID", HOST_USERS_FALSE);
     }
-    if (spec.flag("hostIPC")) {
-      spec.forbidden("HostIPC", WITH_HOST_USERS);
+    if (spec.bool("hostIPC")) {
+      spec.forbidden("HostIPC", HOST_USERS_FALSE);
     }
     for (String list : List.of("initContainers", "containers", "ephemeralContainers")) {
-      for (Part container : spec.parts(list)) {
-        if (!container.parts("volumeDevices").isEmpty()) {
-          container.forbidden("volumeDevices", WITH_HOST_USERS);
+      for (FieldValidator container : spec.children(list)) {
+        if (!container.children("volumeDevices").isEmpty()) {
+          container.forbidden("volumeDevices", HOST_USERS_FALSE);
         }
       }
     }
   }
 
-  private static void hostnameOverride(Part spec) {
+  private static void hostnameOverride(FieldValidator spec) {
     if (!spec.has("hostnameOverride")) {
       return;
     }
-    String name = spec.text("hostnameOverride");
+    String name = spec.string("hostnameOverride");
     for (String other : List.of("setHostnameAsFQDN", "hostNetwork")) {
-      if (spec.flag(other)) {
+      if (spec.bool(other)) {
         spec.forbidden("hostnameOverride", "may not be specified when " + other + " is true");
       }
     }
     if (name.length() > HOSTNAME_MAX) {
       spec.tooLong("hostnameOverride", HOSTNAME_MAX);
     }
-    spec.named("hostnameOverride", name, Names.dnsSubdomain(name));
+    spec.addInvalid("hostnameOverride", name, Names.dnsSubdomain(name));
   }
 
-  private static void hostAliases(Part spec) {
-    for (Part alias : spec.parts("hostAliases")) {
-      address(alias, "ip", alias.text("ip"));
-      List<String> names = alias.texts("hostnames");
+  private static void hostAliases(FieldValidator spec) {
+    for (FieldValidator alias : spec.children("hostAliases")) {
+      address(alias, "ip", alias.string("ip"));
+      List<String> names = alias.strings("hostnames");
       for (int i = 0; i < names.size(); i++) {
-        alias.named("hostnames[" + i + "]", names.get(i), Names.dnsSubdomain(names.get(i)));
+        alias.addInvalid("hostnames[" + i + "]", names.get(i), Names.dnsSubdomain(names.get(i)));
       }
     }
   }
 
-  private static void overhead(Part spec) {
-    spec.part("overhead")
+  private static void overhead(FieldValidator spec) {
+    spec.child("overhead")
         .fields()
         .forEach((name, amount) -> {
           String at = "overhead.limits[" + name + "]";
-          ResourceValidation.containerResource(spec, at, name);
-          ResourceValidation.amount(spec, at, name, amount);
+          ResourceRequirementsValidation.containerResource(spec, at, name);
+          ResourceRequirementsValidation.amount(spec, at, name, amount);
         });
   }
 }

@@ -13,43 +13,43 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates updates to an existing pod. Stateless. */
 final class PodUpdateValidation {
-  private static final String CHANGEABLE =
+  private static final String FORBIDDEN_UPDATE_MESSAGE =
       "pod updates may not change fields other than"
           + " `spec.containers[*].image`,`spec.initContainers[*].image`,"
           + "`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing"
           + " tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was"
           + " previously negative)";
 
-  private static final int MOST_DIFFERENCES_SHOWN = 20;
+  private static final int MAX_REPORTED_DIFFERENCES = 20;
 
   private PodUpdateValidation() {}
 
-  static void check(Part pod, JsonObject old) {
-    Part spec = pod.part("spec");
-    JsonObject before = Validation.part(old, "spec");
+  static void check(FieldValidator pod, JsonObject old) {
+    FieldValidator spec = pod.child("spec");
+    JsonObject before = Validation.objectOrEmpty(old, "spec");
     for (String list : List.of("containers", "initContainers")) {
-      if (spec.parts(list).size() != before.objects(list).size()) {
+      if (spec.children(list).size() != before.objects(list).size()) {
         spec.forbidden(list, "pod updates may not add or remove containers");
         return;
       }
     }
-    if (!deadline(spec, before.integer("activeDeadlineSeconds"))) {
+    if (!checkActiveDeadline(spec, before.integer("activeDeadlineSeconds"))) {
       return;
     }
     tolerations(spec, before);
     gates(spec, before);
-    JsonObject same = spec.fields().deepCopy();
-    restoreChangeable(same, before);
+    JsonObject comparable = spec.fields().deepCopy();
+    restoreMutableFields(comparable, before);
     if (!before.objects("schedulingGates").isEmpty()) {
-      whereGated(spec, same, before);
+      checkGatedPodUpdate(spec, comparable, before);
     }
-    if (!same.equals(before)) {
-      String shown =
-          Difference.between("spec", before, same).stream()
-              .limit(MOST_DIFFERENCES_SHOWN)
+    if (!comparable.equals(before)) {
+      String diff =
+          Difference.between("spec", before, comparable).stream()
+              .limit(MAX_REPORTED_DIFFERENCES)
               .map(Difference::lines)
               .collect(Collectors.joining());
-      pod.forbidden("spec", CHANGEABLE + shown);
+      pod.forbidden("spec", FORBIDDEN_UPDATE_MESSAGE + diff);
     }
   }
 
@@ -57,7 +57,7 @@ final class PodUpdateValidation {
    * Validates a change of activeDeadlineSeconds. Returns false if the remaining checks should be
    * skipped.
    */
-  private static boolean deadline(Part spec, @Nullable Long before) {
+  private static boolean checkActiveDeadline(FieldValidator spec, @Nullable Long before) {
     String key = "activeDeadlineSeconds";
     Long after = spec.number(key);
     if (after == null) {
@@ -72,11 +72,12 @@ final class PodUpdateValidation {
   }
 
   /** Existing tolerations may change only their tolerationSeconds. New ones may be added. */
-  private static void tolerations(Part spec, JsonObject old) {
+  private static void tolerations(FieldValidator spec, JsonObject old) {
     Set<JsonObject> after = new HashSet<>();
-    spec.parts("tolerations").forEach(each -> after.add(timeless(each.fields())));
+    spec.children("tolerations")
+        .forEach(each -> after.add(withoutTolerationSeconds(each.fields())));
     for (JsonObject before : old.objects("tolerations")) {
-      if (!after.contains(timeless(before))) {
+      if (!after.contains(withoutTolerationSeconds(before))) {
         spec.forbidden(
             "tolerations", "existing toleration can not be modified except its tolerationSeconds");
         return;
@@ -84,25 +85,27 @@ final class PodUpdateValidation {
     }
   }
 
-  private static JsonObject timeless(JsonObject toleration) {
+  private static JsonObject withoutTolerationSeconds(JsonObject toleration) {
     JsonObject copy = toleration.deepCopy();
     copy.remove("tolerationSeconds");
     return copy;
   }
 
-  private static void gates(Part spec, JsonObject old) {
-    Set<String> known = new HashSet<>();
-    old.objects("schedulingGates").forEach(gate -> known.add(gate.string("name", "")));
-    for (Part gate : spec.parts("schedulingGates")) {
-      if (!known.contains(gate.text("name"))) {
+  private static void gates(FieldValidator spec, JsonObject old) {
+    Set<String> existing = new HashSet<>();
+    old.objects("schedulingGates").forEach(gate -> existing.add(gate.string("name", "")));
+    for (FieldValidator gate : spec.children("schedulingGates")) {
+      if (!existing.contains(gate.string("name"))) {
         gate.forbidden(
             "name",
-            "only deletion is allowed, but found new scheduling gate '" + gate.text("name") + "'");
+            "only deletion is allowed, but found new scheduling gate '"
+                + gate.string("name")
+                + "'");
       }
     }
   }
 
-  private static void restoreChangeable(JsonObject spec, JsonObject old) {
+  private static void restoreMutableFields(JsonObject spec, JsonObject old) {
     for (String key : List.of("activeDeadlineSeconds", "tolerations", "schedulingGates")) {
       restore(spec, old, key);
     }
@@ -120,10 +123,11 @@ final class PodUpdateValidation {
   }
 
   /** A pod with scheduling gates may tighten its node selector and node affinity. */
-  private static void whereGated(Part spec, JsonObject same, JsonObject old) {
-    JsonObject selector = Validation.part(old, "nodeSelector");
+  private static void checkGatedPodUpdate(
+      FieldValidator spec, JsonObject comparable, JsonObject old) {
+    JsonObject selector = Validation.objectOrEmpty(old, "nodeSelector");
     for (String key : selector.keys()) {
-      if (!Objects.equals(spec.part("nodeSelector").value(key), selector.get(key))) {
+      if (!Objects.equals(spec.child("nodeSelector").value(key), selector.get(key))) {
         spec.invalid(
             "nodeSelector",
             spec.value("nodeSelector"),
@@ -131,29 +135,29 @@ final class PodUpdateValidation {
         break;
       }
     }
-    restore(same, old, "nodeSelector");
+    restore(comparable, old, "nodeSelector");
     nodeAffinity(spec, old);
-    JsonObject affinity = same.object("affinity");
-    JsonObject before = Validation.part(old, "affinity");
+    JsonObject affinity = comparable.object("affinity");
+    JsonObject before = Validation.objectOrEmpty(old, "affinity");
     if (affinity != null) {
       restore(affinity, before, "nodeAffinity");
       if (affinity.isEmpty() && !old.has("affinity")) {
-        same.remove("affinity");
+        comparable.remove("affinity");
       }
     } else if (before.has("nodeAffinity") && before.size() == 1) {
-      restore(same, old, "affinity");
+      restore(comparable, old, "affinity");
     }
   }
 
-  private static void nodeAffinity(Part spec, JsonObject old) {
+  private static void nodeAffinity(FieldValidator spec, JsonObject old) {
     String required = "requiredDuringSchedulingIgnoredDuringExecution";
     JsonObject before = old.objectAt("affinity", "nodeAffinity", required);
     List<JsonObject> terms = before == null ? List.of() : before.objects("nodeSelectorTerms");
     if (terms.isEmpty()) {
       return;
     }
-    Part selector = spec.part("affinity").part("nodeAffinity").part(required);
-    List<Part> after = selector.parts("nodeSelectorTerms");
+    FieldValidator selector = spec.child("affinity").child("nodeAffinity").child(required);
+    List<FieldValidator> after = selector.children("nodeSelectorTerms");
     if (after.size() != terms.size()) {
       selector.invalid(
           "nodeSelectorTerms",
@@ -162,7 +166,7 @@ final class PodUpdateValidation {
       return;
     }
     for (int i = 0; i < terms.size(); i++) {
-      if (!onlyMore(after.get(i).fields(), terms.get(i))) {
+      if (!hasOnlyAdditions(after.get(i).fields(), terms.get(i))) {
         after
             .get(i)
             .invalid(
@@ -173,14 +177,14 @@ final class PodUpdateValidation {
     }
   }
 
-  private static boolean onlyMore(JsonObject after, JsonObject before) {
+  private static boolean hasOnlyAdditions(JsonObject after, JsonObject before) {
     boolean wasEmpty = before.isEmpty();
     for (String list : List.of("matchExpressions", "matchFields")) {
-      List<JsonObject> known = before.objects(list);
-      List<JsonObject> now = after.objects(list);
-      if (wasEmpty && !now.isEmpty()
-          || now.size() < known.size()
-          || !now.subList(0, known.size()).equals(known)) {
+      List<JsonObject> existing = before.objects(list);
+      List<JsonObject> updated = after.objects(list);
+      if (wasEmpty && !updated.isEmpty()
+          || updated.size() < existing.size()
+          || !updated.subList(0, existing.size()).equals(existing)) {
         return false;
       }
     }
@@ -196,49 +200,51 @@ final class PodUpdateValidation {
   }
 
   /** Ephemeral containers can be added, but not changed or removed. */
-  static void ephemeral(Part pod, JsonObject old) {
+  static void ephemeral(FieldValidator pod, JsonObject old) {
     if (PodValidation.isMirror(old)) {
       pod.forbidden("<nil>", "static pods do not support ephemeral containers");
       return;
     }
-    PodValidation.whole(pod);
+    PodValidation.checkCommon(pod);
     Map<String, JsonObject> after = new HashMap<>();
-    Part spec = pod.part("spec");
-    spec.parts("ephemeralContainers").forEach(each -> after.put(each.text("name"), each.fields()));
-    for (JsonObject before : Validation.part(old, "spec").objects("ephemeralContainers")) {
-      JsonObject now = after.get(before.string("name", ""));
-      if (!before.equals(now)) {
+    FieldValidator spec = pod.child("spec");
+    spec.children("ephemeralContainers")
+        .forEach(each -> after.put(each.string("name"), each.fields()));
+    for (JsonObject before : Validation.objectOrEmpty(old, "spec").objects("ephemeralContainers")) {
+      JsonObject updated = after.get(before.string("name", ""));
+      if (!before.equals(updated)) {
         spec.forbidden(
             "ephemeralContainers",
             "existing ephemeral containers \""
                 + before.string("name", "")
-                + (now == null ? "\" may not be removed" : "\" may not be changed"));
+                + (updated == null ? "\" may not be removed" : "\" may not be changed"));
       }
     }
   }
 
   /** Validates an in-place resize, which may change only the CPU and memory of containers. */
-  static void resize(Part pod, JsonObject old) {
-    PodValidation.whole(pod);
-    Part spec = pod.part("spec");
-    JsonObject before = Validation.part(old, "spec");
+  static void resize(FieldValidator pod, JsonObject old) {
+    PodValidation.checkCommon(pod);
+    FieldValidator spec = pod.child("spec");
+    JsonObject before = Validation.objectOrEmpty(old, "spec");
     if (PodValidation.isMirror(old)) {
       pod.forbidden("<nil>", "static pods cannot be resized");
       return;
     }
     for (String list : List.of("initContainers", "containers")) {
-      List<Part> containers = spec.parts(list);
-      List<JsonObject> known = before.objects(list);
-      for (int i = 0; i < Math.min(containers.size(), known.size()); i++) {
-        container(spec, containers.get(i), known.get(i), list.equals("initContainers"));
+      List<FieldValidator> containers = spec.children(list);
+      List<JsonObject> existing = before.objects(list);
+      for (int i = 0; i < Math.min(containers.size(), existing.size()); i++) {
+        container(spec, containers.get(i), existing.get(i), list.equals("initContainers"));
       }
     }
   }
 
-  private static void container(Part spec, Part container, JsonObject old, boolean initial) {
-    JsonObject after = container.part("resources").fields();
-    JsonObject before = Validation.part(old, "resources");
-    if (initial && !ContainerValidation.isSidecar(old)) {
+  private static void container(
+      FieldValidator spec, FieldValidator container, JsonObject old, boolean isInitContainer) {
+    JsonObject after = container.child("resources").fields();
+    JsonObject before = Validation.objectOrEmpty(old, "resources");
+    if (isInitContainer && !ContainerValidation.isSidecar(old)) {
       if (!after.equals(before)) {
         spec.forbidden("", "resources for non-sidecar init containers are immutable");
       }
@@ -246,19 +252,19 @@ final class PodUpdateValidation {
     }
     boolean others = false;
     for (String list : List.of("requests", "limits")) {
-      JsonObject now = Validation.part(after, list);
-      JsonObject known = Validation.part(before, list);
-      if (known.keys().stream().anyMatch(name -> !now.has(name))) {
+      JsonObject updated = Validation.objectOrEmpty(after, list);
+      JsonObject existing = Validation.objectOrEmpty(before, list);
+      if (existing.keys().stream().anyMatch(name -> !updated.has(name))) {
         container.forbidden("resources." + list, "resource " + list + " cannot be removed");
       }
-      others |= !besides(now).equals(besides(known));
+      others |= !withoutCpuAndMemory(updated).equals(withoutCpuAndMemory(existing));
     }
     if (others) {
       spec.forbidden("", "only cpu and memory resources are mutable");
     }
   }
 
-  private static JsonObject besides(JsonObject amounts) {
+  private static JsonObject withoutCpuAndMemory(JsonObject amounts) {
     JsonObject others = amounts.deepCopy();
     others.remove("cpu");
     others.remove("memory");

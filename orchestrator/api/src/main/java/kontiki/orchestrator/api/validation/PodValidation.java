@@ -7,36 +7,37 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates pods and pod templates. Stateless and thread-safe. */
 final class PodValidation {
-  private static final String MIRROR = "kubernetes.io/config.mirror";
-  private static final String DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
+  private static final String MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
+  private static final String DELETION_COST_ANNOTATION =
+      "controller.kubernetes.io/pod-deletion-cost";
   private static final Pattern NUMBER = Pattern.compile("0|-?[1-9][0-9]{0,9}");
 
   private PodValidation() {}
 
-  static void pod(Part pod, @Nullable JsonObject old) {
-    whole(pod);
-    Part spec = pod.part("spec");
+  static void pod(FieldValidator pod, @Nullable JsonObject old) {
+    checkCommon(pod);
+    FieldValidator spec = pod.child("spec");
     if (old != null) {
       PodUpdateValidation.check(pod, old);
       return;
     }
-    if (!spec.parts("ephemeralContainers").isEmpty()) {
+    if (!spec.children("ephemeralContainers").isEmpty()) {
       spec.forbidden("ephemeralContainers", "cannot be set on create");
     }
-    if (!spec.text("nodeName").isEmpty() && !spec.parts("schedulingGates").isEmpty()) {
+    if (!spec.string("nodeName").isEmpty() && !spec.children("schedulingGates").isEmpty()) {
       spec.forbidden("nodeName", "cannot be set until all schedulingGates have been cleared");
     }
   }
 
   /** Runs the checks that apply on both create and update. */
-  static void whole(Part pod) {
-    Part spec = pod.part("spec");
-    annotations(pod.part("metadata"), spec);
-    String name = pod.part("metadata").text("name");
+  static void checkCommon(FieldValidator pod) {
+    FieldValidator spec = pod.child("spec");
+    annotations(pod.child("metadata"), spec);
+    String name = pod.child("metadata").string("name");
     PodSpecValidation.check(spec, name.isEmpty() ? "pod" : name);
-    if (spec.text("serviceAccountName").isEmpty()) {
-      for (Part volume : spec.parts("volumes")) {
-        for (Part source : volume.part("projected").parts("sources")) {
+    if (spec.string("serviceAccountName").isEmpty()) {
+      for (FieldValidator volume : spec.children("volumes")) {
+        for (FieldValidator source : volume.child("projected").children("sources")) {
           if (source.has("serviceAccountToken")) {
             source.forbidden(
                 "serviceAccountToken", "must not be specified when serviceAccountName is not set");
@@ -44,53 +45,54 @@ final class PodValidation {
         }
       }
     }
-    spec.parts("containers").forEach(ContainerValidation::image);
-    spec.parts("initContainers").forEach(ContainerValidation::image);
+    spec.children("containers").forEach(ContainerValidation::image);
+    spec.children("initContainers").forEach(ContainerValidation::image);
   }
 
   /** Validates the pod template in a workload's spec. */
-  static void template(Part template) {
-    LabelRules.labels(template.part("metadata", ""), "labels");
-    MetadataValidation.annotations(template.part("metadata", ""), "annotations");
-    annotations(template.part("metadata", ""), template.part("spec"));
-    PodSpecValidation.check(template.part("spec"), "");
-    if (!template.part("spec").parts("ephemeralContainers").isEmpty()) {
+  static void template(FieldValidator template) {
+    LabelValidation.labels(template.child("metadata", ""), "labels");
+    MetadataValidation.annotations(template.child("metadata", ""), "annotations");
+    annotations(template.child("metadata", ""), template.child("spec"));
+    PodSpecValidation.check(template.child("spec"), "");
+    if (!template.child("spec").children("ephemeralContainers").isEmpty()) {
       template.forbidden(
           "spec.ephemeralContainers", "ephemeral containers not allowed in pod template");
     }
   }
 
   /** Validates the well-known pod annotations. */
-  private static void annotations(Part metadata, Part spec) {
+  private static void annotations(FieldValidator metadata, FieldValidator spec) {
     JsonObject annotations = metadata.fields().object("annotations");
     if (annotations == null) {
       return;
     }
-    if (annotations.has(MIRROR) && spec.text("nodeName").isEmpty()) {
+    if (annotations.has(MIRROR_ANNOTATION) && spec.string("nodeName").isEmpty()) {
       metadata.invalid(
-          "annotations[" + MIRROR + "]",
-          annotations.get(MIRROR),
+          "annotations[" + MIRROR_ANNOTATION + "]",
+          annotations.get(MIRROR_ANNOTATION),
           "must set spec.nodeName if mirror pod annotation is set");
     }
-    String cost = annotations.string(DELETION_COST, "0");
+    String cost = annotations.string(DELETION_COST_ANNOTATION, "0");
     if (!NUMBER.matcher(cost).matches() || Long.parseLong(cost) != (int) Long.parseLong(cost)) {
-      metadata.invalid("annotations[" + DELETION_COST + "]", cost, "must be a 32bit integer");
+      metadata.invalid(
+          "annotations[" + DELETION_COST_ANNOTATION + "]", cost, "must be a 32bit integer");
     }
   }
 
   /** Returns whether the pod is the mirror pod of a static pod. */
   static boolean isMirror(JsonObject pod) {
-    return pod.stringAt("metadata", "annotations", MIRROR) != null;
+    return pod.stringAt("metadata", "annotations", MIRROR_ANNOTATION) != null;
   }
 
   /**
    * Checks that the template of a long-running workload has restartPolicy Always and no
    * activeDeadlineSeconds.
    */
-  static void runsForEver(Part template, String kind) {
-    Part spec = template.part("spec");
-    if (!spec.text("restartPolicy").equals("Always")) {
-      spec.unsupported("restartPolicy", spec.text("restartPolicy"), List.of("Always"));
+  static void checkLongRunningTemplate(FieldValidator template, String kind) {
+    FieldValidator spec = template.child("spec");
+    if (!spec.string("restartPolicy").equals("Always")) {
+      spec.unsupported("restartPolicy", spec.string("restartPolicy"), List.of("Always"));
     }
     if (spec.has("activeDeadlineSeconds")) {
       spec.forbidden(

@@ -17,17 +17,19 @@ import kontiki.orchestrator.api.value.AppArmorAnnotation;
 final class PodWarnings {
   private static final List<String> CONTAINERS =
       List.of("initContainers", "containers", "ephemeralContainers");
-  private static final List<String> BYTES = List.of("memory", "ephemeral-storage");
-  private static final String CONTAINER_PROFILE = "container.seccomp.security.alpha.kubernetes.io/";
+  private static final List<String> BYTE_RESOURCES = List.of("memory", "ephemeral-storage");
+  private static final String CONTAINER_SECCOMP_PREFIX =
+      "container.seccomp.security.alpha.kubernetes.io/";
   private static final String REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
   private static final String PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 
   /** The maximum number of ports with the same number and protocol that a port is compared with. */
-  private static final int PORTS_COMPARED = 16;
+  private static final int MAX_PORTS_COMPARED = 16;
 
-  private static final String NO_POD = "a null labelSelector results in matching no pod";
+  private static final String NULL_SELECTOR_WARNING =
+      "a null labelSelector results in matching no pod";
 
-  private static final Map<String, String> NODE_LABELS =
+  private static final Map<String, String> DEPRECATED_NODE_LABELS =
       Map.of(
           "beta.kubernetes.io/arch",
           "deprecated since v1.14; use \"kubernetes.io/arch\" instead",
@@ -42,7 +44,7 @@ final class PodWarnings {
           "node-role.kubernetes.io/master",
           "use \"node-role.kubernetes.io/control-plane\" instead");
 
-  private static final Map<String, String> ANNOTATIONS =
+  private static final Map<String, String> DEPRECATED_ANNOTATIONS =
       Map.of(
           "scheduler.alpha.kubernetes.io/critical-pod",
           "non-functional in v1.16+; use the \"priorityClassName\" field instead",
@@ -51,7 +53,7 @@ final class PodWarnings {
           "security.alpha.kubernetes.io/unsafe-sysctls",
           "non-functional in v1.11+; use the \"sysctls\" field instead");
 
-  private static final Map<String, String> VOLUMES =
+  private static final Map<String, String> DEPRECATED_VOLUME_TYPES =
       Map.of(
           "photonPersistentDisk", "deprecated in v1.11, non-functional in v1.16+",
           "gitRepo", "deprecated in v1.11, and disabled by default in v1.33+",
@@ -63,75 +65,76 @@ final class PodWarnings {
           "cephfs", "deprecated in v1.28, non-functional in v1.31+",
           "rbd", "deprecated in v1.28, non-functional in v1.31+");
 
-  private final Part pod;
-  private final Part spec;
+  private final FieldValidator pod;
+  private final FieldValidator spec;
   private final List<String> warnings;
 
-  private PodWarnings(Part pod, List<String> warnings) {
+  private PodWarnings(FieldValidator pod, List<String> warnings) {
     this.pod = pod;
-    this.spec = pod.part("spec");
+    this.spec = pod.child("spec");
     this.warnings = warnings;
   }
 
   /**
    * @param pod a pod or a pod template
    */
-  static void add(Part pod, List<String> warnings) {
-    PodWarnings all = new PodWarnings(pod, warnings);
-    all.nodes();
-    all.annotations();
-    all.volumes();
-    all.repeated("hostAliases", "ip");
-    all.repeated("imagePullSecrets", "name");
-    all.containers();
-    all.ports();
-    if (all.spec.number("terminationGracePeriodSeconds", 0) < 0) {
-      all.warn(
-          all.spec,
+  static void add(FieldValidator pod, List<String> warnings) {
+    PodWarnings checker = new PodWarnings(pod, warnings);
+    checker.nodes();
+    checker.annotations();
+    checker.volumes();
+    checker.warnDuplicates("hostAliases", "ip");
+    checker.warnDuplicates("imagePullSecrets", "name");
+    checker.containers();
+    checker.ports();
+    if (checker.spec.number("terminationGracePeriodSeconds", 0) < 0) {
+      checker.warn(
+          checker.spec,
           "terminationGracePeriodSeconds",
           "must be >= 0; negative values are invalid and will be treated as 1");
     }
-    all.affinity("podAffinity");
-    all.affinity("podAntiAffinity");
-    UnsupportedPodFields.add(all.spec, warnings);
+    checker.affinity("podAffinity");
+    checker.affinity("podAntiAffinity");
+    UnsupportedPodFields.add(checker.spec, warnings);
   }
 
-  private void warn(Part part, String name, String words) {
-    warnings.add(part.path(name) + ": " + words);
+  private void warn(FieldValidator part, String name, String message) {
+    warnings.add(part.path(name) + ": " + message);
   }
 
   private void nodes() {
-    for (String key : spec.part("nodeSelector").fields().keys()) {
-      if (NODE_LABELS.containsKey(key)) {
-        warn(spec, "nodeSelector[" + key + "]", NODE_LABELS.getOrDefault(key, ""));
+    for (String key : spec.child("nodeSelector").fields().keys()) {
+      if (DEPRECATED_NODE_LABELS.containsKey(key)) {
+        warn(spec, "nodeSelector[" + key + "]", DEPRECATED_NODE_LABELS.getOrDefault(key, ""));
       }
     }
-    Part affinity = spec.part("affinity").part("nodeAffinity");
-    affinity.part(REQUIRED).parts("nodeSelectorTerms").forEach(this::term);
-    affinity.parts(PREFERRED).forEach(each -> term(each.part("preference")));
-    for (Part constraint : spec.parts("topologySpreadConstraints")) {
+    FieldValidator affinity = spec.child("affinity").child("nodeAffinity");
+    affinity.child(REQUIRED).children("nodeSelectorTerms").forEach(this::term);
+    affinity.children(PREFERRED).forEach(each -> term(each.child("preference")));
+    for (FieldValidator constraint : spec.children("topologySpreadConstraints")) {
       deprecatedKey(constraint, "topologyKey");
       if (!constraint.has("labelSelector")) {
-        warn(constraint, "labelSelector", NO_POD);
+        warn(constraint, "labelSelector", NULL_SELECTOR_WARNING);
       }
     }
   }
 
-  private void term(Part term) {
-    term.parts("matchExpressions").forEach(expression -> deprecatedKey(expression, "key"));
+  private void term(FieldValidator term) {
+    term.children("matchExpressions").forEach(expression -> deprecatedKey(expression, "key"));
   }
 
-  private void deprecatedKey(Part part, String name) {
-    String key = part.text(name);
-    if (NODE_LABELS.containsKey(key)) {
-      warn(part, name, key + " is " + NODE_LABELS.get(key));
+  private void deprecatedKey(FieldValidator part, String name) {
+    String key = part.string(name);
+    if (DEPRECATED_NODE_LABELS.containsKey(key)) {
+      warn(part, name, key + " is " + DEPRECATED_NODE_LABELS.get(key));
     }
   }
 
   private void annotations() {
-    for (String key : pod.part("metadata").part("annotations").fields().keys()) {
-      if (ANNOTATIONS.containsKey(key)) {
-        warn(pod, "metadata.annotations[" + key + "]", ANNOTATIONS.getOrDefault(key, ""));
+    for (String key : pod.child("metadata").child("annotations").fields().keys()) {
+      if (DEPRECATED_ANNOTATIONS.containsKey(key)) {
+        warn(
+            pod, "metadata.annotations[" + key + "]", DEPRECATED_ANNOTATIONS.getOrDefault(key, ""));
       } else if (key.startsWith(AppArmorAnnotation.PREFIX)) {
         warn(
             pod,
@@ -145,9 +148,9 @@ final class PodWarnings {
    * Warns about a seccomp annotation, which has no effect, unless the {@code seccompProfile} field
    * is also set.
    */
-  private void profile(String annotation, Part about) {
-    if (pod.part("metadata").part("annotations").has(annotation)
-        && !about.part("securityContext").has("seccompProfile")) {
+  private void warnSeccompAnnotation(String annotation, FieldValidator podOrContainer) {
+    if (pod.child("metadata").child("annotations").has(annotation)
+        && !podOrContainer.child("securityContext").has("seccompProfile")) {
       warn(
           pod,
           "metadata.annotations[" + annotation + "]",
@@ -156,22 +159,22 @@ final class PodWarnings {
   }
 
   private void volumes() {
-    for (Part volume : spec.parts("volumes")) {
+    for (FieldValidator volume : spec.children("volumes")) {
       for (String kind : volume.fields().keys()) {
-        if (VOLUMES.containsKey(kind)) {
-          String called = kind.equals("storageos") ? "storageOS" : kind;
-          warn(volume, called, VOLUMES.getOrDefault(kind, ""));
+        if (DEPRECATED_VOLUME_TYPES.containsKey(kind)) {
+          String pathName = kind.equals("storageos") ? "storageOS" : kind;
+          warn(volume, pathName, DEPRECATED_VOLUME_TYPES.getOrDefault(kind, ""));
         }
       }
-      Part template = volume.part("ephemeral").part("volumeClaimTemplate");
-      Warnings.claimSpec(template.part("spec"), warnings);
+      FieldValidator template = volume.child("ephemeral").child("volumeClaimTemplate");
+      Warnings.claimSpec(template.child("spec"), warnings);
     }
   }
 
-  private void repeated(String list, String name) {
+  private void warnDuplicates(String list, String name) {
     Set<String> seen = new HashSet<>();
-    for (Part item : spec.parts(list)) {
-      String value = item.text(name);
+    for (FieldValidator item : spec.children(list)) {
+      String value = item.string(name);
       if (!seen.add(value)) {
         warn(item, name, "duplicate " + name + " " + Json.writeText(value));
       }
@@ -182,14 +185,17 @@ final class PodWarnings {
   }
 
   private void containers() {
-    BYTES.forEach(amount -> Warnings.fraction(spec.part("overhead"), amount, warnings));
-    profile("seccomp.security.alpha.kubernetes.io/pod", spec);
+    BYTE_RESOURCES.forEach(
+        amount -> Warnings.warnFractionalBytes(spec.child("overhead"), amount, warnings));
+    warnSeccompAnnotation("seccomp.security.alpha.kubernetes.io/pod", spec);
     for (String list : CONTAINERS) {
-      for (Part container : spec.parts(list)) {
-        profile(CONTAINER_PROFILE + container.text("name"), container);
-        for (String amount : BYTES) {
-          Warnings.fraction(container.part("resources").part("limits"), amount, warnings);
-          Warnings.fraction(container.part("resources").part("requests"), amount, warnings);
+      for (FieldValidator container : spec.children(list)) {
+        warnSeccompAnnotation(CONTAINER_SECCOMP_PREFIX + container.string("name"), container);
+        for (String amount : BYTE_RESOURCES) {
+          Warnings.warnFractionalBytes(
+              container.child("resources").child("limits"), amount, warnings);
+          Warnings.warnFractionalBytes(
+              container.child("resources").child("requests"), amount, warnings);
         }
         environment(container);
       }
@@ -197,7 +203,7 @@ final class PodWarnings {
   }
 
   /** Warns about a duplicate variable that hides an earlier definition instead of extending it. */
-  private void environment(Part container) {
+  private void environment(FieldValidator container) {
     List<JsonObject> variables = container.fields().objects("env");
     Set<String> seen = new HashSet<>();
     for (int i = 0; variables.size() > 1 && i < variables.size(); i++) {
@@ -219,26 +225,26 @@ final class PodWarnings {
   }
 
   private void ports() {
-    List<Part> ports = new ArrayList<>();
+    List<FieldValidator> ports = new ArrayList<>();
     for (String list : CONTAINERS) {
-      spec.parts(list).forEach(container -> ports.addAll(container.parts("ports")));
+      spec.children(list).forEach(container -> ports.addAll(container.children("ports")));
     }
-    Map<String, List<Part>> same = new HashMap<>();
-    Map<String, Part> named = new HashMap<>();
-    for (Part port : ports) {
-      if (!port.text("hostIP").isEmpty() && port.number("hostPort", 0) == 0) {
-        warn(port, "", "hostIP set without hostPort: " + shown(port));
+    Map<String, List<FieldValidator>> portsByNumber = new HashMap<>();
+    Map<String, FieldValidator> named = new HashMap<>();
+    for (FieldValidator port : ports) {
+      if (!port.string("hostIP").isEmpty() && port.number("hostPort", 0) == 0) {
+        warn(port, "", "hostIP set without hostPort: " + formatPort(port));
       }
-      String key = port.number("containerPort", 0) + "/" + port.text("protocol");
-      List<Part> others = same.computeIfAbsent(key, _ -> new ArrayList<>());
+      String key = port.number("containerPort", 0) + "/" + port.string("protocol");
+      List<FieldValidator> others = portsByNumber.computeIfAbsent(key, _ -> new ArrayList<>());
       others.forEach(other -> overlap(port, other));
-      if (others.size() < PORTS_COMPARED) {
+      if (others.size() < MAX_PORTS_COMPARED) {
         others.add(port);
       }
     }
-    for (Part port : ports) {
-      String name = port.text("name");
-      Part other = name.isEmpty() ? null : named.putIfAbsent(name, port);
+    for (FieldValidator port : ports) {
+      String name = port.string("name");
+      FieldValidator other = name.isEmpty() ? null : named.putIfAbsent(name, port);
       if (other != null) {
         warn(
             port,
@@ -254,20 +260,20 @@ final class PodWarnings {
   }
 
   /** Formats the port as Go prints the struct. */
-  private static String shown(Part port) {
+  private static String formatPort(FieldValidator port) {
     return "{Name:%s HostPort:0 ContainerPort:%d Protocol:%s HostIP:%s}"
         .formatted(
-            port.text("name"),
+            port.string("name"),
             port.number("containerPort", 0),
-            port.text("protocol"),
-            port.text("hostIP"));
+            port.string("protocol"),
+            port.string("hostIP"));
   }
 
-  private void overlap(Part port, Part other) {
+  private void overlap(FieldValidator port, FieldValidator other) {
     long host = port.number("hostPort", 0);
     long otherHost = other.number("hostPort", 0);
-    String address = port.text("hostIP");
-    String otherAddress = other.text("hostIP");
+    String address = port.string("hostIP");
+    String otherAddress = other.string("hostIP");
     if (host == otherHost && address.equals(otherAddress)) {
       warn(port, "", "duplicate port definition with " + other.path(""));
     } else if (host == 0 || otherHost == 0) {
@@ -278,14 +284,14 @@ final class PodWarnings {
   }
 
   private void affinity(String kind) {
-    Part affinity = spec.part("affinity").part(kind);
-    affinity.parts(REQUIRED).forEach(this::selects);
-    affinity.parts(PREFERRED).forEach(each -> selects(each.part("podAffinityTerm")));
+    FieldValidator affinity = spec.child("affinity").child(kind);
+    affinity.children(REQUIRED).forEach(this::warnNullSelector);
+    affinity.children(PREFERRED).forEach(each -> warnNullSelector(each.child("podAffinityTerm")));
   }
 
-  private void selects(Part term) {
+  private void warnNullSelector(FieldValidator term) {
     if (!term.has("labelSelector")) {
-      warn(term, "labelSelector", NO_POD);
+      warn(term, "labelSelector", NULL_SELECTOR_WARNING);
     }
   }
 }

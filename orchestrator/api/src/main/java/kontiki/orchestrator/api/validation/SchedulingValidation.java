@@ -19,30 +19,30 @@ final class SchedulingValidation {
 
   private SchedulingValidation() {}
 
-  static void affinity(Part spec) {
+  static void affinity(FieldValidator spec) {
     if (!spec.has("affinity")) {
       return;
     }
-    Part affinity = spec.part("affinity");
-    Part nodes = affinity.part("nodeAffinity");
+    FieldValidator affinity = spec.child("affinity");
+    FieldValidator nodes = affinity.child("nodeAffinity");
     if (nodes.has(REQUIRED)) {
-      nodeSelector(nodes.part(REQUIRED));
+      nodeSelector(nodes.child(REQUIRED));
     }
-    for (Part preference : nodes.parts(PREFERRED)) {
+    for (FieldValidator preference : nodes.children(PREFERRED)) {
       weight(preference);
-      term(preference.part("preference"), false);
+      term(preference.child("preference"), false);
     }
     for (String kind : List.of("podAffinity", "podAntiAffinity")) {
-      Part pods = affinity.part(kind);
-      pods.parts(REQUIRED).forEach(SchedulingValidation::podTerm);
-      for (Part preference : pods.parts(PREFERRED)) {
+      FieldValidator pods = affinity.child(kind);
+      pods.children(REQUIRED).forEach(SchedulingValidation::podTerm);
+      for (FieldValidator preference : pods.children(PREFERRED)) {
         weight(preference);
-        podTerm(preference.part("podAffinityTerm"));
+        podTerm(preference.child("podAffinityTerm"));
       }
     }
   }
 
-  private static void weight(Part preference) {
+  private static void weight(FieldValidator preference) {
     long weight = preference.number("weight", 0);
     if (weight < 1 || weight > WEIGHT_MAX) {
       preference.invalid("weight", weight, "must be in the range 1-" + WEIGHT_MAX);
@@ -50,8 +50,8 @@ final class SchedulingValidation {
   }
 
   /** Validates a node selector, which must have at least one term. */
-  static void nodeSelector(Part selector) {
-    List<Part> terms = selector.parts("nodeSelectorTerms");
+  static void nodeSelector(FieldValidator selector) {
+    List<FieldValidator> terms = selector.children("nodeSelectorTerms");
     if (terms.isEmpty()) {
       selector.required("nodeSelectorTerms", "must have at least one node selector term");
     }
@@ -61,112 +61,112 @@ final class SchedulingValidation {
   /**
    * @param strict whether the values must be valid label values
    */
-  private static void term(Part term, boolean strict) {
-    for (Part expression : term.parts("matchExpressions")) {
-      String operator = expression.text("operator");
+  private static void term(FieldValidator term, boolean strict) {
+    for (FieldValidator expression : term.children("matchExpressions")) {
+      String operator = expression.string("operator");
       if (!operator.equals("Gt") && !operator.equals("Lt")) {
-        LabelRules.operator(expression);
-      } else if (expression.texts("values").size() != 1) {
+        LabelValidation.operator(expression);
+      } else if (expression.strings("values").size() != 1) {
         expression.required(
             "values", "must be specified single value when `operator` is 'Lt' or 'Gt'");
       }
-      LabelRules.key(expression, "key");
+      LabelValidation.key(expression, "key");
       if (strict) {
-        LabelRules.values(expression);
+        LabelValidation.values(expression);
       }
     }
-    for (Part field : term.parts("matchFields")) {
+    for (FieldValidator field : term.children("matchFields")) {
       nodeField(field);
     }
   }
 
-  private static void nodeField(Part field) {
-    List<String> values = field.texts("values");
-    if (!List.of("In", "NotIn").contains(field.text("operator"))) {
-      field.invalid("operator", field.text("operator"), "not a valid selector operator");
+  private static void nodeField(FieldValidator field) {
+    List<String> values = field.strings("values");
+    if (!List.of("In", "NotIn").contains(field.string("operator"))) {
+      field.invalid("operator", field.string("operator"), "not a valid selector operator");
     } else if (values.size() != 1) {
       field.required(
           "values",
           "must be only one value when `operator` is 'In' or 'NotIn' for node field" + " selector");
     }
-    if (!field.text("key").equals("metadata.name")) {
-      field.invalid("key", field.text("key"), "not a valid field selector key");
+    if (!field.string("key").equals("metadata.name")) {
+      field.invalid("key", field.string("key"), "not a valid field selector key");
       return;
     }
     for (int i = 0; i < values.size(); i++) {
-      field.named("values[" + i + "]", values.get(i), Names.dnsSubdomain(values.get(i)));
+      field.addInvalid("values[" + i + "]", values.get(i), Names.dnsSubdomain(values.get(i)));
     }
   }
 
-  private static void podTerm(Part term) {
-    LabelRules.selector(term, "labelSelector");
-    LabelRules.selector(term, "namespaceSelector");
-    for (String namespace : term.texts("namespaces")) {
-      term.named("namespace", namespace, Names.dnsLabel(namespace));
+  private static void podTerm(FieldValidator term) {
+    LabelValidation.selector(term, "labelSelector");
+    LabelValidation.selector(term, "namespaceSelector");
+    for (String namespace : term.strings("namespaces")) {
+      term.addInvalid("namespace", namespace, Names.dnsLabel(namespace));
     }
     labelKeys(term);
-    if (term.text("topologyKey").isEmpty()) {
+    if (term.string("topologyKey").isEmpty()) {
       term.required("topologyKey", "can not be empty");
     }
-    LabelRules.key(term, "topologyKey");
+    LabelValidation.key(term, "topologyKey");
   }
 
   /**
    * Validates matchLabelKeys and mismatchLabelKeys, whose values come from the pod's own labels.
    */
-  private static void labelKeys(Part term) {
-    List<String> same = term.texts("matchLabelKeys");
-    List<String> other = term.texts("mismatchLabelKeys");
+  private static void labelKeys(FieldValidator term) {
+    List<String> matchKeys = term.strings("matchLabelKeys");
+    List<String> mismatchKeys = term.strings("mismatchLabelKeys");
     for (String name : List.of("matchLabelKeys", "mismatchLabelKeys")) {
-      List<String> keys = term.texts(name);
+      List<String> keys = term.strings(name);
       if (!keys.isEmpty() && !term.has("labelSelector")) {
         term.forbidden(name, "must not be specified when labelSelector is not set");
         continue;
       }
       for (int i = 0; i < keys.size(); i++) {
-        term.named(name + "[" + i + "]", keys.get(i), Names.qualifiedName(keys.get(i)));
+        term.addInvalid(name + "[" + i + "]", keys.get(i), Names.qualifiedName(keys.get(i)));
       }
     }
-    for (int i = 0; i < same.size(); i++) {
-      if (other.contains(same.get(i))) {
+    for (int i = 0; i < matchKeys.size(); i++) {
+      if (mismatchKeys.contains(matchKeys.get(i))) {
         term.invalid(
             "matchLabelKeys[" + i + "]",
-            same.get(i),
+            matchKeys.get(i),
             "exists in both matchLabelKeys and mismatchLabelKeys");
       }
     }
   }
 
-  static void gates(Part spec) {
+  static void gates(FieldValidator spec) {
     Set<String> seen = new HashSet<>();
     int index = 0;
-    for (Part gate : spec.parts("schedulingGates")) {
+    for (FieldValidator gate : spec.children("schedulingGates")) {
       String at = "schedulingGates[" + index++ + "]";
-      String name = gate.text("name");
-      spec.named(at, name, Names.qualifiedName(name));
+      String name = gate.string("name");
+      spec.addInvalid(at, name, Names.qualifiedName(name));
       if (!seen.add(name)) {
         spec.duplicate(at, name);
       }
     }
   }
 
-  static void spreading(Part spec) {
-    List<Part> constraints = spec.parts("topologySpreadConstraints");
-    Map<String, Integer> left = new HashMap<>();
-    constraints.forEach(constraint -> left.merge(pair(constraint), 1, Integer::sum));
-    for (Part constraint : constraints) {
+  static void topologySpreadConstraints(FieldValidator spec) {
+    List<FieldValidator> constraints = spec.children("topologySpreadConstraints");
+    Map<String, Integer> remaining = new HashMap<>();
+    constraints.forEach(constraint -> remaining.merge(pair(constraint), 1, Integer::sum));
+    for (FieldValidator constraint : constraints) {
       if (constraint.number("maxSkew", 0) <= 0) {
         constraint.invalid("maxSkew", constraint.number("maxSkew", 0), "must be greater than zero");
       }
-      if (constraint.text("topologyKey").isEmpty()) {
+      if (constraint.string("topologyKey").isEmpty()) {
         constraint.required("topologyKey", "can not be empty");
       }
-      String action = constraint.text("whenUnsatisfiable");
+      String action = constraint.string("whenUnsatisfiable");
       List<String> actions = List.of("DoNotSchedule", "ScheduleAnyway");
       if (!actions.contains(action)) {
         constraint.unsupported("whenUnsatisfiable", action, actions);
       }
-      if (left.merge(pair(constraint), -1, Integer::sum) > 0) {
+      if (remaining.merge(pair(constraint), -1, Integer::sum) > 0) {
         constraint.duplicate("{topologyKey, whenUnsatisfiable}", pair(constraint));
       }
       constraint.positive("minDomains");
@@ -179,20 +179,24 @@ final class SchedulingValidation {
       constraint.oneOf("nodeAffinityPolicy", List.of("Honor", "Ignore"));
       constraint.oneOf("nodeTaintsPolicy", List.of("Honor", "Ignore"));
       labelKeys(constraint);
-      LabelRules.selector(constraint, "labelSelector");
+      LabelValidation.selector(constraint, "labelSelector");
     }
   }
 
-  private static String pair(Part constraint) {
-    return "{" + constraint.text("topologyKey") + ", " + constraint.text("whenUnsatisfiable") + "}";
+  private static String pair(FieldValidator constraint) {
+    return "{"
+        + constraint.string("topologyKey")
+        + ", "
+        + constraint.string("whenUnsatisfiable")
+        + "}";
   }
 
-  static void tolerations(Part spec) {
-    for (Part toleration : spec.parts("tolerations")) {
-      String operator = toleration.text("operator");
-      String value = toleration.text("value");
-      if (!toleration.text("key").isEmpty()) {
-        LabelRules.key(toleration, "key");
+  static void tolerations(FieldValidator spec) {
+    for (FieldValidator toleration : spec.children("tolerations")) {
+      String operator = toleration.string("operator");
+      String value = toleration.string("value");
+      if (!toleration.string("key").isEmpty()) {
+        LabelValidation.key(toleration, "key");
       } else if (!operator.equals("Exists")) {
         toleration.invalid(
             "operator",
@@ -200,17 +204,17 @@ final class SchedulingValidation {
             "operator must be Exists when `key` is empty, which means \"match all values and all"
                 + " keys\"");
       }
-      if (toleration.has("tolerationSeconds") && !toleration.text("effect").equals("NoExecute")) {
+      if (toleration.has("tolerationSeconds") && !toleration.string("effect").equals("NoExecute")) {
         toleration.invalid(
             "effect",
-            toleration.text("effect"),
+            toleration.string("effect"),
             "effect must be 'NoExecute' when `tolerationSeconds` is set");
       }
       switch (operator) {
         case "", "Equal" -> {
-          List<String> wrong = Names.labelValue(value);
-          if (!wrong.isEmpty()) {
-            toleration.invalid("operator", value, String.join(";", wrong));
+          List<String> errors = Names.labelValue(value);
+          if (!errors.isEmpty()) {
+            toleration.invalid("operator", value, String.join(";", errors));
           }
         }
         case "Exists" -> {
@@ -221,7 +225,7 @@ final class SchedulingValidation {
         }
         default -> toleration.oneOf("operator", List.of("Equal", "Exists"));
       }
-      if (!toleration.text("effect").isEmpty()) {
+      if (!toleration.string("effect").isEmpty()) {
         toleration.oneOf("effect", EFFECTS);
       }
     }

@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceValidation {
   private static final long AFFINITY_MAX = 86_400;
-  private static final String BALANCED_ONLY = "may only be used when `type` is 'LoadBalancer'";
+  private static final String LOAD_BALANCER_ONLY = "may only be used when `type` is 'LoadBalancer'";
 
   private ServiceValidation() {}
 
-  static void service(Part service, @Nullable JsonObject old) {
-    Part spec = service.part("spec");
-    String type = spec.text("type");
+  static void service(FieldValidator service, @Nullable JsonObject old) {
+    FieldValidator spec = service.child("spec");
+    String type = spec.string("type");
     if (old != null) {
-      ServiceAddressValidation.update(spec, Validation.part(old, "spec"));
+      ClusterIpValidation.update(spec, Validation.objectOrEmpty(old, "spec"));
     }
-    boolean headless = spec.texts("clusterIPs").equals(List.of("None"));
+    boolean headless = spec.strings("clusterIPs").equals(List.of("None"));
     boolean external = type.equals("ExternalName");
-    if (spec.parts("ports").isEmpty() && !headless && !external) {
+    if (spec.children("ports").isEmpty() && !headless && !external) {
       spec.required("ports", "");
     }
     if (headless && (type.equals("LoadBalancer") || type.equals("NodePort"))) {
@@ -37,62 +37,62 @@ final class ServiceValidation {
       externalName(spec);
     }
     ports(spec);
-    LabelRules.labels(spec, "selector");
+    LabelValidation.labels(spec, "selector");
     affinity(spec);
     if (!external) {
-      ServiceAddressValidation.check(spec);
+      ClusterIpValidation.check(spec);
     }
-    List<String> addresses = spec.texts("externalIPs");
+    List<String> addresses = spec.strings("externalIPs");
     for (int i = 0; i < addresses.size(); i++) {
       PodSpecValidation.address(spec, "externalIPs[" + i + "]", addresses.get(i));
-      EndpointValidation.reachable(spec, "externalIPs[" + i + "]", addresses.get(i));
+      EndpointValidation.checkNonSpecialIp(spec, "externalIPs[" + i + "]", addresses.get(i));
     }
-    spec.chosen("type", List.of("ClusterIP", "ExternalName", "LoadBalancer", "NodePort"));
-    samePorts(spec, type);
-    balancer(spec, type.equals("LoadBalancer"), old);
-    traffic(spec, type);
+    spec.requireOneOf("type", List.of("ClusterIP", "ExternalName", "LoadBalancer", "NodePort"));
+    checkDuplicatePorts(spec, type);
+    loadBalancer(spec, type.equals("LoadBalancer"), old);
+    trafficPolicies(spec, type);
   }
 
-  private static void externalName(Part spec) {
+  private static void externalName(FieldValidator spec) {
     for (String name : List.of("clusterIPs", "ipFamilies", "ipFamilyPolicy")) {
       if (spec.has(name)) {
         spec.forbidden(name, "may not be set for ExternalName services");
       }
     }
-    String name = spec.text("externalName");
-    String bare = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
-    if (bare.isEmpty()) {
+    String name = spec.string("externalName");
+    String trimmed = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+    if (trimmed.isEmpty()) {
       spec.required("externalName", "");
     } else {
-      spec.named("externalName", bare, Names.dnsSubdomain(bare));
+      spec.addInvalid("externalName", trimmed, Names.dnsSubdomain(trimmed));
     }
   }
 
-  private static void ports(Part spec) {
-    List<Part> ports = spec.parts("ports");
-    for (Part port : ports) {
+  private static void ports(FieldValidator spec) {
+    List<FieldValidator> ports = spec.children("ports");
+    for (FieldValidator port : ports) {
       if (ports.size() > 1) {
-        port.presentAndFormed("name", Names::dnsLabel);
+        port.requireFormat("name", Names::dnsLabel);
       } else {
-        port.formed("name", Names::dnsLabel);
+        port.checkFormat("name", Names::dnsLabel);
       }
       ContainerValidation.portNumber(port, "port");
-      port.chosen("protocol", ContainerValidation.PROTOCOLS);
+      port.requireOneOf("protocol", ContainerValidation.PROTOCOLS);
       if (port.has("targetPort")) {
-        HandlerValidation.port(port, "targetPort");
+        ProbeAndHookValidation.port(port, "targetPort");
       }
-      port.formed("appProtocol", Names::qualifiedName);
+      port.checkFormat("appProtocol", Names::qualifiedName);
     }
-    Part.distinct(ports, "name");
+    FieldValidator.checkUnique(ports, "name");
   }
 
-  private static void affinity(Part spec) {
-    spec.chosen("sessionAffinity", List.of("ClientIP", "None"));
-    Part config = spec.part("sessionAffinityConfig");
-    if (spec.text("sessionAffinity").equals("None") && spec.has("sessionAffinityConfig")) {
+  private static void affinity(FieldValidator spec) {
+    spec.requireOneOf("sessionAffinity", List.of("ClientIP", "None"));
+    FieldValidator config = spec.child("sessionAffinityConfig");
+    if (spec.string("sessionAffinity").equals("None") && spec.has("sessionAffinityConfig")) {
       spec.forbidden("sessionAffinityConfig", "must not be set when session affinity is None");
-    } else if (spec.text("sessionAffinity").equals("ClientIP")) {
-      Long seconds = config.part("clientIP").number("timeoutSeconds");
+    } else if (spec.string("sessionAffinity").equals("ClientIP")) {
+      Long seconds = config.child("clientIP").number("timeoutSeconds");
       if (seconds == null) {
         config.required("clientIP.timeoutSeconds", "when session affinity type is ClientIP");
       } else if (seconds <= 0 || seconds > AFFINITY_MAX) {
@@ -105,47 +105,48 @@ final class ServiceValidation {
   }
 
   /** Checks that ports and node ports are unique per protocol. */
-  private static void samePorts(Part spec, String type) {
+  private static void checkDuplicatePorts(FieldValidator spec, String type) {
     Set<String> nodePorts = new HashSet<>();
     Set<String> ports = new HashSet<>();
-    for (Part port : spec.parts("ports")) {
+    for (FieldValidator port : spec.children("ports")) {
       long number = port.number("nodePort", 0);
       if (number != 0 && type.equals("ClusterIP")) {
         port.forbidden("nodePort", "may not be used when `type` is 'ClusterIP'");
       }
-      if (number != 0 && !nodePorts.add(port.text("protocol") + number)) {
+      if (number != 0 && !nodePorts.add(port.string("protocol") + number)) {
         port.duplicate("nodePort", number);
       }
     }
-    for (Part port : spec.parts("ports")) {
-      if (!ports.add(port.text("protocol") + port.number("port", 0))) {
+    for (FieldValidator port : spec.children("ports")) {
+      if (!ports.add(port.string("protocol") + port.number("port", 0))) {
         port.duplicate(
-            "", JsonObject.of("port", port.number("port", 0), "protocol", port.text("protocol")));
+            "", JsonObject.of("port", port.number("port", 0), "protocol", port.string("protocol")));
       }
     }
   }
 
-  private static void balancer(Part spec, boolean balanced, @Nullable JsonObject old) {
-    List<String> ranges = spec.texts("loadBalancerSourceRanges");
-    if (!ranges.isEmpty() && !balanced) {
-      spec.forbidden("LoadBalancerSourceRanges", BALANCED_ONLY);
+  private static void loadBalancer(
+      FieldValidator spec, boolean isLoadBalancer, @Nullable JsonObject old) {
+    List<String> cidrs = spec.strings("loadBalancerSourceRanges");
+    if (!cidrs.isEmpty() && !isLoadBalancer) {
+      spec.forbidden("LoadBalancerSourceRanges", LOAD_BALANCER_ONLY);
     }
-    for (int i = 0; i < ranges.size(); i++) {
-      if (!IpAddresses.isCidr(ranges.get(i).strip())) {
+    for (int i = 0; i < cidrs.size(); i++) {
+      if (!IpAddresses.isCidr(cidrs.get(i).strip())) {
         spec.invalid(
             "LoadBalancerSourceRanges[" + i + "]",
-            ranges.get(i).strip(),
+            cidrs.get(i).strip(),
             "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)");
       }
     }
     for (String name : List.of("allocateLoadBalancerNodePorts", "loadBalancerClass")) {
-      if (spec.has(name) && !balanced) {
-        spec.forbidden(name, BALANCED_ONLY);
+      if (spec.has(name) && !isLoadBalancer) {
+        spec.forbidden(name, LOAD_BALANCER_ONLY);
       }
     }
-    if (balanced) {
-      spec.formed("loadBalancerClass", Names::qualifiedName);
-      JsonObject before = old == null ? null : Validation.part(old, "spec");
+    if (isLoadBalancer) {
+      spec.checkFormat("loadBalancerClass", Names::qualifiedName);
+      JsonObject before = old == null ? null : Validation.objectOrEmpty(old, "spec");
       if (before != null
           && before.string("type", "").equals("LoadBalancer")
           && !Objects.equals(before.get("loadBalancerClass"), spec.value("loadBalancerClass"))) {
@@ -155,22 +156,22 @@ final class ServiceValidation {
     }
   }
 
-  private static void traffic(Part spec, String type) {
+  private static void trafficPolicies(FieldValidator spec, String type) {
     List<String> policies = List.of("Cluster", "Local");
     boolean exposed =
         type.equals("LoadBalancer")
             || type.equals("NodePort")
-            || type.equals("ClusterIP") && !spec.texts("externalIPs").isEmpty();
-    String policy = spec.text("externalTrafficPolicy");
+            || type.equals("ClusterIP") && !spec.strings("externalIPs").isEmpty();
+    String policy = spec.string("externalTrafficPolicy");
     if (exposed) {
-      spec.chosen("externalTrafficPolicy", policies);
+      spec.requireOneOf("externalTrafficPolicy", policies);
     } else if (!policy.isEmpty()) {
       spec.invalid(
           "externalTrafficPolicy", policy, "may only be set for externally-accessible services");
     }
-    boolean checked = type.equals("LoadBalancer") && policy.equals("Local");
+    boolean needsHealthCheck = type.equals("LoadBalancer") && policy.equals("Local");
     long port = spec.number("healthCheckNodePort", 0);
-    if (port != 0 && !checked) {
+    if (port != 0 && !needsHealthCheck) {
       spec.invalid(
           "healthCheckNodePort",
           port,

@@ -16,34 +16,34 @@ final class StorageClassValidation {
 
   private StorageClassValidation() {}
 
-  static void storageClass(Part type, @Nullable JsonObject old) {
+  static void storageClass(FieldValidator type, @Nullable JsonObject old) {
     if (old != null) {
       for (String name : List.of("parameters", "provisioner", "reclaimPolicy")) {
         if (!Objects.equals(type.value(name), old.get(name))) {
           type.forbidden(name, "updates to " + name + " are forbidden.");
         }
       }
-      type.same("volumeBindingMode", old);
+      type.checkImmutable("volumeBindingMode", old);
     }
-    if (type.present("provisioner")) {
-      String name = type.text("provisioner").toLowerCase(Locale.ROOT);
-      type.named("provisioner", type.text("provisioner"), Names.qualifiedName(name));
+    if (type.requireNonEmpty("provisioner")) {
+      String name = type.string("provisioner").toLowerCase(Locale.ROOT);
+      type.addInvalid("provisioner", type.string("provisioner"), Names.qualifiedName(name));
     }
     parameters(type);
     type.oneOf("reclaimPolicy", List.of("Delete", "Retain"));
-    type.chosen("volumeBindingMode", List.of("Immediate", "WaitForFirstConsumer"));
-    for (Part term : type.parts("allowedTopologies")) {
-      for (Part expression : term.parts("matchLabelExpressions")) {
-        if (expression.texts("values").isEmpty()) {
+    type.requireOneOf("volumeBindingMode", List.of("Immediate", "WaitForFirstConsumer"));
+    for (FieldValidator term : type.children("allowedTopologies")) {
+      for (FieldValidator expression : term.children("matchLabelExpressions")) {
+        if (expression.strings("values").isEmpty()) {
           expression.required("values", "");
         }
-        LabelRules.key(expression, "key");
+        LabelValidation.key(expression, "key");
       }
     }
   }
 
-  private static void parameters(Part type) {
-    JsonObject parameters = type.part("parameters").fields();
+  private static void parameters(FieldValidator type) {
+    JsonObject parameters = type.child("parameters").fields();
     if (parameters.size() > PARAMETERS_MAX) {
       type.tooLong("parameters", PARAMETERS_MAX);
     }
@@ -52,41 +52,41 @@ final class StorageClassValidation {
     }
   }
 
-  static void driver(Part driver, @Nullable JsonObject old) {
-    Part spec = driver.part("spec");
+  static void driver(FieldValidator driver, @Nullable JsonObject old) {
+    FieldValidator spec = driver.child("spec");
     spec.oneOf("fsGroupPolicy", List.of("File", "None", "ReadWriteOnceWithFSType"));
-    for (String mode : spec.texts("volumeLifecycleModes")) {
+    for (String mode : spec.strings("volumeLifecycleModes")) {
       if (!mode.equals("Persistent") && !mode.equals("Ephemeral")) {
         spec.unsupported("volumeLifecycleModes", mode, List.of("Ephemeral", "Persistent"));
       }
     }
     if (old != null) {
-      spec.same("attachRequired", Validation.part(old, "spec"));
+      spec.checkImmutable("attachRequired", Validation.objectOrEmpty(old, "spec"));
     }
   }
 
-  static void attachment(Part attachment, @Nullable JsonObject old) {
-    Part spec = attachment.part("spec");
-    VolumeSources.driver(spec, "attacher");
-    if (!spec.part("source").has("persistentVolumeName")
-        && !spec.part("source").has("inlineVolumeSpec")) {
+  static void attachment(FieldValidator attachment, @Nullable JsonObject old) {
+    FieldValidator spec = attachment.child("spec");
+    VolumeSourceValidation.driver(spec, "attacher");
+    if (!spec.child("source").has("persistentVolumeName")
+        && !spec.child("source").has("inlineVolumeSpec")) {
       spec.required(
           "source", "must specify exactly one of inlineVolumeSpec and persistentVolumeName");
     }
-    spec.present("nodeName");
+    spec.requireNonEmpty("nodeName");
     if (old != null) {
-      attachment.same("spec", old);
+      attachment.checkImmutable("spec", old);
     }
   }
 
-  static void attributesClass(Part type, @Nullable JsonObject old) {
-    VolumeSources.driver(type, "driverName");
-    if (type.part("parameters").isEmpty()) {
+  static void attributesClass(FieldValidator type, @Nullable JsonObject old) {
+    VolumeSourceValidation.driver(type, "driverName");
+    if (type.child("parameters").isEmpty()) {
       type.required("parameters", "must contain at least one key/value pair");
     }
     if (old != null) {
-      type.same("driverName", old);
-      type.same("parameters", old);
+      type.checkImmutable("driverName", old);
+      type.checkImmutable("parameters", old);
     }
   }
 }

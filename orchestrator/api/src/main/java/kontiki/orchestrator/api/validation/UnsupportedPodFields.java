@@ -30,31 +30,31 @@ final class UnsupportedPodFields {
     this.warnings = warnings;
   }
 
-  static void add(Part spec, List<String> warnings) {
+  static void add(FieldValidator spec, List<String> warnings) {
     UnsupportedPodFields fields = new UnsupportedPodFields(warnings);
     fields.pod(spec);
-    spec.parts("volumes").forEach(fields::volume);
+    spec.children("volumes").forEach(fields::volume);
     for (String list : List.of("initContainers", "containers", "ephemeralContainers")) {
-      spec.parts(list).forEach(fields::container);
+      spec.children(list).forEach(fields::container);
     }
-    for (Part init : spec.parts("initContainers")) {
-      if (!ContainerValidation.isSidecar(init.fields()) && !spec.flag("hostNetwork")) {
-        init.parts("ports")
+    for (FieldValidator init : spec.children("initContainers")) {
+      if (!ContainerValidation.isSidecar(init.fields()) && !spec.bool("hostNetwork")) {
+        init.children("ports")
             .forEach(port ->
                 fields.ifSet(port, "hostPort", "not forwarded to a non-sidecar init container"));
       }
     }
   }
 
-  private void pod(Part spec) {
+  private void pod(FieldValidator spec) {
     ifSet(spec, "resourceClaims", NO_START);
     ifSet(spec, "schedulingGroup", IGNORED + "; each pod is scheduled individually");
     if (Boolean.FALSE.equals(spec.value("hostUsers"))) {
       ifSet(spec, "hostUsers", "user namespaces are " + NO_START);
     }
-    Part context = spec.part("securityContext");
+    FieldValidator context = spec.child("securityContext");
     ifSet(context, "windowsOptions", "ignored, because nodes run Linux");
-    if (context.text("seLinuxChangePolicy").equals("MountOption")) {
+    if (context.string("seLinuxChangePolicy").equals("MountOption")) {
       ifSet(
           context,
           "seLinuxChangePolicy",
@@ -62,48 +62,48 @@ final class UnsupportedPodFields {
     }
   }
 
-  private void volume(Part volume) {
+  private void volume(FieldValidator volume) {
     volume.fields().keys().stream()
         .filter(VOLUME_TYPES::contains)
         .forEach(type -> warnings.add(volume.path(type) + ": " + NO_START + "; use a CSI driver"));
-    for (Part source : volume.part("projected").parts("sources")) {
+    for (FieldValidator source : volume.child("projected").children("sources")) {
       ifSet(source, "clusterTrustBundle", NO_START + " unless this source is optional");
       ifSet(source, "podCertificate", NO_START);
-      source.part("downwardAPI").parts("items").forEach(this::fieldRef);
+      source.child("downwardAPI").children("items").forEach(this::fieldRef);
     }
-    volume.part("downwardAPI").parts("items").forEach(this::fieldRef);
-    Part template = volume.part("ephemeral").part("volumeClaimTemplate");
-    Part metadata = template.part("metadata");
+    volume.child("downwardAPI").children("items").forEach(this::fieldRef);
+    FieldValidator template = volume.child("ephemeral").child("volumeClaimTemplate");
+    FieldValidator metadata = template.child("metadata");
     metadata.fields().keys().stream()
         .filter(field -> !field.equals("labels") && !field.equals("annotations"))
         .forEach(
             field -> ifSet(metadata, field, "ignored; only labels and annotations are copied"));
     ifSet(
-        template.part("spec").part("resources"),
+        template.child("spec").child("resources"),
         "limits",
         "ignored; the size is taken from the request");
   }
 
-  private void container(Part container) {
+  private void container(FieldValidator container) {
     ifSet(container, "restartPolicyRules", IGNORED + "; the pod's restartPolicy applies");
-    ifSet(container.part("resources"), "claims", NO_START);
-    ifSet(container.part("securityContext"), "windowsOptions", "ignored, because nodes run Linux");
-    container.parts("env").forEach(variable -> fieldRef(variable.part("valueFrom")));
-    Part lifecycle = container.part("lifecycle");
+    ifSet(container.child("resources"), "claims", NO_START);
+    ifSet(container.child("securityContext"), "windowsOptions", "ignored, because nodes run Linux");
+    container.children("env").forEach(variable -> fieldRef(variable.child("valueFrom")));
+    FieldValidator lifecycle = container.child("lifecycle");
     ifSet(lifecycle, "stopSignal", IGNORED + "; set STOPSIGNAL in the image");
     for (String hook : List.of("postStart", "preStop")) {
-      ifSet(lifecycle.part(hook), "tcpSocket", "not supported; the hook will fail");
+      ifSet(lifecycle.child(hook), "tcpSocket", "not supported; the hook will fail");
     }
   }
 
-  private void fieldRef(Part owner) {
-    Part reference = owner.part("fieldRef");
-    if (!reference.text("apiVersion").equals("v1")) {
+  private void fieldRef(FieldValidator owner) {
+    FieldValidator reference = owner.child("fieldRef");
+    if (!reference.string("apiVersion").equals("v1")) {
       ifSet(reference, "apiVersion", "ignored; the path is read as in v1");
     }
   }
 
-  private void ifSet(Part part, String field, String message) {
+  private void ifSet(FieldValidator part, String field, String message) {
     Object value = part.value(field);
     boolean empty =
         value == null

@@ -15,43 +15,44 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Validation {
   /** The validation rules of a kind. */
-  interface Rules {
+  interface KindRules {
     /**
      * @param old the existing object, or null on create
      */
-    void check(Part object, @Nullable JsonObject old);
+    void check(FieldValidator object, @Nullable JsonObject old);
   }
 
-  private static final Map<String, Rules> RULES =
+  private static final Map<String, KindRules> RULES =
       Map.ofEntries(
           Map.entry("core/v1.Pod", PodValidation::pod),
-          Map.entry("core/v1.PodTemplate", CoreValidation::podTemplate),
-          Map.entry("core/v1.ReplicationController", WorkloadValidation::controller),
+          Map.entry("core/v1.PodTemplate", MiscKindValidation::podTemplate),
+          Map.entry("core/v1.ReplicationController", WorkloadValidation::replicationController),
           Map.entry("core/v1.Service", ServiceValidation::service),
           Map.entry("core/v1.Endpoints", EndpointValidation::endpoints),
-          Map.entry("core/v1.ConfigMap", ConfigValidation::configMap),
-          Map.entry("core/v1.Secret", ConfigValidation::secret),
+          Map.entry("core/v1.ConfigMap", ConfigMapSecretValidation::configMap),
+          Map.entry("core/v1.Secret", ConfigMapSecretValidation::secret),
           Map.entry("core/v1.Node", NodeValidation::node),
-          Map.entry("core/v1.ResourceQuota", LimitValidation::quota),
-          Map.entry("core/v1.LimitRange", LimitValidation::limitRange),
-          Map.entry("core/v1.PersistentVolume", StorageValidation::volume),
-          Map.entry("core/v1.PersistentVolumeClaim", StorageValidation::claim),
+          Map.entry("core/v1.ResourceQuota", QuotaAndLimitRangeValidation::quota),
+          Map.entry("core/v1.LimitRange", QuotaAndLimitRangeValidation::limitRange),
+          Map.entry("core/v1.PersistentVolume", PersistentVolumeValidation::volume),
+          Map.entry("core/v1.PersistentVolumeClaim", PersistentVolumeValidation::claim),
           Map.entry("apps/v1.Deployment", WorkloadValidation::deployment),
           Map.entry("apps/v1.ReplicaSet", WorkloadValidation::replicaSet),
           Map.entry("apps/v1.StatefulSet", WorkloadValidation::statefulSet),
           Map.entry("apps/v1.DaemonSet", WorkloadValidation::daemonSet),
-          Map.entry("apps/v1.ControllerRevision", CoreValidation::revision),
+          Map.entry("apps/v1.ControllerRevision", MiscKindValidation::controllerRevision),
           Map.entry("batch/v1.Job", JobValidation::job),
           Map.entry("batch/v1.CronJob", JobValidation::cronJob),
           Map.entry("autoscaling/v1.HorizontalPodAutoscaler", AutoscalerValidation::autoscaler),
           Map.entry("autoscaling/v2.HorizontalPodAutoscaler", AutoscalerValidation::autoscaler),
-          Map.entry("policy/v1.PodDisruptionBudget", PolicyValidation::disruptionBudget),
+          Map.entry(
+              "policy/v1.PodDisruptionBudget", PodDisruptionBudgetValidation::disruptionBudget),
           Map.entry("discovery/v1.EndpointSlice", EndpointValidation::slice),
           Map.entry("networking/v1.Ingress", NetworkValidation::ingress),
           Map.entry("networking/v1.IngressClass", NetworkValidation::ingressClass),
           Map.entry("networking/v1.NetworkPolicy", NetworkValidation::networkPolicy),
-          Map.entry("networking/v1.IPAddress", CoreValidation::address),
-          Map.entry("networking/v1.ServiceCIDR", CoreValidation::addressRange),
+          Map.entry("networking/v1.IPAddress", MiscKindValidation::ipAddress),
+          Map.entry("networking/v1.ServiceCIDR", MiscKindValidation::serviceCidr),
           Map.entry("storage/v1.StorageClass", StorageClassValidation::storageClass),
           Map.entry("storage/v1.CSIDriver", StorageClassValidation::driver),
           Map.entry("storage/v1.VolumeAttachment", StorageClassValidation::attachment),
@@ -64,10 +65,11 @@ public final class Validation {
           Map.entry("scheduling/v1.PriorityClass", NodeValidation::priorityClass),
           Map.entry("coordination/v1.Lease", NodeValidation::lease),
           Map.entry("node/v1.RuntimeClass", NodeValidation::runtimeClass),
-          Map.entry("flowcontrol/v1.FlowSchema", FlowValidation::schema),
-          Map.entry("flowcontrol/v1.PriorityLevelConfiguration", FlowValidation::level),
-          Map.entry("resource/v1.ResourceClaim", DeviceValidation::claim),
-          Map.entry("resource/v1.ResourceClaimTemplate", DeviceValidation::template),
+          Map.entry("flowcontrol/v1.FlowSchema", FlowControlValidation::flowSchema),
+          Map.entry(
+              "flowcontrol/v1.PriorityLevelConfiguration", FlowControlValidation::priorityLevel),
+          Map.entry("resource/v1.ResourceClaim", ResourceClaimValidation::claim),
+          Map.entry("resource/v1.ResourceClaimTemplate", ResourceClaimValidation::template),
           Map.entry(
               "admissionregistration/v1.MutatingWebhookConfiguration", WebhookValidation::webhooks),
           Map.entry(
@@ -86,10 +88,10 @@ public final class Validation {
               "admissionregistration/v1.MutatingAdmissionPolicyBinding",
               AdmissionPolicyValidation::binding),
           Map.entry("apiregistration/v1.APIService", WebhookValidation::apiService),
-          Map.entry("apiextensions/v1.CustomResourceDefinition", ExtensionValidation::definition));
+          Map.entry("apiextensions/v1.CustomResourceDefinition", CrdSpecValidation::crd));
 
   /** Status validation rules, for the kinds that have any. */
-  private static final Map<String, Rules> STATUS_RULES =
+  private static final Map<String, KindRules> STATUS_RULES =
       Map.of(
           "batch/v1.Job",
           (job, old) -> JobStatusValidation.update(job, Objects.requireNonNull(old)));
@@ -103,13 +105,13 @@ public final class Validation {
    */
   public static List<FieldError> metadata(
       ResourceType type, JsonObject object, @Nullable JsonObject old) {
-    Part whole = Part.root(object);
+    FieldValidator root = FieldValidator.root(object);
     if (old == null) {
-      MetadataValidation.create(type, whole.part("metadata"));
+      MetadataValidation.create(type, root.child("metadata"));
     } else {
-      MetadataValidation.update(type, whole.part("metadata"), part(old, "metadata"));
+      MetadataValidation.update(type, root.child("metadata"), objectOrEmpty(old, "metadata"));
     }
-    return whole.errors();
+    return root.errors();
   }
 
   /** Validates a new object, which must be in canonical form with defaults applied. */
@@ -124,35 +126,36 @@ public final class Validation {
 
   /** Validates a status update. */
   public static List<FieldError> status(StructType type, JsonObject object, JsonObject old) {
-    Rules rules = STATUS_RULES.get(type.home() + "." + type.name());
+    KindRules rules = STATUS_RULES.get(type.home() + "." + type.name());
     return rules == null ? List.of() : errors(rules, object, old);
   }
 
   private static List<FieldError> check(
       StructType type, JsonObject object, @Nullable JsonObject old) {
-    Rules rules = RULES.get(type.home() + "." + type.name());
+    KindRules rules = RULES.get(type.home() + "." + type.name());
     return rules == null ? List.of() : errors(rules, object, old);
   }
 
-  private static List<FieldError> errors(Rules rules, JsonObject object, @Nullable JsonObject old) {
-    Part whole = Part.root(object);
-    rules.check(whole, old);
-    return whole.errors();
+  private static List<FieldError> errors(
+      KindRules rules, JsonObject object, @Nullable JsonObject old) {
+    FieldValidator root = FieldValidator.root(object);
+    rules.check(root, old);
+    return root.errors();
   }
 
   /** Validates an update of a pod's {@code ephemeralcontainers} subresource. */
   public static List<FieldError> ephemeralContainers(JsonObject pod, JsonObject old) {
-    return errors((whole, before) -> PodUpdateValidation.ephemeral(whole, old), pod, old);
+    return errors((root, before) -> PodUpdateValidation.ephemeral(root, old), pod, old);
   }
 
   /** Validates an in-place resize of a pod. */
   public static List<FieldError> resize(JsonObject pod, JsonObject old) {
-    return errors((whole, before) -> PodUpdateValidation.resize(whole, old), pod, old);
+    return errors((root, before) -> PodUpdateValidation.resize(root, old), pod, old);
   }
 
   /** Returns the object under a key, or a detached empty object if there is none. */
-  static JsonObject part(JsonObject object, String key) {
-    JsonObject part = object.object(key);
-    return part == null ? new JsonObject(0) : part;
+  static JsonObject objectOrEmpty(JsonObject object, String key) {
+    JsonObject child = object.object(key);
+    return child == null ? new JsonObject(0) : child;
   }
 }

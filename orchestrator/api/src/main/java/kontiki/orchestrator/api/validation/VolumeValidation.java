@@ -15,7 +15,7 @@ final class VolumeValidation {
   private static final long MODE_MAX = 0777;
 
   /** The volume source types, in the order in which Kubernetes checks them. */
-  private static final List<String> KINDS =
+  private static final List<String> SOURCE_TYPES =
       List.of(
           "emptyDir",
           "hostPath",
@@ -48,15 +48,15 @@ final class VolumeValidation {
           "ephemeral",
           "image");
 
-  private static final Map<String, Consumer<Part>> RULES =
+  private static final Map<String, Consumer<FieldValidator>> RULES =
       Map.ofEntries(
           Map.entry("emptyDir", VolumeValidation::emptyDir),
-          Map.entry("gitRepo", VolumeValidation::repository),
+          Map.entry("gitRepo", VolumeValidation::gitRepo),
           Map.entry("secret", source -> files(source, "secretName")),
           Map.entry("configMap", source -> files(source, "name")),
-          Map.entry("persistentVolumeClaim", VolumeSources.needs("claimName")),
-          Map.entry("downwardAPI", VolumeValidation::fields),
-          Map.entry("projected", ProjectionValidation::check),
+          Map.entry("persistentVolumeClaim", VolumeSourceValidation.requireFields("claimName")),
+          Map.entry("downwardAPI", VolumeValidation::downwardApi),
+          Map.entry("projected", ProjectedVolumeValidation::check),
           Map.entry("csi", VolumeValidation::driver),
           Map.entry("ephemeral", VolumeValidation::ephemeral),
           Map.entry("image", VolumeValidation::image));
@@ -68,30 +68,30 @@ final class VolumeValidation {
    *
    * @param podName empty for a pod template
    */
-  static Map<String, Part> check(Part spec, String podName) {
-    List<Part> volumes = spec.parts("volumes");
+  static Map<String, FieldValidator> check(FieldValidator spec, String podName) {
+    List<FieldValidator> volumes = spec.children("volumes");
     if (volumes.isEmpty()) {
       return Map.of();
     }
-    Map<String, Part> sound = new HashMap<>();
+    Map<String, FieldValidator> validVolumes = new HashMap<>();
     Set<String> claims = new HashSet<>();
-    for (Part volume : volumes) {
+    for (FieldValidator volume : volumes) {
       if (!podName.isEmpty() && volume.has("ephemeral")) {
-        claims.add(podName + "-" + volume.text("name"));
+        claims.add(podName + "-" + volume.string("name"));
       }
     }
-    for (Part volume : volumes) {
+    for (FieldValidator volume : volumes) {
       int before = volume.errors().size();
-      VolumeSources.check(volume, KINDS, RULES);
-      String name = volume.text("name");
-      volume.presentAndFormed("name", Names::dnsLabel);
-      if (sound.containsKey(name)) {
+      VolumeSourceValidation.check(volume, SOURCE_TYPES, RULES);
+      String name = volume.string("name");
+      volume.requireFormat("name", Names::dnsLabel);
+      if (validVolumes.containsKey(name)) {
         volume.duplicate("name", name);
       }
       if (volume.errors().size() == before) {
-        sound.put(name, volume);
+        validVolumes.put(name, volume);
       }
-      String claim = volume.part("persistentVolumeClaim").text("claimName");
+      String claim = volume.child("persistentVolumeClaim").string("claimName");
       if (claims.contains(claim)) {
         volume.invalid(
             "persistentVolumeClaim.claimName",
@@ -99,82 +99,82 @@ final class VolumeValidation {
             "must not reference a PVC that gets created for an ephemeral volume");
       }
     }
-    return sound;
+    return validVolumes;
   }
 
-  private static void emptyDir(Part source) {
-    String limit = source.text("sizeLimit");
+  private static void emptyDir(FieldValidator source) {
+    String limit = source.string("sizeLimit");
     if (!limit.isEmpty() && Quantity.parse(limit).signum() < 0) {
       source.forbidden("sizeLimit", "SizeLimit field must be a valid resource quantity");
     }
   }
 
-  private static void repository(Part source) {
-    source.present("repository");
-    localPath(source, "directory", source.text("directory"));
+  private static void gitRepo(FieldValidator source) {
+    source.requireNonEmpty("repository");
+    localPath(source, "directory", source.string("directory"));
   }
 
-  private static void files(Part source, String name) {
-    source.present(name);
+  private static void files(FieldValidator source, String name) {
+    source.requireNonEmpty(name);
     mode(source, "defaultMode");
-    source.parts("items").forEach(VolumeValidation::item);
+    source.children("items").forEach(VolumeValidation::keyToPath);
   }
 
   /** Validates a mapping from a ConfigMap or Secret key to a file. */
-  static void item(Part item) {
-    item.present("key");
-    item.present("path");
-    ownPath(item, "path", item.text("path"));
+  static void keyToPath(FieldValidator item) {
+    item.requireNonEmpty("key");
+    item.requireNonEmpty("path");
+    localNonReservedPath(item, "path", item.string("path"));
     mode(item, "mode");
   }
 
-  private static void fields(Part source) {
+  private static void downwardApi(FieldValidator source) {
     mode(source, "defaultMode");
-    source.parts("items").forEach(item -> fieldFile(source, item));
+    source.children("items").forEach(item -> downwardApiFile(source, item));
   }
 
   /**
    * Validates a downward API file. Kubernetes reports its errors at the path of the source, not of
    * the item.
    */
-  static void fieldFile(Part source, Part item) {
-    Part file = source.with(item.fields());
-    file.present("path");
-    ownPath(file, "path", file.text("path"));
+  static void downwardApiFile(FieldValidator source, FieldValidator item) {
+    FieldValidator file = source.withFields(item.fields());
+    file.requireNonEmpty("path");
+    localNonReservedPath(file, "path", file.string("path"));
     if (file.has("fieldRef")) {
-      EnvironmentValidation.field(file.part("fieldRef"), EnvironmentValidation.FILE_FIELDS);
+      EnvVarValidation.field(file.child("fieldRef"), EnvVarValidation.DOWNWARD_API_VOLUME_FIELDS);
       if (file.has("resourceFieldRef")) {
         file.invalid(
             "", "resource", "fieldRef and resourceFieldRef can not be specified simultaneously");
       }
     } else if (file.has("resourceFieldRef")) {
-      EnvironmentValidation.resource(file.part("resourceFieldRef"), true);
+      EnvVarValidation.resource(file.child("resourceFieldRef"), true);
     } else {
       file.required("", "one of fieldRef and resourceFieldRef is required");
     }
     mode(file, "mode");
   }
 
-  private static void driver(Part source) {
-    VolumeSources.driver(source, "driver");
+  private static void driver(FieldValidator source) {
+    VolumeSourceValidation.driver(source, "driver");
     if (source.has("nodePublishSecretRef")) {
-      source.part("nodePublishSecretRef").presentAndFormed("name", Names::dnsSubdomain);
+      source.child("nodePublishSecretRef").requireFormat("name", Names::dnsSubdomain);
     }
   }
 
-  private static void ephemeral(Part source) {
+  private static void ephemeral(FieldValidator source) {
     if (source.has("volumeClaimTemplate")) {
-      StorageValidation.claimSpec(source.part("volumeClaimTemplate").part("spec"));
+      PersistentVolumeValidation.claimSpec(source.child("volumeClaimTemplate").child("spec"));
     } else {
       source.required("volumeClaimTemplate", "");
     }
   }
 
-  private static void image(Part source) {
-    source.chosen("pullPolicy", List.of("Always", "IfNotPresent", "Never"));
+  private static void image(FieldValidator source) {
+    source.requireOneOf("pullPolicy", List.of("Always", "IfNotPresent", "Never"));
   }
 
-  static void mode(Part part, String name) {
+  static void mode(FieldValidator part, String name) {
     Long mode = part.number(name);
     if (mode != null && (mode < 0 || mode > MODE_MAX)) {
       part.invalid(name, mode, "must be a number between 0 and 0777 (octal), both inclusive");
@@ -182,7 +182,7 @@ final class VolumeValidation {
   }
 
   /** Checks that a path is relative and has no ".." element. */
-  static void localPath(Part part, String name, String path) {
+  static void localPath(FieldValidator part, String name, String path) {
     if (path.startsWith("/")) {
       part.invalid(name, path, "must be a relative path");
     }
@@ -195,16 +195,16 @@ final class VolumeValidation {
    * Validates a local path and rejects the ".." prefix, which is reserved for the kubelet's own
    * files.
    */
-  static void ownPath(Part part, String name, String path) {
+  static void localNonReservedPath(FieldValidator part, String name, String path) {
     localPath(part, name, path);
     if (path.startsWith("..") && !path.startsWith("../")) {
       part.invalid(name, path, "must not start with '..'");
     }
   }
 
-  static void noBackstep(Part part, String name) {
-    if (hasBackstep(part.text(name))) {
-      part.invalid(name, part.text(name), "must not contain '..'");
+  static void noBackstep(FieldValidator part, String name) {
+    if (hasBackstep(part.string(name))) {
+      part.invalid(name, part.string(name), "must not contain '..'");
     }
   }
 

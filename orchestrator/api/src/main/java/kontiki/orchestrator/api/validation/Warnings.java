@@ -17,33 +17,35 @@ import org.jspecify.annotations.Nullable;
  * the same messages as Kubernetes. A table maps each kind to its checks. Stateless and thread-safe.
  */
 public final class Warnings {
-  private static final String CLASS = "kubernetes.io/ingress.class";
-  private static final String STORAGE_CLASS = "volume.beta.kubernetes.io/storage-class";
-  private static final String HINTS = "service.kubernetes.io/topology-aware-hints";
+  private static final String INGRESS_CLASS_ANNOTATION = "kubernetes.io/ingress.class";
+  private static final String STORAGE_CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
+  private static final String TOPOLOGY_HINTS_ANNOTATION =
+      "service.kubernetes.io/topology-aware-hints";
 
   /** If a Job exceeds both limits, its status may grow too large. */
-  private static final int MOST_COMPLETIONS = 100_000;
+  private static final int COMPLETIONS_SOFT_LIMIT = 100_000;
 
-  private static final int MOST_PARALLELISM = 10_000;
+  private static final int PARALLELISM_SOFT_LIMIT = 10_000;
 
-  private static final Map<String, BiConsumer<Part, List<String>>> KINDS =
+  private static final Map<String, BiConsumer<FieldValidator, List<String>>> KINDS =
       Map.ofEntries(
           Map.entry("core/v1.Pod", PodWarnings::add),
-          Map.entry("core/v1.PodTemplate", (all, to) -> PodWarnings.add(all.part("template"), to)),
+          Map.entry("core/v1.PodTemplate", (all, to) -> PodWarnings.add(all.child("template"), to)),
           Map.entry("core/v1.ReplicationController", Warnings::workload),
           Map.entry("apps/v1.Deployment", Warnings::workload),
           Map.entry("apps/v1.ReplicaSet", Warnings::workload),
           Map.entry("apps/v1.StatefulSet", Warnings::statefulSet),
           Map.entry("apps/v1.DaemonSet", Warnings::workload),
           Map.entry("batch/v1.Job", Warnings::job),
-          Map.entry("batch/v1.CronJob", (all, to) -> job(all.part("spec").part("jobTemplate"), to)),
+          Map.entry(
+              "batch/v1.CronJob", (all, to) -> job(all.child("spec").child("jobTemplate"), to)),
           Map.entry("core/v1.Service", Warnings::service),
           Map.entry("networking/v1.Ingress", Warnings::ingress),
           Map.entry("core/v1.PersistentVolume", Warnings::volume),
           Map.entry("core/v1.PersistentVolumeClaim", Warnings::claim));
 
   /** Describes what an object's name is used in, by kind. */
-  private static final Map<String, String> NAMED_AFTER =
+  private static final Map<String, String> NAME_USAGE =
       Map.of(
           "core/v1.Pod", "the Pod's hostname",
           "apps/v1.Deployment", "Pod names and hostnames",
@@ -61,46 +63,49 @@ public final class Warnings {
    */
   public static List<String> of(StructType type, JsonObject object, @Nullable JsonObject old) {
     String kind = type.home() + "." + type.name();
-    BiConsumer<Part, List<String>> warnings = KINDS.get(kind);
+    BiConsumer<FieldValidator, List<String>> warnings = KINDS.get(kind);
     boolean changed = old == null || !Objects.equals(object.get("spec"), old.get("spec"));
     if (!changed || warnings == null) {
       return List.of();
     }
-    Part whole = Part.root(object);
+    FieldValidator root = FieldValidator.root(object);
     List<String> found = new ArrayList<>();
     if (old == null) {
-      created(whole, kind, found);
+      warnOnCreate(root, kind, found);
     }
-    warnings.accept(whole, found);
+    warnings.accept(root, found);
     return found;
   }
 
-  private static void created(Part whole, String kind, List<String> found) {
-    Part metadata = whole.part("metadata");
-    String use = NAMED_AFTER.get(kind);
-    List<String> wrong = use == null ? List.of() : Names.dnsLabel(metadata.text("name"));
-    if (!wrong.isEmpty()) {
+  private static void warnOnCreate(FieldValidator root, String kind, List<String> found) {
+    FieldValidator metadata = root.child("metadata");
+    String use = NAME_USAGE.get(kind);
+    List<String> errors = use == null ? List.of() : Names.dnsLabel(metadata.string("name"));
+    if (!errors.isEmpty()) {
       found.add(
           "metadata.name: this is used in "
               + use
               + ", which can result in surprising behavior; a DNS label is recommended: ["
-              + String.join(" ", wrong)
+              + String.join(" ", errors)
               + "]");
     }
-    if (kind.equals("networking/v1.Ingress") && metadata.part("annotations").has(CLASS)) {
+    if (kind.equals("networking/v1.Ingress")
+        && metadata.child("annotations").has(INGRESS_CLASS_ANNOTATION)) {
       found.add(
-          "annotation \"" + CLASS + "\" is deprecated, please use 'spec.ingressClassName' instead");
+          "annotation \""
+              + INGRESS_CLASS_ANNOTATION
+              + "\" is deprecated, please use 'spec.ingressClassName' instead");
     }
   }
 
-  private static void workload(Part object, List<String> found) {
-    PodWarnings.add(object.part("spec").part("template"), found);
+  private static void workload(FieldValidator object, List<String> found) {
+    PodWarnings.add(object.child("spec").child("template"), found);
   }
 
-  private static void statefulSet(Part set, List<String> found) {
+  private static void statefulSet(FieldValidator set, List<String> found) {
     workload(set, found);
-    Part spec = set.part("spec");
-    spec.parts("volumeClaimTemplates").forEach(claim -> claimSpec(claim.part("spec"), found));
+    FieldValidator spec = set.child("spec");
+    spec.children("volumeClaimTemplates").forEach(claim -> claimSpec(claim.child("spec"), found));
     if (spec.number("revisionHistoryLimit", 0) < 0) {
       found.add(
           "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >="
@@ -108,11 +113,11 @@ public final class Warnings {
     }
   }
 
-  private static void job(Part job, List<String> found) {
-    Part spec = job.part("spec");
-    if (spec.text("completionMode").equals("Indexed")
-        && spec.number("completions", 0) > MOST_COMPLETIONS
-        && spec.number("parallelism", 0) > MOST_PARALLELISM) {
+  private static void job(FieldValidator job, List<String> found) {
+    FieldValidator spec = job.child("spec");
+    if (spec.string("completionMode").equals("Indexed")
+        && spec.number("completions", 0) > COMPLETIONS_SOFT_LIMIT
+        && spec.number("parallelism", 0) > PARALLELISM_SOFT_LIMIT) {
       found.add(
           spec.path("")
               + ": In Indexed Jobs with a number of completions higher than 10^5 and a parallelism"
@@ -122,25 +127,25 @@ public final class Warnings {
     workload(job, found);
   }
 
-  private static void service(Part service, List<String> found) {
-    Part spec = service.part("spec");
-    if (service.part("metadata").part("annotations").has(HINTS)) {
+  private static void service(FieldValidator service, List<String> found) {
+    FieldValidator spec = service.child("spec");
+    if (service.child("metadata").child("annotations").has(TOPOLOGY_HINTS_ANNOTATION)) {
       found.add(
           "annotation "
-              + HINTS
+              + TOPOLOGY_HINTS_ANNOTATION
               + " is deprecated, please use service.kubernetes.io/topology-mode instead");
     }
-    boolean addresses = !spec.texts("externalIPs").isEmpty();
-    String type = spec.text("type");
-    boolean headless = type.equals("ClusterIP") && spec.text("clusterIP").equals("None");
+    boolean addresses = !spec.strings("externalIPs").isEmpty();
+    String type = spec.string("type");
+    boolean headless = type.equals("ClusterIP") && spec.string("clusterIP").equals("None");
     if (headless) {
-      if (!spec.text("loadBalancerIP").isEmpty()) {
+      if (!spec.string("loadBalancerIP").isEmpty()) {
         found.add("spec.loadBalancerIP is ignored for headless services");
       }
       if (addresses) {
         found.add("spec.externalIPs is ignored for headless services");
       }
-      if (spec.text("sessionAffinity").equals("ClientIP")) {
+      if (spec.string("sessionAffinity").equals("ClientIP")) {
         found.add("spec.SessionAffinity is ignored for headless services");
       }
     } else if (addresses && !type.equals("ExternalName")) {
@@ -148,15 +153,16 @@ public final class Warnings {
     }
     if (type.equals("ExternalName") && addresses) {
       found.add("spec.externalIPs is ignored when spec.type is \"ExternalName\"");
-    } else if (!type.equals("ExternalName") && !spec.text("externalName").isEmpty()) {
+    } else if (!type.equals("ExternalName") && !spec.string("externalName").isEmpty()) {
       found.add("spec.externalName is ignored when spec.type is not \"ExternalName\"");
     }
   }
 
-  private static void ingress(Part ingress, List<String> found) {
-    List<Part> backends = new ArrayList<>(List.of(ingress.part("spec").part("defaultBackend")));
-    for (Part rule : ingress.part("spec").parts("rules")) {
-      rule.part("http").parts("paths").forEach(path -> backends.add(path.part("backend")));
+  private static void ingress(FieldValidator ingress, List<String> found) {
+    List<FieldValidator> backends =
+        new ArrayList<>(List.of(ingress.child("spec").child("defaultBackend")));
+    for (FieldValidator rule : ingress.child("spec").children("rules")) {
+      rule.child("http").children("paths").forEach(path -> backends.add(path.child("backend")));
     }
     backends.stream()
         .filter(backend -> backend.has("resource"))
@@ -166,37 +172,37 @@ public final class Warnings {
                 backend.path("resource") + ": Kontiki's gateway serves only Service backends"));
   }
 
-  private static void storageClass(Part object, List<String> found) {
-    if (object.part("metadata").part("annotations").has(STORAGE_CLASS)) {
+  private static void storageClass(FieldValidator object, List<String> found) {
+    if (object.child("metadata").child("annotations").has(STORAGE_CLASS_ANNOTATION)) {
       found.add(
           "metadata.annotations["
-              + STORAGE_CLASS
+              + STORAGE_CLASS_ANNOTATION
               + "]: deprecated since v1.8; use \"storageClassName\" attribute instead");
     }
   }
 
-  private static void volume(Part volume, List<String> found) {
+  private static void volume(FieldValidator volume, List<String> found) {
     storageClass(volume, found);
-    if (volume.part("spec").text("persistentVolumeReclaimPolicy").equals("Recycle")) {
+    if (volume.child("spec").string("persistentVolumeReclaimPolicy").equals("Recycle")) {
       found.add(
           "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead,"
               + " the recommended approach is to use dynamic provisioning.");
     }
   }
 
-  private static void claim(Part claim, List<String> found) {
+  private static void claim(FieldValidator claim, List<String> found) {
     storageClass(claim, found);
-    claimSpec(claim.part("spec"), found);
+    claimSpec(claim.child("spec"), found);
   }
 
-  static void claimSpec(Part spec, List<String> found) {
-    fraction(spec.part("resources").part("requests"), "storage", found);
-    fraction(spec.part("resources").part("limits"), "storage", found);
+  static void claimSpec(FieldValidator spec, List<String> found) {
+    warnFractionalBytes(spec.child("resources").child("requests"), "storage", found);
+    warnFractionalBytes(spec.child("resources").child("limits"), "storage", found);
   }
 
   /** Warns about a byte quantity that is not an integer. */
-  static void fraction(Part amounts, String name, List<String> found) {
-    String amount = amounts.text(name);
+  static void warnFractionalBytes(FieldValidator amounts, String name, List<String> found) {
+    String amount = amounts.string(name);
     if (amount.endsWith("m") && Quantity.parse(amount).milli() % 1_000 != 0) {
       found.add(
           amounts.path("[" + name + "]")

@@ -9,26 +9,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates admission webhooks, CRD conversion webhooks and APIServices. Stateless. */
 final class WebhookValidation {
-  private static final List<String> REVIEWS = List.of("v1", "v1beta1");
-  private static final String FORM = "; desired format: https://host[/path]";
+  private static final List<String> REVIEW_VERSIONS = List.of("v1", "v1beta1");
+  private static final String URL_FORMAT_HINT = "; desired format: https://host[/path]";
 
   private WebhookValidation() {}
 
-  static void webhooks(Part configuration, @Nullable JsonObject old) {
-    List<Part> webhooks = configuration.parts("webhooks");
+  static void webhooks(FieldValidator configuration, @Nullable JsonObject old) {
+    List<FieldValidator> webhooks = configuration.children("webhooks");
     webhooks.forEach(WebhookValidation::webhook);
-    Part.distinct(webhooks, "name");
+    FieldValidator.checkUnique(webhooks, "name");
   }
 
-  private static void webhook(Part webhook) {
-    String name = webhook.text("name");
-    if (webhook.present("name") && name.split("\\.", -1).length < 3) {
+  private static void webhook(FieldValidator webhook) {
+    String name = webhook.string("name");
+    if (webhook.requireNonEmpty("name") && name.split("\\.", -1).length < 3) {
       webhook.invalid(
           "name", name, "should be a domain with at least three segments separated by dots");
     } else {
-      webhook.formed("name", Names::dnsSubdomain);
+      webhook.checkFormat("name", Names::dnsSubdomain);
     }
-    webhook.parts("rules").forEach(WebhookValidation::rule);
+    webhook.children("rules").forEach(WebhookValidation::rule);
     webhook.oneOf("failurePolicy", List.of("Fail", "Ignore"));
     webhook.oneOf("matchPolicy", List.of("Equivalent", "Exact"));
     if (webhook.has("sideEffects")) {
@@ -41,9 +41,9 @@ final class WebhookValidation {
       webhook.invalid(
           "timeoutSeconds", timeout, "the timeout value must be between 1 and 30 seconds");
     }
-    LabelRules.selector(webhook, "namespaceSelector");
-    LabelRules.selector(webhook, "objectSelector");
-    client(webhook.part("clientConfig"));
+    LabelValidation.selector(webhook, "namespaceSelector");
+    LabelValidation.selector(webhook, "objectSelector");
+    clientConfig(webhook.child("clientConfig"));
     reviewVersions(webhook, "admissionReviewVersions");
     webhook.oneOf("reinvocationPolicy", List.of("IfNeeded", "Never"));
     webhook
@@ -54,9 +54,9 @@ final class WebhookValidation {
   }
 
   /** Validates a rule that selects the requests for a webhook or an admission policy. */
-  static void rule(Part rule) {
+  static void rule(FieldValidator rule) {
     for (String name : List.of("operations", "apiGroups", "apiVersions", "resources")) {
-      List<String> values = rule.texts(name);
+      List<String> values = rule.strings(name);
       if (values.isEmpty()) {
         rule.required(name, "");
       } else if (values.size() > 1 && values.contains("*") && !name.equals("resources")) {
@@ -68,7 +68,7 @@ final class WebhookValidation {
       }
     }
     List<String> known = List.of("*", "CONNECT", "CREATE", "DELETE", "UPDATE");
-    List<String> operations = rule.texts("operations");
+    List<String> operations = rule.strings("operations");
     for (int i = 0; i < operations.size(); i++) {
       if (!known.contains(operations.get(i))) {
         rule.unsupported("operations[" + i + "]", operations.get(i), known);
@@ -77,38 +77,39 @@ final class WebhookValidation {
     rule.oneOf("scope", List.of("*", "Cluster", "Namespaced"));
   }
 
-  private static void reviewVersions(Part owner, String name) {
-    List<String> versions = owner.texts(name);
+  private static void reviewVersions(FieldValidator owner, String name) {
+    List<String> versions = owner.strings(name);
     if (versions.isEmpty()) {
       owner.required(name, "must specify one of v1, v1beta1");
-    } else if (versions.stream().noneMatch(REVIEWS::contains)) {
+    } else if (versions.stream().noneMatch(REVIEW_VERSIONS::contains)) {
       owner.invalid(name, owner.value(name), "must include at least one of v1, v1beta1");
     }
   }
 
-  private static void client(Part client) {
+  private static void clientConfig(FieldValidator client) {
     if (client.has("url") == client.has("service")) {
       client.required("", "exactly one of url or service is required");
     } else if (client.has("service")) {
-      service(client.part("service"));
+      service(client.child("service"));
     } else {
-      url(client, client.text("url"));
+      url(client, client.string("url"));
     }
   }
 
-  private static void url(Part client, String url) {
+  private static void url(FieldValidator client, String url) {
     URI parsed;
     try {
       parsed = URI.create(url);
     } catch (IllegalArgumentException e) {
-      client.required("url", "url must be a valid URL: " + e.getMessage() + FORM);
+      client.required("url", "url must be a valid URL: " + e.getMessage() + URL_FORMAT_HINT);
       return;
     }
     if (!"https".equals(parsed.getScheme())) {
-      client.invalid("url", parsed.getScheme(), "'https' is the only allowed URL scheme" + FORM);
+      client.invalid(
+          "url", parsed.getScheme(), "'https' is the only allowed URL scheme" + URL_FORMAT_HINT);
     }
     if (parsed.getHost() == null) {
-      client.invalid("url", "", "host must be specified" + FORM);
+      client.invalid("url", "", "host must be specified" + URL_FORMAT_HINT);
     }
     if (parsed.getUserInfo() != null) {
       client.invalid("url", parsed.getUserInfo(), "user information is not permitted in the URL");
@@ -122,10 +123,10 @@ final class WebhookValidation {
   }
 
   /** Validates an APIService, which may be local or served by an extension API server. */
-  static void apiService(Part api, @Nullable JsonObject old) {
-    Part spec = api.part("spec");
-    String expected = spec.text("version") + "." + spec.text("group");
-    String name = api.part("metadata").text("name");
+  static void apiService(FieldValidator api, @Nullable JsonObject old) {
+    FieldValidator spec = api.child("spec");
+    String expected = spec.string("version") + "." + spec.string("group");
+    String name = api.child("metadata").string("name");
     if (!name.equals(expected)) {
       api.invalid("metadata.name", name, "must be `spec.version+\".\"+spec.group`: " + expected);
     }
@@ -134,23 +135,23 @@ final class WebhookValidation {
         spec.invalid(priority, spec.number(priority, 0), "must be greater than 0");
       }
     }
-    boolean unproven = spec.flag("insecureSkipTLSVerify");
-    boolean bundle = !spec.text("caBundle").isEmpty();
+    boolean skipTlsVerify = spec.bool("insecureSkipTLSVerify");
+    boolean bundle = !spec.string("caBundle").isEmpty();
     if (spec.has("service")) {
-      service(spec.part("service"));
-    } else if (bundle || unproven) {
+      service(spec.child("service"));
+    } else if (bundle || skipTlsVerify) {
       spec.forbidden(
           "service", "local APIServices need neither caBundle nor insecureSkipTLSVerify");
     }
-    if (bundle && unproven) {
+    if (bundle && skipTlsVerify) {
       spec.invalid("insecureSkipTLSVerify", true, "may not be true if caBundle is present");
     }
   }
 
   /** Validates a Service reference. */
-  private static void service(Part service) {
+  private static void service(FieldValidator service) {
     for (String name : List.of("name", "namespace")) {
-      if (service.text(name).isEmpty()) {
+      if (service.string(name).isEmpty()) {
         service.required(name, "service " + name + " is required");
       }
     }
@@ -165,17 +166,17 @@ final class WebhookValidation {
   }
 
   /** Validates the conversion settings of a CRD. */
-  static void conversion(Part conversion) {
+  static void conversion(FieldValidator conversion) {
     conversion.oneOf("strategy", List.of("None", "Webhook"));
-    Part webhook = conversion.part("webhook");
-    if (!conversion.text("strategy").equals("Webhook")) {
+    FieldValidator webhook = conversion.child("webhook");
+    if (!conversion.string("strategy").equals("Webhook")) {
       if (conversion.has("webhook")) {
         conversion.forbidden("webhook", "should not be set when strategy is not set to Webhook");
       }
     } else if (!webhook.has("clientConfig")) {
       webhook.required("clientConfig", "required when strategy is set to Webhook");
     } else {
-      client(webhook.part("clientConfig"));
+      clientConfig(webhook.child("clientConfig"));
       reviewVersions(webhook, "conversionReviewVersions");
     }
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * the pod template and, except in a ReplicationController, is immutable. Stateless.
  */
 final class WorkloadValidation {
-  private static final Set<String> STATEFUL_CHANGEABLE =
+  private static final Set<String> STATEFUL_SET_MUTABLE_FIELDS =
       Set.of(
           "replicas",
           "ordinals",
@@ -26,10 +26,10 @@ final class WorkloadValidation {
 
   private WorkloadValidation() {}
 
-  static void controller(Part object, @Nullable JsonObject old) {
-    Part spec = object.part("spec");
+  static void replicationController(FieldValidator object, @Nullable JsonObject old) {
+    FieldValidator spec = object.child("spec");
     spec.notNegative("minReadySeconds");
-    JsonObject selector = spec.part("selector").fields();
+    JsonObject selector = spec.child("selector").fields();
     if (selector.isEmpty()) {
       spec.required("selector", "");
     }
@@ -39,32 +39,32 @@ final class WorkloadValidation {
       return;
     }
     if (!selector.isEmpty()) {
-      fits(spec, LabelSelector.ofMap(selector));
+      checkSelectorMatchesTemplate(spec, LabelSelector.ofMap(selector));
     }
-    PodValidation.template(spec.part("template"));
-    PodValidation.runsForEver(spec.part("template"), "ReplicationController");
+    PodValidation.template(spec.child("template"));
+    PodValidation.checkLongRunningTemplate(spec.child("template"), "ReplicationController");
   }
 
-  static void replicaSet(Part object, @Nullable JsonObject old) {
-    Part spec = object.part("spec");
+  static void replicaSet(FieldValidator object, @Nullable JsonObject old) {
+    FieldValidator spec = object.child("spec");
     spec.notNegative("replicas", "minReadySeconds");
     if (selector(spec, "deployment", "invalid label selector")) {
-      PodValidation.template(spec.part("template"));
-      PodValidation.runsForEver(spec.part("template"), "ReplicaSet");
+      PodValidation.template(spec.child("template"));
+      PodValidation.checkLongRunningTemplate(spec.child("template"), "ReplicaSet");
     }
-    selectorStays(spec, old);
+    checkSelectorImmutable(spec, old);
   }
 
-  static void deployment(Part object, @Nullable JsonObject old) {
-    Part spec = object.part("spec");
+  static void deployment(FieldValidator object, @Nullable JsonObject old) {
+    FieldValidator spec = object.child("spec");
     spec.notNegative("replicas");
     if (selector(spec, "deployment", "invalid label selector")) {
-      PodValidation.template(spec.part("template"));
-      PodValidation.runsForEver(spec.part("template"), "ReplicaSet");
+      PodValidation.template(spec.child("template"));
+      PodValidation.checkLongRunningTemplate(spec.child("template"), "ReplicaSet");
     }
-    Part strategy = spec.part("strategy");
-    Part rolling = strategy.part("rollingUpdate");
-    switch (strategy.text("type")) {
+    FieldValidator strategy = spec.child("strategy");
+    FieldValidator rolling = strategy.child("rollingUpdate");
+    switch (strategy.string("type")) {
       case "Recreate" -> {
         if (strategy.has("rollingUpdate")) {
           strategy.forbidden(
@@ -72,15 +72,16 @@ final class WorkloadValidation {
         }
       }
       case "RollingUpdate" -> {
-        share(rolling, "maxUnavailable");
-        share(rolling, "maxSurge");
-        if (amount(rolling, "maxUnavailable") == 0 && amount(rolling, "maxSurge") == 0) {
+        checkIntOrPercent(rolling, "maxUnavailable");
+        checkIntOrPercent(rolling, "maxSurge");
+        if (intOrPercentValue(rolling, "maxUnavailable") == 0
+            && intOrPercentValue(rolling, "maxSurge") == 0) {
           rolling.invalid(
               "maxUnavailable",
               rolling.value("maxUnavailable"),
               "may not be 0 when `maxSurge` is 0");
         }
-        notMoreThanAll(rolling, "maxUnavailable");
+        checkAtMost100Percent(rolling, "maxUnavailable");
       }
       default ->
           spec.unsupported("strategy", strategy.fields(), List.of("Recreate", "RollingUpdate"));
@@ -90,78 +91,79 @@ final class WorkloadValidation {
     if (deadline != null && deadline <= spec.number("minReadySeconds", 0)) {
       spec.invalid("progressDeadlineSeconds", deadline, "must be greater than minReadySeconds");
     }
-    selectorStays(spec, old);
+    checkSelectorImmutable(spec, old);
   }
 
-  static void daemonSet(Part object, @Nullable JsonObject old) {
-    Part spec = object.part("spec");
-    LabelRules.selector(spec, "selector");
-    LabelSelector selector = parsed(spec);
+  static void daemonSet(FieldValidator object, @Nullable JsonObject old) {
+    FieldValidator spec = object.child("spec");
+    LabelValidation.selector(spec, "selector");
+    LabelSelector selector = parseSelector(spec);
     if (selector != null) {
-      fits(spec, selector);
+      checkSelectorMatchesTemplate(spec, selector);
     }
-    if (spec.has("selector") && LabelRules.isEmpty(spec.fields().object("selector"))) {
+    if (spec.has("selector") && LabelValidation.isEmpty(spec.fields().object("selector"))) {
       spec.invalid("selector", spec.value("selector"), "empty selector is invalid for daemonset");
     }
-    PodValidation.template(spec.part("template"));
-    PodValidation.runsForEver(spec.part("template"), "DaemonSet");
+    PodValidation.template(spec.child("template"));
+    PodValidation.checkLongRunningTemplate(spec.child("template"), "DaemonSet");
     spec.notNegative("minReadySeconds");
-    Part strategy = spec.part("updateStrategy");
-    switch (strategy.text("type")) {
+    FieldValidator strategy = spec.child("updateStrategy");
+    switch (strategy.string("type")) {
       case "OnDelete" -> {
         // OnDelete has no parameters.
       }
-      case "RollingUpdate" -> rollingDaemons(strategy);
+      case "RollingUpdate" -> daemonSetRollingUpdate(strategy);
       default ->
           spec.unsupported(
               "updateStrategy", strategy.fields(), List.of("RollingUpdate", "OnDelete"));
     }
     spec.notNegative("revisionHistoryLimit");
-    selectorStays(spec, old);
+    checkSelectorImmutable(spec, old);
   }
 
-  private static void rollingDaemons(Part strategy) {
+  private static void daemonSetRollingUpdate(FieldValidator strategy) {
     if (!strategy.has("rollingUpdate")) {
       strategy.required("rollingUpdate", "");
       return;
     }
-    Part rolling = strategy.part("rollingUpdate");
+    FieldValidator rolling = strategy.child("rollingUpdate");
     for (String name : List.of("maxUnavailable", "maxSurge")) {
-      share(rolling, name);
+      checkIntOrPercent(rolling, name);
     }
     for (String name : List.of("maxUnavailable", "maxSurge")) {
-      notMoreThanAll(rolling, name);
+      checkAtMost100Percent(rolling, name);
     }
-    boolean surges = amount(rolling, "maxSurge") != 0;
-    boolean lacks = amount(rolling, "maxUnavailable") != 0;
-    if (surges && lacks) {
+    boolean surges = intOrPercentValue(rolling, "maxSurge") != 0;
+    boolean allowsUnavailable = intOrPercentValue(rolling, "maxUnavailable") != 0;
+    if (surges && allowsUnavailable) {
       rolling.invalid(
           "maxSurge", rolling.value("maxSurge"), "may not be set when maxUnavailable is non-zero");
-    } else if (!surges && !lacks) {
+    } else if (!surges && !allowsUnavailable) {
       rolling.required("maxUnavailable", "cannot be 0 when maxSurge is 0");
     }
   }
 
-  static void statefulSet(Part object, @Nullable JsonObject old) {
-    Part spec = object.part("spec");
-    String order = spec.text("podManagementPolicy");
+  static void statefulSet(FieldValidator object, @Nullable JsonObject old) {
+    FieldValidator spec = object.child("spec");
+    String order = spec.string("podManagementPolicy");
     if (order.isEmpty()) {
       spec.required("podManagementPolicy", "");
     } else if (!order.equals("OrderedReady") && !order.equals("Parallel")) {
       spec.invalid("podManagementPolicy", order, "must be 'OrderedReady' or 'Parallel'");
     }
     statefulStrategy(spec);
-    Part retention = spec.part("persistentVolumeClaimRetentionPolicy");
+    FieldValidator retention = spec.child("persistentVolumeClaimRetentionPolicy");
     retention.oneOf("whenDeleted", List.of("Retain", "Delete"));
     retention.oneOf("whenScaled", List.of("Retain", "Delete"));
     spec.notNegative("replicas", "minReadySeconds");
-    spec.part("ordinals").notNegative("start");
+    spec.child("ordinals").notNegative("start");
     if (selector(spec, "statefulset", "")) {
-      Part template = spec.part("template");
-      PodValidation.template(template.with(withClaims(template.fields(), spec)));
+      FieldValidator template = spec.child("template");
+      PodValidation.template(template.withFields(withClaims(template.fields(), spec)));
     }
-    PodValidation.runsForEver(spec.part("template"), "StatefulSet");
-    if (old != null && changedOtherwise(spec.fields(), Validation.part(old, "spec"))) {
+    PodValidation.checkLongRunningTemplate(spec.child("template"), "StatefulSet");
+    if (old != null
+        && immutableFieldsChanged(spec.fields(), Validation.objectOrEmpty(old, "spec"))) {
       object.forbidden(
           "spec",
           "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template',"
@@ -174,15 +176,15 @@ final class WorkloadValidation {
    * Returns the pod template with a volume added for each volume claim template, as in the actual
    * pods.
    */
-  private static JsonObject withClaims(JsonObject template, Part spec) {
-    List<Part> claims = spec.parts("volumeClaimTemplates");
+  private static JsonObject withClaims(JsonObject template, FieldValidator spec) {
+    List<FieldValidator> claims = spec.children("volumeClaimTemplates");
     if (claims.isEmpty()) {
       return template;
     }
     JsonObject pod = template.deepCopy();
     JsonArray volumes = pod.ensureObject("spec").ensureList("volumes");
-    for (Part claim : claims) {
-      String name = claim.part("metadata").text("name");
+    for (FieldValidator claim : claims) {
+      String name = claim.child("metadata").string("name");
       volumes.removeIf(
           each -> each instanceof JsonObject volume && volume.string("name", "").equals(name));
       volumes.append(
@@ -191,10 +193,10 @@ final class WorkloadValidation {
     return pod;
   }
 
-  private static void statefulStrategy(Part spec) {
-    Part strategy = spec.part("updateStrategy");
-    Part rolling = strategy.part("rollingUpdate");
-    switch (strategy.text("type")) {
+  private static void statefulStrategy(FieldValidator spec) {
+    FieldValidator strategy = spec.child("updateStrategy");
+    FieldValidator rolling = strategy.child("rollingUpdate");
+    switch (strategy.string("type")) {
       case "" -> spec.required("updateStrategy", "");
       case "OnDelete" -> {
         if (strategy.has("rollingUpdate")) {
@@ -205,11 +207,11 @@ final class WorkloadValidation {
       case "RollingUpdate" -> {
         rolling.notNegative("partition");
         if (rolling.has("maxUnavailable")) {
-          share(rolling, "maxUnavailable");
-          if (amount(rolling, "maxUnavailable") == 0) {
+          checkIntOrPercent(rolling, "maxUnavailable");
+          if (intOrPercentValue(rolling, "maxUnavailable") == 0) {
             rolling.invalid("maxUnavailable", rolling.value("maxUnavailable"), "cannot be 0");
           }
-          notMoreThanAll(rolling, "maxUnavailable");
+          checkAtMost100Percent(rolling, "maxUnavailable");
         }
       }
       default ->
@@ -218,38 +220,38 @@ final class WorkloadValidation {
     }
   }
 
-  private static boolean changedOtherwise(JsonObject spec, JsonObject old) {
-    return !fixed(spec).equals(fixed(old));
+  private static boolean immutableFieldsChanged(JsonObject spec, JsonObject old) {
+    return !immutableFields(spec).equals(immutableFields(old));
   }
 
-  private static JsonObject fixed(JsonObject spec) {
-    JsonObject fixed = new JsonObject(spec.size());
+  private static JsonObject immutableFields(JsonObject spec) {
+    JsonObject immutable = new JsonObject(spec.size());
     spec.forEach((key, value) -> {
-      if (!STATEFUL_CHANGEABLE.contains(key)) {
-        fixed.append(key, value);
+      if (!STATEFUL_SET_MUTABLE_FIELDS.contains(key)) {
+        immutable.append(key, value);
       }
     });
-    return fixed;
+    return immutable;
   }
 
   /** Validates the selector and returns whether it can be parsed. */
-  private static boolean selector(Part spec, String kind, String unclear) {
+  private static boolean selector(FieldValidator spec, String kind, String parseErrorDetail) {
     JsonObject tree = spec.fields().object("selector");
     if (tree == null) {
       spec.required("selector", "");
     } else {
-      LabelRules.selector(spec, "selector");
-      if (LabelRules.isEmpty(tree)) {
+      LabelValidation.selector(spec, "selector");
+      if (LabelValidation.isEmpty(tree)) {
         spec.invalid("selector", tree, "empty selector is invalid for " + kind);
       }
     }
-    LabelSelector selector = parsed(spec);
+    LabelSelector selector = parseSelector(spec);
     if (selector == null) {
-      spec.invalid("selector", tree, unclear);
+      spec.invalid("selector", tree, parseErrorDetail);
       return false;
     }
     if (tree == null || !selector.isEverything()) {
-      fits(spec, selector);
+      checkSelectorMatchesTemplate(spec, selector);
     }
     return true;
   }
@@ -258,7 +260,7 @@ final class WorkloadValidation {
    * Returns the parsed selector, one that matches nothing if it is absent, or null if it is
    * invalid.
    */
-  private static @Nullable LabelSelector parsed(Part spec) {
+  private static @Nullable LabelSelector parseSelector(FieldValidator spec) {
     JsonObject tree = spec.fields().object("selector");
     try {
       return tree == null ? LabelSelector.NOTHING : LabelSelector.of(tree);
@@ -267,35 +269,35 @@ final class WorkloadValidation {
     }
   }
 
-  static void fits(Part spec, LabelSelector selector) {
-    JsonObject labels = spec.part("template").part("metadata").fields().object("labels");
+  static void checkSelectorMatchesTemplate(FieldValidator spec, LabelSelector selector) {
+    JsonObject labels = spec.child("template").child("metadata").fields().object("labels");
     if (!selector.matches(labels)) {
       spec.invalid(
           "template.metadata.labels", labels, "`selector` does not match template `labels`");
     }
   }
 
-  private static void selectorStays(Part spec, @Nullable JsonObject old) {
+  private static void checkSelectorImmutable(FieldValidator spec, @Nullable JsonObject old) {
     if (old != null) {
-      spec.same("selector", Validation.part(old, "spec"));
+      spec.checkImmutable("selector", Validation.objectOrEmpty(old, "spec"));
     }
   }
 
   /** Checks that a field is a non-negative integer or percentage. */
-  static void share(Part part, String name) {
+  static void checkIntOrPercent(FieldValidator part, String name) {
     if (part.value(name) instanceof String text) {
-      part.named(name, text, Names.percent(text));
+      part.addInvalid(name, text, Names.percent(text));
     } else {
       part.notNegative(name);
     }
   }
 
-  private static long amount(Part part, String name) {
+  private static long intOrPercentValue(FieldValidator part, String name) {
     Integer percent = IntOrPercent.percent(part.value(name));
     return percent == null ? part.number(name, 0) : percent;
   }
 
-  static void notMoreThanAll(Part part, String name) {
+  static void checkAtMost100Percent(FieldValidator part, String name) {
     Integer percent = IntOrPercent.percent(part.value(name));
     if (percent != null && percent > 100) {
       part.invalid(name, part.value(name), "must not be greater than 100%");

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  */
 public final class CronSchedule {
-  private static final Map<String, String> NAMES =
+  private static final Map<String, String> DESCRIPTORS =
       Map.of(
           "@yearly", "0 0 1 1 *",
           "@annually", "0 0 1 1 *",
@@ -29,8 +29,8 @@ public final class CronSchedule {
           "@daily", "0 0 * * *",
           "@midnight", "0 0 * * *",
           "@hourly", "0 * * * *");
-  private static final int[] LOWEST = {0, 0, 1, 1, 0};
-  private static final int[] HIGHEST = {59, 23, 31, 12, 6};
+  private static final int[] MIN_VALUES = {0, 0, 1, 1, 0};
+  private static final int[] MAX_VALUES = {59, 23, 31, 12, 6};
   private static final List<String> MONTHS =
       List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
   private static final List<String> DAYS = List.of("sun", "mon", "tue", "wed", "thu", "fri", "sat");
@@ -39,13 +39,13 @@ public final class CronSchedule {
   private static final int DAY = 2;
   private static final int MONTH = 3;
   private static final int WEEKDAY = 4;
-  private static final int DAYS_A_WEEK = 7;
+  private static final int DAYS_PER_WEEK = 7;
 
   /** Covers the longest possible gap between two runs, that of a February 29 schedule. */
-  private static final int YEARS = 9;
+  private static final int MAX_SEARCH_YEARS = 9;
 
   /** The allowed values of each field. The bit after the maximum value marks a wildcard. */
-  private final BitSet[] fields = new BitSet[LOWEST.length];
+  private final BitSet[] fields = new BitSet[MIN_VALUES.length];
 
   private @Nullable Duration every;
 
@@ -96,19 +96,19 @@ public final class CronSchedule {
       every = Duration.ofSeconds(Math.max(1, Duration.ofNanos(nanos).toSeconds()));
       return null;
     }
-    if (schedule.startsWith("@") && !NAMES.containsKey(schedule)) {
+    if (schedule.startsWith("@") && !DESCRIPTORS.containsKey(schedule)) {
       return "unrecognized descriptor: " + schedule;
     }
-    String[] parts = NAMES.getOrDefault(schedule, schedule).strip().split("\\s+");
+    String[] parts = DESCRIPTORS.getOrDefault(schedule, schedule).strip().split("\\s+");
     if (parts.length != fields.length) {
       return "expected exactly 5 fields, found %d: %s"
           .formatted(parts.length, Arrays.toString(parts).replace(",", ""));
     }
     for (int i = 0; i < parts.length; i++) {
       for (String part : parts[i].split(",", -1)) {
-        String wrong = part(part, i);
-        if (wrong != null) {
-          return wrong;
+        String error = parseRange(part, i);
+        if (error != null) {
+          return error;
         }
       }
     }
@@ -119,7 +119,7 @@ public final class CronSchedule {
    * Parses a wildcard, number or range with an optional step. Returns an error message, or null on
    * success.
    */
-  private @Nullable String part(String part, int field) {
+  private @Nullable String parseRange(String part, int field) {
     String[] stepped = part.split("/", -1);
     if (stepped.length > 2) {
       return "too many slashes: " + part;
@@ -129,9 +129,9 @@ public final class CronSchedule {
     }
     int step = stepped.length == 2 ? Integer.parseInt(stepped[1]) : 1;
     if (stepped[0].equals("*") || stepped[0].equals("?")) {
-      allow(field, LOWEST[field], HIGHEST[field], step);
+      allow(field, MIN_VALUES[field], MAX_VALUES[field], step);
       if (step == 1) {
-        fields[field].set(HIGHEST[field] + 1);
+        fields[field].set(MAX_VALUES[field] + 1);
       }
       return null;
     }
@@ -139,19 +139,20 @@ public final class CronSchedule {
     if (range.length > 2) {
       return "too many hyphens: " + part;
     }
-    int before = LOWEST[field];
+    int before = MIN_VALUES[field];
     int first = -1;
     for (String end : range) {
       int number = number(end, field);
       if (number < 0) {
         return "failed to parse int from " + end;
       }
-      if (number < LOWEST[field]) {
+      if (number < MIN_VALUES[field]) {
         return "beginning of range (%d) below minimum (%d): %s"
-            .formatted(number, LOWEST[field], part);
+            .formatted(number, MIN_VALUES[field], part);
       }
-      if (number > HIGHEST[field]) {
-        return "end of range (%d) above maximum (%d): %s".formatted(number, HIGHEST[field], part);
+      if (number > MAX_VALUES[field]) {
+        return "end of range (%d) above maximum (%d): %s"
+            .formatted(number, MAX_VALUES[field], part);
       }
       if (number < before) {
         return "beginning of range (%d) beyond end of range (%d): %s"
@@ -161,7 +162,8 @@ public final class CronSchedule {
       before = number;
     }
     // A single number with a step is a range up to the field's maximum.
-    allow(field, first, range.length == 1 && stepped.length == 2 ? HIGHEST[field] : before, step);
+    allow(
+        field, first, range.length == 1 && stepped.length == 2 ? MAX_VALUES[field] : before, step);
     return null;
   }
 
@@ -189,12 +191,12 @@ public final class CronSchedule {
       return Optional.of(after.plus(every).truncatedTo(ChronoUnit.SECONDS));
     }
     ZonedDateTime time = after.atZone(zone).truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
-    ZonedDateTime end = time.plusYears(YEARS);
+    ZonedDateTime end = time.plusYears(MAX_SEARCH_YEARS);
     while (time.isBefore(end)) {
       LocalDate day = time.toLocalDate();
       if (!fields[MONTH].get(time.getMonthValue())) {
         time = day.withDayOfMonth(1).plusMonths(1).atStartOfDay(zone);
-      } else if (!allows(day)) {
+      } else if (!matchesDay(day)) {
         time = day.plusDays(1).atStartOfDay(zone);
       } else if (!fields[HOUR].get(time.getHour())) {
         time = time.plusMinutes(60 - time.getMinute());
@@ -208,10 +210,11 @@ public final class CronSchedule {
   }
 
   /** If both day-of-month and day-of-week are restricted, a day needs to match only one of them. */
-  private boolean allows(LocalDate day) {
+  private boolean matchesDay(LocalDate day) {
     boolean inMonth = fields[DAY].get(day.getDayOfMonth());
-    boolean inWeek = fields[WEEKDAY].get(day.getDayOfWeek().getValue() % DAYS_A_WEEK);
-    boolean star = fields[DAY].get(HIGHEST[DAY] + 1) || fields[WEEKDAY].get(HIGHEST[WEEKDAY] + 1);
+    boolean inWeek = fields[WEEKDAY].get(day.getDayOfWeek().getValue() % DAYS_PER_WEEK);
+    boolean star =
+        fields[DAY].get(MAX_VALUES[DAY] + 1) || fields[WEEKDAY].get(MAX_VALUES[WEEKDAY] + 1);
     return star ? inMonth && inWeek : inMonth || inWeek;
   }
 

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /** Validates OpenAPI string formats. Unknown formats are not checked. */
 public final class Formats {
-  private static final Map<String, Predicate<String>> KNOWN =
+  private static final Map<String, Predicate<String>> VALIDATORS =
       Map.ofEntries(
           Map.entry("date", Formats::isDate),
           Map.entry("date-time", text -> Timestamps.canonical(text, false) != null),
@@ -18,16 +18,16 @@ public final class Formats {
           Map.entry("ipv6", IpAddresses::isV6),
           Map.entry("cidr", IpAddresses::isCidr),
           Map.entry(
-              "byte", like("^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$")),
+              "byte", matching("^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$")),
           Map.entry(
               "uuid",
-              like("(?i)^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$")),
-          Map.entry("email", like("^[^@\\s]+@[^@\\s]+$")),
-          Map.entry("hostname", like("^[A-Za-z0-9]([-A-Za-z0-9.]{0,253}[A-Za-z0-9])?$")));
+              matching("(?i)^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$")),
+          Map.entry("email", matching("^[^@\\s]+@[^@\\s]+$")),
+          Map.entry("hostname", matching("^[A-Za-z0-9]([-A-Za-z0-9.]{0,253}[A-Za-z0-9])?$")));
 
   private Formats() {}
 
-  private static Predicate<String> like(String expression) {
+  private static Predicate<String> matching(String expression) {
     Pattern pattern = RegularExpressions.compile(expression);
     return text -> pattern.matcher(text).matches();
   }
@@ -42,7 +42,7 @@ public final class Formats {
   }
 
   public static boolean matches(String format, String text) {
-    Predicate<String> known = KNOWN.get(format);
-    return known == null || known.test(text);
+    Predicate<String> validator = VALIDATORS.get(format);
+    return validator == null || validator.test(text);
   }
 }

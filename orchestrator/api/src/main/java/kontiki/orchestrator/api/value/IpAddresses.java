@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 
 /** Parses and formats IP addresses and CIDRs without DNS lookups. */
 public final class IpAddresses {
-  private static final int PARTS_OF_V6 = 8;
-  private static final Pattern HEX_PART = Pattern.compile("[0-9a-fA-F]{1,4}");
+  private static final int IPV6_GROUPS = 8;
+  private static final Pattern HEX_GROUP = Pattern.compile("[0-9a-fA-F]{1,4}");
 
   private IpAddresses() {}
 
@@ -58,20 +58,20 @@ public final class IpAddresses {
             ? new String[] {text}
             : new String[] {text.substring(0, gap), text.substring(gap + 2)};
     for (int i = 0; i < halves.length; i++) {
-      int count = partsOf(halves[i], i == halves.length - 1);
+      int count = countGroups(halves[i], i == halves.length - 1);
       if (count < 0) {
         return false;
       }
       parts += count;
     }
-    return gap < 0 ? parts == PARTS_OF_V6 : parts < PARTS_OF_V6;
+    return gap < 0 ? parts == IPV6_GROUPS : parts < IPV6_GROUPS;
   }
 
   /**
    * Returns the number of 16-bit groups, or -1 if the text is invalid. The end of an address may be
    * in IPv4 notation.
    */
-  private static int partsOf(String text, boolean end) {
+  private static int countGroups(String text, boolean end) {
     if (text.isEmpty()) {
       return 0;
     }
@@ -80,7 +80,7 @@ public final class IpAddresses {
     for (int i = 0; i < parts.length; i++) {
       if (end && i == parts.length - 1 && isV4(parts[i])) {
         count += 2;
-      } else if (HEX_PART.matcher(parts[i]).matches()) {
+      } else if (HEX_GROUP.matcher(parts[i]).matches()) {
         count++;
       } else {
         return -1;
@@ -176,24 +176,24 @@ public final class IpAddresses {
   }
 
   /** Returns whether the first CIDR is a strict subset of the second. Both must be valid. */
-  public static boolean isStrictlyWithin(String range, String other) {
-    return bits(range) > bits(other) && isWithin(range, other);
+  public static boolean isStrictlyWithin(String cidr, String other) {
+    return bits(cidr) > bits(other) && isWithin(cidr, other);
   }
 
   /** Returns whether the first CIDR is contained in or equal to the second. Both must be valid. */
-  public static boolean isWithin(String range, String other) {
+  public static boolean isWithin(String cidr, String other) {
     int otherBits = bits(other);
-    BigInteger address = number(range.substring(0, range.indexOf('/')));
+    BigInteger address = number(cidr.substring(0, cidr.indexOf('/')));
     BigInteger base = number(other.substring(0, other.indexOf('/')));
-    boolean sameFamily = range.contains(":") == other.contains(":");
-    int rest = (range.contains(":") ? 128 : 32) - otherBits;
+    boolean sameFamily = cidr.contains(":") == other.contains(":");
+    int rest = (cidr.contains(":") ? 128 : 32) - otherBits;
     return sameFamily
-        && bits(range) >= otherBits
+        && bits(cidr) >= otherBits
         && address.shiftRight(rest).equals(base.shiftRight(rest));
   }
 
-  private static int bits(String range) {
-    return Integer.parseInt(range.substring(range.indexOf('/') + 1));
+  private static int bits(String cidr) {
+    return Integer.parseInt(cidr.substring(cidr.indexOf('/') + 1));
   }
 
   /** Converts an address, which must be valid, to a number. */
@@ -208,9 +208,9 @@ public final class IpAddresses {
     int gap = address.indexOf("::");
     String head = gap < 0 ? address : address.substring(0, gap);
     String tail = gap < 0 ? "" : address.substring(gap + 2);
-    int known = partsOf(head, gap < 0) + partsOf(tail, true);
+    int explicitGroups = countGroups(head, gap < 0) + countGroups(tail, true);
     BigInteger number = append(BigInteger.ZERO, head);
-    return append(number.shiftLeft(16 * (PARTS_OF_V6 - known)), tail);
+    return append(number.shiftLeft(16 * (IPV6_GROUPS - explicitGroups)), tail);
   }
 
   private static BigInteger append(BigInteger number, String text) {

@@ -9,11 +9,11 @@ public enum IpFamily {
   IPV4("IPv4", 32),
   IPV6("IPv6", 128);
 
-  private final String word;
+  private final String apiName;
   private final int bits;
 
-  IpFamily(String word, int bits) {
-    this.word = word;
+  IpFamily(String apiName, int bits) {
+    this.apiName = apiName;
     this.bits = bits;
   }
 
@@ -23,18 +23,18 @@ public enum IpFamily {
   }
 
   /** Returns the distinct families of a comma-separated list of CIDRs, in order. */
-  public static List<IpFamily> ofAll(String ranges) {
-    return Stream.of(ranges.split(",")).map(IpFamily::of).distinct().toList();
+  public static List<IpFamily> ofAll(String cidrs) {
+    return Stream.of(cidrs.split(",")).map(IpFamily::of).distinct().toList();
   }
 
   /** Returns the family with the given API name, which must be valid. */
-  public static IpFamily named(String word) {
-    return word.equals(IPV6.word) ? IPV6 : IPV4;
+  public static IpFamily named(String apiName) {
+    return apiName.equals(IPV6.apiName) ? IPV6 : IPV4;
   }
 
   /** Returns the family's name in the API. */
   public String word() {
-    return word;
+    return apiName;
   }
 
   /** Returns the address length in bits. */

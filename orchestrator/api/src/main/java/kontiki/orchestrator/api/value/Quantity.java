@@ -45,7 +45,7 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
     "n", "u", "m", "", "k", "M", "G", "T", "P", "E"
   };
   private static final String[] BINARY_SUFFIXES = {"", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"};
-  private static final BigDecimal LARGEST = BigDecimal.valueOf(Long.MAX_VALUE);
+  private static final BigDecimal MAX_VALUE = BigDecimal.valueOf(Long.MAX_VALUE);
   private static final BigDecimal KIBI = BigDecimal.valueOf(1024);
   private static final int MAX_LENGTH = 64;
 
@@ -54,7 +54,7 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
    * invalid.
    */
   public static Quantity parse(String text) {
-    Quantity simple = simple(text);
+    Quantity simple = parseSmallInteger(text);
     if (simple != null) {
       return simple;
     }
@@ -68,12 +68,12 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
       throw new IllegalArgumentException(FORM);
     }
     BigDecimal number = new BigDecimal(new BigInteger("0" + whole + fraction), fraction.length());
-    return suffixed(
+    return applySuffix(
         parts.group(1).equals("-") ? number.negate() : number, parts.group(4), parts.group(5));
   }
 
   /** Fast path for small integers, the most common case. Returns null for other input. */
-  private static @Nullable Quantity simple(String text) {
+  private static @Nullable Quantity parseSmallInteger(String text) {
     if (text.isEmpty() || text.length() > 15) {
       return null;
     }
@@ -88,7 +88,7 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
     return new Quantity(BigDecimal.valueOf(number), Format.DECIMAL);
   }
 
-  private static Quantity suffixed(BigDecimal number, String letters, String digits) {
+  private static Quantity applySuffix(BigDecimal number, String letters, String digits) {
     Integer binary = BINARY_EXPONENTS.get(letters);
     if (binary != null && digits.isEmpty()) {
       return of(number.multiply(new BigDecimal(BigInteger.TWO.pow(binary))), Format.BINARY);
@@ -105,14 +105,14 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
 
   /** Creates a quantity, rounding and clamping the value to the representable range. */
   public static Quantity of(BigDecimal value, Format format) {
-    BigDecimal fits = value;
-    if (fits.scale() > 9) {
-      fits = fits.setScale(9, RoundingMode.UP);
+    BigDecimal bounded = value;
+    if (bounded.scale() > 9) {
+      bounded = bounded.setScale(9, RoundingMode.UP);
     }
-    if (fits.abs().compareTo(LARGEST) > 0) {
-      fits = fits.signum() < 0 ? LARGEST.negate() : LARGEST;
+    if (bounded.abs().compareTo(MAX_VALUE) > 0) {
+      bounded = bounded.signum() < 0 ? MAX_VALUE.negate() : MAX_VALUE;
     }
-    return new Quantity(fits, format);
+    return new Quantity(bounded, format);
   }
 
   public static Quantity of(long value) {
@@ -170,9 +170,9 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
   }
 
   private static long clamp(BigDecimal whole) {
-    return whole.compareTo(LARGEST) > 0
+    return whole.compareTo(MAX_VALUE) > 0
         ? Long.MAX_VALUE
-        : whole.compareTo(LARGEST.negate()) < 0 ? Long.MIN_VALUE : whole.longValue();
+        : whole.compareTo(MAX_VALUE.negate()) < 0 ? Long.MIN_VALUE : whole.longValue();
   }
 
   /** Compares by value, ignoring the format. */

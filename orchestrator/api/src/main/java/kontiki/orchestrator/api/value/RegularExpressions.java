@@ -56,7 +56,7 @@ public final class RegularExpressions {
   private Cost group = Cost.NONE;
   private Cost last = Cost.NONE;
   private long tables;
-  private int at;
+  private int position;
   private boolean ignoresCase;
 
   private RegularExpressions(String text, int maxSize) {
@@ -96,8 +96,8 @@ public final class RegularExpressions {
   }
 
   private long measure() {
-    while (at < text.length()) {
-      char c = text.charAt(at++);
+    while (position < text.length()) {
+      char c = text.charAt(position++);
       switch (c) {
         case '\\' -> escape();
         case '[' -> characterClass();
@@ -126,29 +126,30 @@ public final class RegularExpressions {
   /** RE2/J loops forever when it case-folds these nine letters. */
   private void checkFolding(int from, int to) {
     if (ignoresCase && from <= 0x1c88 && to >= 0x1c80) {
-      throw refusal("U+1C80 to U+1C88 cannot be matched case-insensitively");
+      throw syntaxError("U+1C80 to U+1C88 cannot be matched case-insensitively");
     }
   }
 
   private void open() {
-    int end = at + 1;
+    int end = position + 1;
     while (end < text.length() && "imsU-".indexOf(text.charAt(end)) >= 0) {
       end++;
     }
     ignoresCase |=
-        text.startsWith("?", at) && text.substring(at, Math.min(end, text.length())).contains("i");
-    if (text.startsWith("?", at) && text.startsWith(")", end)) {
-      at = end + 1; // A flags-only group: a repeat after it applies to the preceding item.
+        text.startsWith("?", position)
+            && text.substring(position, Math.min(end, text.length())).contains("i");
+    if (text.startsWith("?", position) && text.startsWith(")", end)) {
+      position = end + 1; // A flags-only group: a repeat after it applies to the preceding item.
       return;
     }
     outerGroups.push(group.plus(last));
     group = Cost.BRANCH;
     last = Cost.NONE;
-    if (text.startsWith("?", at)) {
-      at++;
+    if (text.startsWith("?", position)) {
+      position++;
     }
     if (outerGroups.size() > MAX_DEPTH) {
-      throw refusal("expression nests too deeply");
+      throw syntaxError("expression nests too deeply");
     }
   }
 
@@ -160,27 +161,27 @@ public final class RegularExpressions {
   }
 
   private void repeat() {
-    var counts = REPEAT.matcher(text).region(at - 1, text.length());
+    var counts = REPEAT.matcher(text).region(position - 1, text.length());
     if (!counts.lookingAt()) {
       next(Cost.CHARACTER);
       return;
     }
     long min = Long.parseLong(counts.group(1));
     last = last.repeated(min, counts.group(3) == null ? min : Long.parseLong(counts.group(3)));
-    at = counts.end();
+    position = counts.end();
   }
 
   private void escape() {
-    if (text.startsWith("Q", at)) {
-      int end = text.indexOf("\\E", at);
-      for (int i = at + 1; i < (end < 0 ? text.length() : end); i++) {
+    if (text.startsWith("Q", position)) {
+      int end = text.indexOf("\\E", position);
+      for (int i = position + 1; i < (end < 0 ? text.length() : end); i++) {
         literal(text.charAt(i));
       }
-      at = end < 0 ? text.length() : end + 2;
+      position = end < 0 ? text.length() : end + 2;
       return;
     }
-    if (at < text.length() && "AbBz".indexOf(text.charAt(at)) >= 0) {
-      at++;
+    if (position < text.length() && "AbBz".indexOf(text.charAt(position)) >= 0) {
+      position++;
       next(Cost.BRANCH);
     } else {
       literal(escaped());
@@ -189,59 +190,63 @@ public final class RegularExpressions {
 
   /** Reads the escape after a backslash and returns its character, or a placeholder for it. */
   private int escaped() {
-    char kind = at < text.length() ? text.charAt(at++) : '\\';
+    char kind = position < text.length() ? text.charAt(position++) : '\\';
     if ("pPx".indexOf(kind) < 0) {
       return kind;
     }
-    int end = text.startsWith("{", at) ? text.indexOf('}', at) : at + (kind == 'x' ? 1 : 0);
+    int end =
+        text.startsWith("{", position)
+            ? text.indexOf('}', position)
+            : position + (kind == 'x' ? 1 : 0);
     if (end < 0 || end >= text.length()) {
-      throw refusal("invalid escape sequence");
+      throw syntaxError("invalid escape sequence");
     }
-    var digits = HEX_ESCAPE.matcher(text).region(at, end + 1);
-    at = end + 1;
+    var digits = HEX_ESCAPE.matcher(text).region(position, end + 1);
+    position = end + 1;
     tables += kind == 'x' ? 0 : UNICODE_CLASS_SIZE;
     return kind == 'x' && digits.matches() ? Integer.parseInt(digits.group(1), 16) : kind;
   }
 
   private void characterClass() {
-    at += text.startsWith("^", at) ? 1 : 0;
-    at += text.startsWith("]", at) ? 1 : 0;
-    while (at < text.length() && text.charAt(at) != ']') {
+    position += text.startsWith("^", position) ? 1 : 0;
+    position += text.startsWith("]", position) ? 1 : 0;
+    while (position < text.length() && text.charAt(position) != ']') {
       tables++;
       check(Cost.NONE);
-      if (text.startsWith("[:", at) && text.indexOf(":]", at) >= 0) {
-        at = text.indexOf(":]", at) + 2;
+      if (text.startsWith("[:", position) && text.indexOf(":]", position) >= 0) {
+        position = text.indexOf(":]", position) + 2;
       } else {
-        boolean isClass = CLASS_ESCAPE.matcher(text).region(at, text.length()).lookingAt();
+        boolean isClass = CLASS_ESCAPE.matcher(text).region(position, text.length()).lookingAt();
         int from = classCharacter();
-        boolean isRange = !isClass && text.startsWith("-", at) && !text.startsWith("-]", at);
-        at += isRange ? 1 : 0;
+        boolean isRange =
+            !isClass && text.startsWith("-", position) && !text.startsWith("-]", position);
+        position += isRange ? 1 : 0;
         checkFolding(from, isRange ? classCharacter() : from);
       }
     }
-    at++;
+    position++;
     next(Cost.CHARACTER);
   }
 
   private int classCharacter() {
-    if (at >= text.length()) {
+    if (position >= text.length()) {
       return ']';
     }
-    int character = text.codePointAt(at);
-    at += Character.charCount(character);
+    int character = text.codePointAt(position);
+    position += Character.charCount(character);
     return character == '\\' ? escaped() : character;
   }
 
   private void check(Cost cost) {
     if (cost.repeats() > MAX_REPEATS) {
-      throw refusal("invalid repeat count");
+      throw syntaxError("invalid repeat count");
     }
     if (cost.size() + tables > maxSize || cost.branches() > MAX_BRANCHES) {
-      throw refusal("expression too large");
+      throw syntaxError("expression too large");
     }
   }
 
-  private PatternSyntaxException refusal(String reason) {
+  private PatternSyntaxException syntaxError(String reason) {
     return new PatternSyntaxException(
         reason, text.length() > 80 ? text.substring(0, 80) + "..." : text);
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * 2026-01-02T03:04:05Z} (Time) or with six fractional digits (MicroTime).
  */
 public final class Timestamps {
-  private static final int SECONDS_A_DAY = 86_400;
+  private static final int SECONDS_PER_DAY = 86_400;
 
   private Timestamps() {}
 
@@ -57,46 +57,46 @@ public final class Timestamps {
    * any other text.
    */
   public static long epochSecond(String text) {
-    if (text.length() != 20 || text.charAt(19) != 'Z' || !punctuated(text)) {
+    if (text.length() != 20 || text.charAt(19) != 'Z' || !hasCanonicalLayout(text)) {
       return Long.MIN_VALUE;
     }
-    int year = two(text, 0) * 100 + two(text, 2);
-    int month = two(text, 5);
-    int day = two(text, 8);
-    int hour = two(text, 11);
-    int minute = two(text, 14);
-    int second = two(text, 17);
-    if (month < 1 || month > 12 || day < 1 || day > daysOf(year, month)) {
+    int year = twoDigits(text, 0) * 100 + twoDigits(text, 2);
+    int month = twoDigits(text, 5);
+    int day = twoDigits(text, 8);
+    int hour = twoDigits(text, 11);
+    int minute = twoDigits(text, 14);
+    int second = twoDigits(text, 17);
+    if (month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month)) {
       return Long.MIN_VALUE;
     }
     if (hour > 23 || minute > 59 || second > 59) {
       return Long.MIN_VALUE;
     }
-    return epochDay(year, month, day) * SECONDS_A_DAY + hour * 3600L + minute * 60L + second;
+    return epochDay(year, month, day) * SECONDS_PER_DAY + hour * 3600L + minute * 60L + second;
   }
 
-  private static boolean punctuated(String text) {
+  private static boolean hasCanonicalLayout(String text) {
     for (int i = 0; i < 19; i++) {
       char c = text.charAt(i);
-      boolean fits =
+      boolean valid =
           switch (i) {
             case 4, 7 -> c == '-';
             case 10 -> c == 'T';
             case 13, 16 -> c == ':';
             default -> c >= '0' && c <= '9';
           };
-      if (!fits) {
+      if (!valid) {
         return false;
       }
     }
     return true;
   }
 
-  private static int two(String text, int at) {
+  private static int twoDigits(String text, int at) {
     return (text.charAt(at) - '0') * 10 + text.charAt(at + 1) - '0';
   }
 
-  private static int daysOf(int year, int month) {
+  private static int daysInMonth(int year, int month) {
     return switch (month) {
       case 2 -> year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28;
       case 4, 6, 9, 11 -> 30;
@@ -107,21 +107,26 @@ public final class Timestamps {
   /** Returns the days since 1970. Years are counted from March so that leap days come last. */
   private static long epochDay(int year, int month, int day) {
     int shifted = month <= 2 ? year - 1 : year;
-    int ofYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1;
+    int dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1;
     int era = Math.floorDiv(shifted, 400);
     int yearOfEra = shifted - era * 400;
-    return era * 146_097L + yearOfEra * 365L + yearOfEra / 4 - yearOfEra / 100 + ofYear - 719_468;
+    return era * 146_097L
+        + yearOfEra * 365L
+        + yearOfEra / 4
+        - yearOfEra / 100
+        + dayOfYear
+        - 719_468;
   }
 
   /** Formats an epoch second and nanoseconds. Rejects years outside 0 to 9999. */
   public static String format(long epochSecond, int nanos, boolean micro) {
-    long days = Math.floorDiv(epochSecond, (long) SECONDS_A_DAY) + 719_468;
-    int rest = (int) Math.floorMod(epochSecond, (long) SECONDS_A_DAY);
+    long days = Math.floorDiv(epochSecond, (long) SECONDS_PER_DAY) + 719_468;
+    int rest = (int) Math.floorMod(epochSecond, (long) SECONDS_PER_DAY);
     long era = Math.floorDiv(days, 146_097L);
-    int ofEra = (int) (days - era * 146_097);
-    int yearOfEra = (ofEra - ofEra / 1460 + ofEra / 36_524 - ofEra / 146_096) / 365;
-    int ofYear = ofEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100);
-    int shifted = (5 * ofYear + 2) / 153;
+    int dayOfEra = (int) (days - era * 146_097);
+    int yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365;
+    int dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100);
+    int shifted = (5 * dayOfYear + 2) / 153;
     int month = shifted + (shifted < 10 ? 3 : -9);
     long year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0);
     if (year < 0 || year > 9999) {
@@ -131,7 +136,7 @@ public final class Timestamps {
     put(text, 0, (int) year / 100);
     put(text, 2, (int) year % 100);
     put(text, 5, month);
-    put(text, 8, ofYear - (153 * shifted + 2) / 5 + 1);
+    put(text, 8, dayOfYear - (153 * shifted + 2) / 5 + 1);
     put(text, 11, rest / 3600);
     put(text, 14, rest / 60 % 60);
     put(text, 17, rest % 60);

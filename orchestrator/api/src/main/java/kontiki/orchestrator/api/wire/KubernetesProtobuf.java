@@ -94,7 +94,7 @@ public final class KubernetesProtobuf {
       object.append("apiVersion", envelope.apiVersion());
     }
     ProtoReader in = new ProtoReader(bytes, envelope.bodyFrom());
-    new MessageDecoder(in).struct(type, envelope.bodyTo(), object);
+    new ProtobufMessageDecoder(in).struct(type, envelope.bodyTo(), object);
     return object;
   }
 
@@ -121,7 +121,7 @@ public final class KubernetesProtobuf {
     ProtoWriter out = new ProtoWriter(2048);
     out.raw(ENVELOPE_END);
     int mark = out.mark();
-    new MessageEncoder(out).struct(type, object);
+    new ProtobufMessageEncoder(out).struct(type, object);
     out.finish(mark, 2);
     begin(out, apiVersion, kind);
     return out.toByteArray();
@@ -162,7 +162,7 @@ public final class KubernetesProtobuf {
       throw new IllegalArgumentException("no protobuf schema for " + apiVersion + " " + kind);
     }
     ProtoWriter out = new ProtoWriter(512);
-    new MessageEncoder(out).struct(type, list);
+    new ProtobufMessageEncoder(out).struct(type, list);
     out.varint(out.mark() + itemBytes);
     out.tag(2, ProtoReader.LENGTH);
     begin(out, apiVersion, kind);
@@ -189,7 +189,7 @@ public final class KubernetesProtobuf {
   /** Encodes an object without an envelope, as it appears inside a list. */
   public static byte[] encodeMessage(JsonObject object, StructType type) {
     ProtoWriter out = new ProtoWriter(2048);
-    new MessageEncoder(out).struct(type, object);
+    new ProtobufMessageEncoder(out).struct(type, object);
     return out.toByteArray();
   }
 

@@ -120,7 +120,7 @@ final class ProtoReader {
     }
   }
 
-  TreeSyntaxException malformed(String what) {
-    return new TreeSyntaxException("invalid protobuf: " + what + " at byte " + at);
+  TreeSyntaxException malformed(String problem) {
+    return new TreeSyntaxException("invalid protobuf: " + problem + " at byte " + at);
   }
 }

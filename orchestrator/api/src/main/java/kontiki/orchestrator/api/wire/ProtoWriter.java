@@ -15,11 +15,11 @@ public final class ProtoWriter {
   public static final int LENGTH = ProtoReader.LENGTH;
 
   private byte[] bytes;
-  private int at;
+  private int position;
 
   public ProtoWriter(int capacity) {
     bytes = new byte[capacity];
-    at = capacity;
+    position = capacity;
   }
 
   /**
@@ -27,14 +27,14 @@ public final class ProtoWriter {
    * result to {@link #finish}.
    */
   public int mark() {
-    return bytes.length - at;
+    return bytes.length - position;
   }
 
   /**
    * Completes a message by writing its length since the mark and the tag of the enclosing field.
    */
   public void finish(int mark, int number) {
-    varint(bytes.length - at - mark);
+    varint(bytes.length - position - mark);
     tag(number, ProtoReader.LENGTH);
   }
 
@@ -45,7 +45,7 @@ public final class ProtoWriter {
   public void varint(long value) {
     if ((value & ~0x7fL) == 0) {
       ensure(1);
-      bytes[--at] = (byte) value;
+      bytes[--position] = (byte) value;
       return;
     }
     int count = 1;
@@ -53,28 +53,28 @@ public final class ProtoWriter {
       count++;
     }
     ensure(count);
-    at -= count;
-    int place = at;
+    position -= count;
+    int offset = position;
     long rest = value;
     while ((rest & ~0x7fL) != 0) {
-      bytes[place++] = (byte) (rest | 0x80);
+      bytes[offset++] = (byte) (rest | 0x80);
       rest >>>= 7;
     }
-    bytes[place] = (byte) rest;
+    bytes[offset] = (byte) rest;
   }
 
   void fixed64(long value) {
     ensure(8);
-    at -= 8;
+    position -= 8;
     for (int i = 0; i < 8; i++) {
-      bytes[at + i] = (byte) (value >>> (8 * i));
+      bytes[position + i] = (byte) (value >>> (8 * i));
     }
   }
 
   public void raw(byte[] piece) {
     ensure(piece.length);
-    at -= piece.length;
-    System.arraycopy(piece, 0, bytes, at, piece.length);
+    position -= piece.length;
+    System.arraycopy(piece, 0, bytes, position, piece.length);
   }
 
   /** Writes length-prefixed bytes. */
@@ -87,31 +87,31 @@ public final class ProtoWriter {
   public void string(String text) {
     int count = text.length();
     ensure(count);
-    int place = at - count;
+    int offset = position - count;
     for (int i = 0; i < count; i++) {
       char c = text.charAt(i);
       if (c > 127) {
         bytes(text.getBytes(StandardCharsets.UTF_8));
         return;
       }
-      bytes[place + i] = (byte) c;
+      bytes[offset + i] = (byte) c;
     }
-    at = place;
+    position = offset;
     varint(count);
   }
 
   public byte[] toByteArray() {
-    return Arrays.copyOfRange(bytes, at, bytes.length);
+    return Arrays.copyOfRange(bytes, position, bytes.length);
   }
 
-  private void ensure(int more) {
-    if (at < more) {
-      int used = bytes.length - at;
-      int capacity = Math.max(bytes.length * 2, used + more + 64);
+  private void ensure(int needed) {
+    if (position < needed) {
+      int used = bytes.length - position;
+      int capacity = Math.max(bytes.length * 2, used + needed + 64);
       byte[] larger = new byte[capacity];
-      System.arraycopy(bytes, at, larger, capacity - used, used);
+      System.arraycopy(bytes, position, larger, capacity - used, used);
       bytes = larger;
-      at = capacity - used;
+      position = capacity - used;
     }
   }
 }

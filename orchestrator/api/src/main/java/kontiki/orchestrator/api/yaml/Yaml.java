@@ -71,7 +71,8 @@ public final class Yaml {
    * @throws TreeSyntaxException if it is neither
    */
   public static List<@Nullable Object> parseManifests(byte[] text, JsonLimits limits) {
-    return parseAll(JsonStream.asDocuments(decode(text)).getBytes(StandardCharsets.UTF_8), limits);
+    return parseAll(
+        JsonStreamSplitter.asDocuments(decode(text)).getBytes(StandardCharsets.UTF_8), limits);
   }
 
   /** Serializes a tree as one YAML document with sorted keys and a trailing newline. */

@@ -79,9 +79,9 @@ final class YamlReader {
   private @Nullable Object value(NodeEvent event, Iterator<Event> events, int depth) {
     return switch (event) {
       case AliasEvent alias -> copy(alias, depth);
-      case ScalarEvent scalar -> remembered(scalar, scalar(scalar));
-      case SequenceStartEvent start -> remembered(start, list(events, depth));
-      case MappingStartEvent start -> remembered(start, object(events, depth));
+      case ScalarEvent scalar -> recordAnchor(scalar, scalar(scalar));
+      case SequenceStartEvent start -> recordAnchor(start, list(events, depth));
+      case MappingStartEvent start -> recordAnchor(start, object(events, depth));
       default -> throw new IllegalStateException("expected a node, got " + event.getEventId());
     };
   }
@@ -93,7 +93,7 @@ final class YamlReader {
     }
   }
 
-  private @Nullable Object remembered(NodeEvent event, @Nullable Object value) {
+  private @Nullable Object recordAnchor(NodeEvent event, @Nullable Object value) {
     Optional<Anchor> anchor = event.getAnchor();
     if (anchor.isPresent()) {
       anchors.put(anchor.get(), value);
@@ -157,7 +157,7 @@ final class YamlReader {
     if (tag.isEmpty() && event.getScalarStyle() != ScalarStyle.PLAIN) {
       return event.getValue();
     }
-    Object value = YamlScalar.resolve(event.getValue());
+    Object value = YamlScalarResolver.resolve(event.getValue());
     if (value instanceof Double number && !Double.isFinite(number)) {
       throw new TreeSyntaxException(
           "error converting YAML to JSON: json: unsupported value: " + number);
@@ -175,7 +175,7 @@ final class YamlReader {
     return out;
   }
 
-  private static String alreadySet(NodeEvent at, String key) {
+  private static String duplicateKeyMessage(NodeEvent at, String key) {
     int line = at.getStartMark().map(mark -> mark.getLine() + 1).orElse(0);
     return "line " + line + ": key \"" + key + "\" already set in map";
   }
@@ -199,7 +199,7 @@ final class YamlReader {
         merged.addAll(mergeSources(value));
       } else {
         if (out.has(key)) {
-          duplicateField.accept(alreadySet(node, key));
+          duplicateField.accept(duplicateKeyMessage(node, key));
         }
         out.put(key, value);
       }
@@ -229,15 +229,15 @@ final class YamlReader {
   private static String key(@Nullable Object key) {
     return switch (key) {
       case null -> "null";
-      case JsonObject object -> throw noKey();
-      case JsonArray list -> throw noKey();
+      case JsonObject object -> throw nonScalarKey();
+      case JsonArray list -> throw nonScalarKey();
       case Double number when number == Math.rint(number) && Math.abs(number) < 1e15 ->
           String.valueOf(number.longValue());
       default -> key.toString();
     };
   }
 
-  private static TreeSyntaxException noKey() {
+  private static TreeSyntaxException nonScalarKey() {
     return new TreeSyntaxException("error converting YAML to JSON: a key must be a scalar");
   }
 }

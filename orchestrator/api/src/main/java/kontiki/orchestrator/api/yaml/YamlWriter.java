@@ -78,7 +78,7 @@ final class YamlWriter {
   }
 
   private static ScalarStyle styleOf(String text) {
-    if (YamlScalar.isAmbiguous(text)) {
+    if (YamlScalarResolver.isAmbiguous(text)) {
       return ScalarStyle.DOUBLE_QUOTED;
     }
     return text.indexOf('\n') >= 0 ? ScalarStyle.LITERAL : ScalarStyle.PLAIN;

@@ -25,7 +25,7 @@ class ItemKeysTest {
             + " duplicate entries for key [containerPort=80,protocol=\"TCP\"]",
         "{'tolerations':[{'effect':'x'},{'effect':'x'}]}|"
       })
-  void itemsWithoutKeysOfTheirOwnAreRefused(String spec, String problem) {
+  void rejectsItemsWithMissingOrDuplicateKeys(String spec, String problem) {
     var pod = Json.parseObject("{\"spec\":" + spec.replace('\'', '"') + "}");
     var problems = ItemKeys.problems(BuiltinSchemas.struct("core/v1", "Pod"), pod);
     if (problem == null) {

@@ -17,7 +17,7 @@ class OverlayTest {
   }
 
   @Test
-  void whatIsNotNamedStays() {
+  void keepsUnspecifiedFields() {
     JsonObject pod =
         json("{'metadata':{'labels':{'a':'1'}},'spec':{'containers':[{'name':'a','image':'x'}]}}");
     JsonObject laid =
@@ -36,7 +36,7 @@ class OverlayTest {
 
   /** As in Kubernetes, this also applies inside a new list item. */
   @Test
-  void partsOfWhatIsReplacedWholeAreRefused() {
+  void rejectsMutationOfAtomicFields() {
     JsonObject arguments = json("{'spec':{'containers':[{'name':'a','args':['b']}]}}");
     assertThatThrownBy(() -> Overlay.lay(POD, json("{}"), arguments))
         .hasMessage(

@@ -62,7 +62,7 @@ class ServerSideApplyTest {
 
   /** Expects the managed fields that kube-apiserver records for the same object. */
   @Test
-  void creationIsTrackedAsInTheField() {
+  void createRecordsSameFieldsAsKubernetes() {
     JsonObject created =
         canonical(
             config(
@@ -87,7 +87,7 @@ class ServerSideApplyTest {
   }
 
   @Test
-  void updatesMoveWhatTheyChange() {
+  void updateTakesOwnershipOfChangedFields() {
     JsonObject before = canonical(config("{'replicas':3,'paused':true}"));
     ManagedFields.track(Versions.same(DEPLOYMENT), null, before, KUBECTL, T1);
     JsonObject after = before.deepCopy();
@@ -105,7 +105,7 @@ class ServerSideApplyTest {
   }
 
   @Test
-  void appliersOwnWhatTheySay() {
+  void applierOwnsAppliedFields() {
     JsonObject one =
         apply(
             null,
@@ -126,7 +126,7 @@ class ServerSideApplyTest {
   }
 
   @Test
-  void whatIsNotSaidAnyMoreGoes() {
+  void removesFieldsThatAreNoLongerApplied() {
     JsonObject one =
         apply(
             null,
@@ -147,7 +147,7 @@ class ServerSideApplyTest {
   }
 
   @Test
-  void whatOthersWantStays() {
+  void keepsFieldsOwnedByOtherManagers() {
     String both = "{'containers':[{'name':'c','image':'i'},{'name':'d','image':'j'}]}";
     JsonObject one = apply(null, "{'replicas':2,'template':{'spec':" + both + "}}", ANN);
     JsonObject two =
@@ -165,7 +165,7 @@ class ServerSideApplyTest {
   }
 
   @Test
-  void changesOfWhatOthersOwnConflict() {
+  void changingAnotherManagersFieldConflicts() {
     JsonObject one = apply(null, "{'replicas':2,'paused':false}", ANN);
     JsonObject same = apply(one, "{'replicas':2}", BOB);
     assertThat(fields(same, "bob")).contains("f:replicas");
@@ -196,7 +196,7 @@ class ServerSideApplyTest {
   }
 
   @Test
-  void objectsThatNobodyOwnsGetAnOwnerFirst() {
+  void firstApplyAssignsManagerToUnmanagedFields() {
     JsonObject old = canonical(config("{'replicas':1}"));
     JsonObject applied = apply(old, "{'replicas':1}", ANN);
     assertThat(fields(applied, "before-first-apply")).contains("f:progressDeadlineSeconds");
@@ -204,7 +204,7 @@ class ServerSideApplyTest {
   }
 
   @Test
-  void customResourcesAreTakenApartByTheirKeys() {
+  void customResourceListsMergeByKey() {
     JsonObject one =
         ((ServerSideApply.Applied)
                 ServerSideApply.apply(
@@ -238,7 +238,7 @@ class ServerSideApplyTest {
   }
 
   @Test
-  void managersThatOnlyUpdateAreBounded() {
+  void capsNumberOfUpdateManagers() {
     JsonObject object = canonical(config("{'replicas':0}"));
     ManagedFields.track(Versions.same(DEPLOYMENT), null, object, KUBECTL, T1);
     for (int i = 1; i <= 30; i++) {

@@ -42,7 +42,7 @@ class ResourceCatalogTest {
   }
 
   @Test
-  void customResourcesComeAndGo() {
+  void addsAndRemovesCustomResources() {
     ResourceType widgets =
         new ResourceType(
             "example.org",

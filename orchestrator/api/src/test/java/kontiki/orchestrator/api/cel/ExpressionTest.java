@@ -41,10 +41,10 @@ class ExpressionTest {
           List.of());
 
   /** Allows the get verb for everyone, and any request from one service account. */
-  private static Authorizer.Decision decide(JsonObject question) {
-    boolean reading = "get".equals(question.stringAt("resourceAttributes", "verb"));
-    boolean account = question.string("user", "").equals("system:serviceaccount:ns:robot");
-    return new Authorizer.Decision(reading || account, Json.writeText(question), "");
+  private static Authorizer.Decision decide(JsonObject request) {
+    boolean reading = "get".equals(request.stringAt("resourceAttributes", "verb"));
+    boolean account = request.string("user", "").equals("system:serviceaccount:ns:robot");
+    return new Authorizer.Decision(reading || account, Json.writeText(request), "");
   }
 
   private static Object evaluate(String text) {
@@ -169,7 +169,7 @@ class ExpressionTest {
         "authorizer.serviceAccount('ns', 'robot').path('/healthz').check('post').allowed()",
         "jsonpatch.escapeKey('a/b~c') == 'a~1b~0c'",
       })
-  void isTrue(String expression) {
+  void evaluatesToTrue(String expression) {
     assertThat(evaluate(expression)).isEqualTo(true);
   }
 
@@ -200,7 +200,7 @@ class ExpressionTest {
         "'a'.find('(') == ''               | Illegal regex: error parsing regexp: missing closing"
             + " ): `(`",
       })
-  void goesWrong(String expression, String message) {
+  void failsAtRuntime(String expression, String message) {
     assertThatThrownBy(() -> evaluate(expression))
         .isInstanceOf(EvaluationException.class)
         .hasMessage(message);
@@ -219,14 +219,14 @@ class ExpressionTest {
         "self.name       | must evaluate to bool but got dyn",
         "'a'             | must evaluate to bool but got string",
       })
-  void doesNotCompile(String expression, String message) {
+  void failsToCompile(String expression, String message) {
     assertThatThrownBy(() -> ENVIRONMENT.compile(expression, "bool"))
         .isInstanceOf(CompilationException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void endsWhereItCostsTooMuch() {
+  void stopsAtCostLimit() {
     JsonArray numbers = new JsonArray();
     for (long i = 0; i < 5_000; i++) {
       numbers.append(i);
@@ -244,7 +244,7 @@ class ExpressionTest {
   }
 
   @Test
-  void textsDoNotOutgrowTheMemory() {
+  void boundsStringMemory() {
     Variables large = name -> "a".repeat(1_000_000);
     Expression square = ENVIRONMENT.compile("self.replace('', self).size()");
     assertThatThrownBy(() -> square.evaluate(large, Budget.ofValidation()))
@@ -253,7 +253,7 @@ class ExpressionTest {
   }
 
   @Test
-  void givesTrees() {
+  void returnsJsonTrees() {
     Expression made =
         ENVIRONMENT.compile("{'name': self.name, 'ports': self.ports.map(p, p.port), 'n': null}");
     assertThat(made.tree(VARIABLES, Budget.ofValidation()))

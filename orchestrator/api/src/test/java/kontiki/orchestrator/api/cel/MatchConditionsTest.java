@@ -18,9 +18,9 @@ class MatchConditionsTest {
               "{\"operation\":\"CREATE\",\"name\":\"web\",\"namespace\":\"shop\",\"resource\":{\"group\":\"apps\","
                   + "\"version\":\"v1\",\"resource\":\"deployments\"},\"userInfo\":{\"username\":\"ann\"}}"),
           Json.parseObject("{\"metadata\":{\"name\":\"shop\",\"labels\":{\"team\":\"a\"}}}"),
-          question ->
+          request ->
               new Authorizer.Decision(
-                  question.toString().contains("\"resource\":\"deployments\""), "", ""));
+                  request.toString().contains("\"resource\":\"deployments\""), "", ""));
 
   private static JsonObject condition(String name, String expression) {
     return JsonObject.of("name", name, "expression", expression);
@@ -33,7 +33,7 @@ class MatchConditionsTest {
   }
 
   @Test
-  void allMustHold() {
+  void allConditionsMustMatch() {
     assertThat(
             match(
                 "object.metadata.name == request.name && oldObject == null",
@@ -45,7 +45,7 @@ class MatchConditionsTest {
   }
 
   @Test
-  void oneThatIsFalseOutweighsOneThatFails() {
+  void falseConditionTakesPrecedenceOverError() {
     assertThat(match("object.spec.x == 1", "false")).isEqualTo(new Outcome.DiffersIn("c-5"));
     assertThat(match("true", "object.spec.x == 1"))
         .isEqualTo(
@@ -54,7 +54,7 @@ class MatchConditionsTest {
   }
 
   @Test
-  void malformedOnesAreToldWithTheirPlace() {
+  void reportsInvalidConditionsWithFieldPath() {
     List<JsonObject> conditions =
         List.of(
             condition("a", "request.colour == 'red'"),

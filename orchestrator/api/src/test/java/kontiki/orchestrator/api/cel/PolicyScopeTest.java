@@ -16,7 +16,7 @@ class PolicyScopeTest {
           null,
           json("{'operation':'CREATE'}"),
           null,
-          question -> new Authorizer.Decision(true, "", ""));
+          request -> new Authorizer.Decision(true, "", ""));
 
   private static JsonObject json(String text) {
     return Json.parseObject(text.replace('\'', '"').replace('`', '\''));
@@ -27,7 +27,7 @@ class PolicyScopeTest {
   }
 
   @Test
-  void variablesBuildOnEachOther() {
+  void variablesCanReferenceEarlierVariables() {
     PolicyScope scope =
         PolicyScope.of(
             json(
@@ -46,7 +46,7 @@ class PolicyScopeTest {
   }
 
   @Test
-  void malformedVariablesAreToldWithTheirPlace() {
+  void reportsInvalidVariablesWithFieldPath() {
     assertThat(
             PolicyScope.check(
                 json(
@@ -61,7 +61,7 @@ class PolicyScopeTest {
   }
 
   @Test
-  void mutationsWriteObjectsDown() {
+  void mutationsConstructObjects() {
     PolicyScope scope = PolicyScope.of(json("{}"));
     Mutation apply =
         scope.mutation(
@@ -82,7 +82,7 @@ class PolicyScopeTest {
   }
 
   @Test
-  void objectsStandWhereTheirTypesSay() {
+  void rejectsMutationsWithWrongTypes() {
     PolicyScope scope = PolicyScope.of(json("{}"));
     Mutation wrong =
         scope.mutation(

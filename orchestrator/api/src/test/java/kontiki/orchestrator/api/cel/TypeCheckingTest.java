@@ -43,7 +43,7 @@ class TypeCheckingTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void expressionsKnowTheMetadataOfEveryKind(ResourceType type) {
+  void checksMetadataOfEveryKind(ResourceType type) {
     String resource = type.group() + "/" + type.version() + "/" + type.plural();
     String expression = "object.kind == '' || object.metadata.labels.a == 'b'";
     assertThat(check(expression, resource).isEmpty()).isTrue();
@@ -60,12 +60,12 @@ class TypeCheckingTest {
         "object.metadata.creationTimestamp < timestamp('2030-01-01T00:00:00Z')",
         "object.metadata.__namespace__ == 'x'",
       })
-  void whatCanBeOfSeveralTypesIsNotWarnedOf(String expression) {
+  void doesNotWarnAboutMultiTypeFields(String expression) {
     assertThat(check(expression, "/v1/pods").toString()).isEqualTo("{}");
   }
 
   @Test
-  void eachKindHasItsOwnWarning() {
+  void warnsSeparatelyForEachKind() {
     JsonObject status =
         check("object.spec.replicas > 1", "apps/v1/deployments", "/v1/pods", "apps/v1/daemonsets");
     assertThat(status.objects("expressionWarnings").getFirst().string("warning"))

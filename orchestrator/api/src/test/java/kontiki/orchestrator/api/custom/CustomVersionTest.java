@@ -42,7 +42,7 @@ class CustomVersionTest {
   }
 
   @Test
-  void leavesOutWhatTheSchemaDoesNotName() {
+  void prunesUnknownFields() {
     CustomVersion version =
         version(
             "'known':{'type':'string'},"
@@ -64,7 +64,7 @@ class CustomVersionTest {
   }
 
   @Test
-  void setsDefaultsWhereNothingIs() {
+  void defaultsMissingFields() {
     CustomVersion version =
         version(
             "'a':{'type':'string','default':'x'},"
@@ -109,14 +109,14 @@ class CustomVersionTest {
             + " value: \"\": \"spec.f\" must validate one and only one schema (oneOf). Found none"
             + " valid"
       })
-  void refusesInKubernetesWords(String schema, String value, String message) {
+  void rejectsWithKubernetesMessages(String schema, String value, String message) {
     CustomVersion version = version("'f':" + schema);
     assertThat(errors(version, "'f':" + value, null)).containsExactly(message);
     assertThat(errors(version, "'f':" + value, "'f':" + value)).as("left as it was").isEmpty();
   }
 
   @Test
-  void columnsShowWhatPathsLeadTo() {
+  void printerColumnsEvaluateJsonPaths() {
     CustomVersion version =
         new CustomVersion(
             "Job",
@@ -138,7 +138,7 @@ class CustomVersionTest {
   }
 
   @Test
-  void pathsAreReadAsKubectlReadsThem() {
+  void parsesJsonPathLikeKubectl() {
     JsonObject object = json("{'a':{'b.c':[{'n':1},{'n':2}]}}");
     assertThat(JsonPath.parse(".a.b\\.c[1].n").first(object)).isEqualTo(2L);
     assertThat(JsonPath.parse(".a['b.c'][-1].n").first(object)).isEqualTo(2L);

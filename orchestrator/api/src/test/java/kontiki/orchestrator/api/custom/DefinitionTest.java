@@ -25,7 +25,7 @@ class DefinitionTest {
   }
 
   @Test
-  void theOlderOfTwoGetsTheName() {
+  void olderCrdWinsNameConflict() {
     JsonObject older = definition("as", "A", "2026-01-01T00:00:00Z");
     JsonObject newer = definition("bs", "A", "2026-01-02T00:00:00Z");
     Map<String, DefinitionNames> names = DefinitionNames.decide(List.of(newer, older));
@@ -40,7 +40,7 @@ class DefinitionTest {
   }
 
   @Test
-  void whoHasANameKeepsIt() {
+  void establishedCrdKeepsItsName() {
     JsonObject established = definition("bs", "A", "2026-01-02T00:00:00Z");
     DefinitionNames.decide(List.of(established)).get("bs.e.org").record(established, "now");
     JsonObject older = definition("as", "A", "2026-01-01T00:00:00Z");
@@ -50,7 +50,7 @@ class DefinitionTest {
   }
 
   @Test
-  void oneThatHasChangedSinceIsNotCalledServed() {
+  void doesNotRecordStatusOnChangedCrd() {
     JsonObject definition = definition("as", "A", "2026-01-01T00:00:00Z");
     definition.ensureObject("metadata").put("generation", 1L);
     DefinitionNames names = DefinitionNames.decide(List.of(definition)).get("as.e.org");

@@ -62,7 +62,7 @@ class ValidationRulesTest {
         "self.parts.all(p, p.name != ``) && has(self.labels.app) && !has(self.name)",
         "self.labels[`app`].startsWith(`w`) && size(self.words) == 2",
       })
-  void passes(String rule) {
+  void acceptsValidObjects(String rule) {
     assertThat(
             check(
                 "{'rule':'" + rule + "'}",
@@ -72,7 +72,7 @@ class ValidationRulesTest {
   }
 
   @Test
-  void saysWhatIsWrongInTheWordsOfTheRule() {
+  void reportsRuleMessage() {
     String wrong = "{'spec':{'min':3,'max':2,'labels':{}}}";
     assertThat(check("{'rule':'self.min <= self.max'}", wrong))
         .containsExactly("spec: Invalid value: failed rule: self.min <= self.max");
@@ -98,7 +98,7 @@ class ValidationRulesTest {
   }
 
   @Test
-  void checksChangesOfWhatCanBeToldApart() {
+  void checksTransitionRulesOnCorrelatableFields() {
     String old = "{'spec':{'parts':[{'name':'a','size':5},{'name':'b','size':1}]}}";
     String moved = "{'spec':{'parts':[{'name':'b','size':1},{'name':'a','size':4}]}}";
     assertThat(check("", moved, old))
@@ -111,7 +111,7 @@ class ValidationRulesTest {
   }
 
   @Test
-  void leavesAloneWhatAnUpdateDoesNotChange() {
+  void ratchetsUnchangedFields() {
     String rule = "{'rule':'self.min <= self.max'}";
     String wrong = "{'spec':{'min':3,'max':2},'other':%d}";
     assertThat(check(rule, wrong.formatted(2), wrong.formatted(1))).isEmpty();
@@ -119,7 +119,7 @@ class ValidationRulesTest {
   }
 
   @Test
-  void runsNoRuleOnWhatHasNotTheRightForm() {
+  void skipsRulesWhenSchemaValidationFails() {
     assertThat(check("{'rule':'false'}", "{'spec':{'name':'much too long'}}"))
         .hasSize(2)
         .last()
@@ -128,7 +128,7 @@ class ValidationRulesTest {
   }
 
   @Test
-  void endsWhereRulesCostTooMuch() {
+  void stopsAtCostLimit() {
     JsonArray words = new JsonArray();
     for (int i = 0; i < 3_000; i++) {
       words.append("word" + i);
@@ -167,9 +167,9 @@ class ValidationRulesTest {
         "{'rule':'self.name == 1'} | found no matching overload for '_==_' applied to '(string,"
             + " int)'",
       })
-  void refusesDefinitionsWithMalformedRules(String rule, String words) {
+  void rejectsCrdWithInvalidRules(String rule, String words) {
     JsonObject definition = schema("'x-kubernetes-validations':[" + rule + "]");
-    List<FieldError> errors = SchemaRules.check(definition, "schema");
+    List<FieldError> errors = StructuralSchemaValidator.check(definition, "schema");
     assertThat(errors).hasSize(1);
     assertThat(errors.getFirst().text())
         .startsWith("schema.properties[spec].x-kubernetes-validations[0].")
@@ -177,13 +177,13 @@ class ValidationRulesTest {
   }
 
   @Test
-  void refusesOldSelfWhereItemsCannotBeToldApart() {
+  void rejectsOldSelfOnUncorrelatableItems() {
     JsonObject definition = schema("'description':''");
     JsonObject words = definition.objectAt("properties", "spec", "properties", "words", "items");
     words
         .put("maxLength", 10)
-        .put(RuleTree.KEY, JsonArray.of(JsonObject.of("rule", "self == oldSelf")));
-    assertThat(SchemaRules.check(definition, "schema"))
+        .put(ValidationRuleTree.KEY, JsonArray.of(JsonObject.of("rule", "self == oldSelf")));
+    assertThat(StructuralSchemaValidator.check(definition, "schema"))
         .extracting(FieldError::text)
         .containsExactly(
             "schema.properties[spec].properties[words].items.x-kubernetes-validations[0].rule:"
@@ -200,14 +200,16 @@ class ValidationRulesTest {
                 + ",'items':{'type':'string','maxLength':20}}},'x-kubernetes-validations':[{'rule':'"
                 + rule
                 + "'}]}");
-    return SchemaRules.check(definition, "schema").stream().map(FieldError::text).toList();
+    return StructuralSchemaValidator.check(definition, "schema").stream()
+        .map(FieldError::text)
+        .toList();
   }
 
   /**
    * Rules that Kubernetes accepts must be accepted here too. The bounds are from its documentation.
    */
   @Test
-  void refusesRulesThatCanCostTooMuch() {
+  void rejectsRulesOverEstimatedCostLimit() {
     String square = "self.list.all(a, self.list.all(b, a == b || a != b))";
     assertThat(estimated("", square))
         .first()

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.orchestrator.api.PublishedObjects;
-import kontiki.orchestrator.api.PublishedObjects.Golden;
+import kontiki.orchestrator.api.GoldenApiObjects;
+import kontiki.orchestrator.api.GoldenApiObjects.Golden;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.schema.TypedReader;
@@ -24,7 +24,7 @@ class DefaultsTest {
       Path.of("src/test/resources/kontiki/orchestrator/api/defaults/defaults.txt");
 
   @Test
-  void areThoseOfKubernetes() throws IOException {
+  void defaultsMatchKubernetes() throws IOException {
     String table = Files.readString(TABLE);
     List<String> found = new ArrayList<>();
     for (String line : table.lines().filter(line -> !line.startsWith("  ")).toList()) {
@@ -74,8 +74,8 @@ class DefaultsTest {
   }
 
   @Test
-  void defaultingTwiceChangesNothingMore() {
-    for (Golden golden : PublishedObjects.all()) {
+  void defaultingIsIdempotent() {
+    for (Golden golden : GoldenApiObjects.all()) {
       JsonObject object = Json.parseObject(golden.json());
       StructType type =
           BuiltinSchemas.forKind(object.string("apiVersion", ""), object.string("kind", ""));

@@ -42,7 +42,7 @@ class ExpressionFuzzTest {
   /** The first line is a schema, and the rest is an object for it. */
   @FuzzTest
   void schema(byte[] schemaAndObject) {
-    Pair input = Pair.of(schemaAndObject);
+    JsonDocumentPair input = JsonDocumentPair.of(schemaAndObject);
     if (input == null || !(input.second() instanceof JsonObject object)) {
       return;
     }

@@ -31,7 +31,7 @@ class KindFuzzTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final List<ResourceType> TYPES = ResourceCatalog.builtin().types();
   private static final int ROUNDS = 100;
-  private static final int LONGEST = 500;
+  private static final int MAX_LENGTH = 500;
 
   /** Protobuf does not distinguish an empty list from an absent one. */
   private static JsonObject overTheWire(JsonObject object) {
@@ -43,10 +43,10 @@ class KindFuzzTest {
   @MethodSource("types")
   void kind(ResourceType kind) {
     Random random = new Random(kind.kind().hashCode());
-    byte[] choices = new byte[LONGEST];
+    byte[] choices = new byte[MAX_LENGTH];
     for (int round = 0; round < ROUNDS; round++) {
       random.nextBytes(choices);
-      cope(kind, new ObjectMaker(choices));
+      cope(kind, new FuzzObjectGenerator(choices));
     }
   }
 
@@ -56,15 +56,15 @@ class KindFuzzTest {
 
   @FuzzTest
   void builtin(byte[] choices) {
-    ObjectMaker maker = new ObjectMaker(choices);
+    FuzzObjectGenerator maker = new FuzzObjectGenerator(choices);
     cope(maker.pick(TYPES), maker);
   }
 
-  private static void cope(ResourceType kind, ObjectMaker maker) {
+  private static void cope(ResourceType kind, FuzzObjectGenerator maker) {
     StructType type = BuiltinSchemas.forKind(kind.apiVersion(), kind.kind());
     JsonObject object;
     try {
-      object = TypedReader.read(type, maker.make(kind, type));
+      object = TypedReader.read(type, maker.generate(kind, type));
     } catch (TypeMismatchException refused) {
       assertThat(refused.getMessage()).isNotEmpty();
       return;

@@ -45,7 +45,7 @@ class LargeInputTest {
   }
 
   @Test
-  void aliasesDoNotNestBeyondTheLimit() {
+  void aliasesRespectDepthLimit() {
     StringBuilder text = new StringBuilder("- &a0 []\n");
     for (int i = 1; i <= 60; i++) {
       text.append("- &a").append(i).append(' ').append("[".repeat(400));
@@ -57,7 +57,7 @@ class LargeInputTest {
   }
 
   @Test
-  void aliasesDoNotCopyMoreThanARequestMayHave() {
+  void aliasesRespectSizeLimit() {
     String text = "- &a " + "x".repeat(100_000) + "\n" + "- *a\n".repeat(100_000);
     assertThatThrownBy(() -> yaml(text))
         .isInstanceOf(TreeSyntaxException.class)
@@ -65,7 +65,7 @@ class LargeInputTest {
   }
 
   @Test
-  void longNumbersAndKeysTakeNoLongerThanOthers() {
+  void parsesLongNumbersAndKeysQuickly() {
     String digits = "9".repeat(500_000);
     assertThat(yaml(digits)).containsExactly(digits);
     String wide = "? " + "k".repeat(300_000) + "\n: {" + "a: [], ".repeat(40_000) + "}\n";
@@ -77,7 +77,7 @@ class LargeInputTest {
    * including its managedFields.
    */
   @Test
-  void whatIsAcceptedCanBeReadAgain() {
+  void acceptedObjectsCanBeReadBack() {
     String deepest = "{\"a\":".repeat(500) + "1" + "}".repeat(500);
     JsonObject object = (JsonObject) yaml(deepest).getFirst();
     assertThat(Json.parseObject(deepest)).isEqualTo(object);
@@ -88,7 +88,7 @@ class LargeInputTest {
   }
 
   @Test
-  void jsonPatchesDoNotCopyOrNestWithoutEnd() {
+  void jsonPatchesRespectCopyAndDepthLimits() {
     JsonObject object = JsonObject.of("a", new JsonObject(), "b", new JsonObject());
     JsonArray copies = new JsonArray();
     JsonArray moves = new JsonArray();
@@ -105,7 +105,7 @@ class LargeInputTest {
   }
 
   @Test
-  void manyKeysAreRemovedInTime() {
+  void removesManyKeysQuickly() {
     JsonObject many = new JsonObject();
     JsonObject nulls = new JsonObject();
     JsonArray removals = new JsonArray();
@@ -123,7 +123,7 @@ class LargeInputTest {
   }
 
   @Test
-  void longListsAreMergedInTime() {
+  void mergesLongListsQuickly() {
     JsonArray items = new JsonArray();
     JsonArray patched = new JsonArray();
     JsonArray order = new JsonArray();
@@ -155,7 +155,7 @@ class LargeInputTest {
   }
 
   @Test
-  void longListsAreAppliedAndCheckedInTime() {
+  void appliesAndValidatesLongListsQuickly() {
     JsonObject container = JsonObject.of("name", "c", "image", "i:1");
     JsonObject spec = JsonObject.of("containers", JsonArray.of(container));
     for (int i = 0; i < 20_000; i++) {
@@ -192,7 +192,7 @@ class LargeInputTest {
   }
 
   @Test
-  void longNamesAreRefused() {
+  void rejectsLongNames() {
     assertThat(Names.dnsSubdomain("a.".repeat(500_000))).hasSize(2);
     assertThat(JsonPath.parse("." + "a".repeat(500_000)).fields()).hasSize(1);
   }

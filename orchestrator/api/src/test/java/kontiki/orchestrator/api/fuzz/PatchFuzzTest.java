@@ -33,7 +33,7 @@ class PatchFuzzTest {
   private static final FieldManager BOB = FieldManager.apply("bob", "v1", "");
   private static final FieldManager CAT = FieldManager.update("cat", "v1", "");
 
-  private static JsonObject patched(Pair input, Supplier<JsonObject> patch) {
+  private static JsonObject patched(JsonDocumentPair input, Supplier<JsonObject> patch) {
     String before = input.toString();
     JsonObject result = patch.get();
     assertThat(input).hasToString(before);
@@ -44,7 +44,7 @@ class PatchFuzzTest {
 
   @FuzzTest
   void jsonPatch(byte[] objectAndPatch) {
-    Pair input = Pair.of(objectAndPatch);
+    JsonDocumentPair input = JsonDocumentPair.of(objectAndPatch);
     if (input != null) {
       try {
         patched(input, () -> JsonPatch.apply(input.first(), input.second()));
@@ -56,7 +56,7 @@ class PatchFuzzTest {
 
   @FuzzTest
   void mergePatch(byte[] objectAndPatch) {
-    Pair input = Pair.of(objectAndPatch);
+    JsonDocumentPair input = JsonDocumentPair.of(objectAndPatch);
     if (input != null && input.second() instanceof JsonObject patch) {
       JsonObject once = patched(input, () -> MergePatch.apply(input.first(), patch));
       assertThat(MergePatch.apply(once, patch)).isEqualTo(once);
@@ -65,7 +65,7 @@ class PatchFuzzTest {
 
   @FuzzTest
   void strategicMergePatch(byte[] objectAndPatch) {
-    Pair input = Pair.of(objectAndPatch);
+    JsonDocumentPair input = JsonDocumentPair.of(objectAndPatch);
     if (input != null && input.second() instanceof JsonObject patch) {
       try {
         patched(input, () -> StrategicMergePatch.apply(POD, input.first(), patch));
@@ -78,7 +78,7 @@ class PatchFuzzTest {
   /** Two managers each apply a document. Reapplying the second must be a no-op. */
   @FuzzTest
   void apply(byte[] twoConfigurations) {
-    Pair input = Pair.of(twoConfigurations);
+    JsonDocumentPair input = JsonDocumentPair.of(twoConfigurations);
     if (input != null
         && input.second() instanceof JsonObject config
         && ItemKeys.problems(POD, input.first()).isEmpty()
@@ -97,7 +97,7 @@ class PatchFuzzTest {
   /** An update sets client-supplied managedFields, and other managers then apply on top of them. */
   @FuzzTest
   void managedFields(byte[] objectAndConfiguration) {
-    Pair input = Pair.of(objectAndConfiguration);
+    JsonDocumentPair input = JsonDocumentPair.of(objectAndConfiguration);
     if (input != null && input.second() instanceof JsonObject config) {
       try {
         JsonObject updated = TypedReader.read(POD, input.first());

@@ -17,7 +17,7 @@ class OpenApiTest {
   private static final ResourceCatalog CATALOG = ResourceCatalog.builtin();
 
   @Test
-  void everyReferenceOfEveryDocumentIsThere() {
+  void allReferencesResolve() {
     Pattern reference =
         Pattern.compile("\"\\$ref\":\"#/(?:components/schemas|definitions)/([^\"]+)\"");
     for (String group : CATALOG.groups()) {
@@ -39,7 +39,7 @@ class OpenApiTest {
   }
 
   @Test
-  void operationsHaveIdsOfTheirOwn() {
+  void operationIdsAreUnique() {
     Set<String> ids = new HashSet<>();
     OpenApi.v2(CATALOG, "v1.36.0")
         .object("paths")
@@ -63,7 +63,7 @@ class OpenApiTest {
 
   /** kubectl checks for exactly these before server-side validation, explain and merging. */
   @Test
-  void saysWhatKubectlLooksFor() {
+  void includesFieldsThatKubectlNeeds() {
     JsonObject document = OpenApi.v3(CATALOG, new GroupVersion("apps", "v1"), "v1.36.0");
     JsonObject patch =
         document.objectAt(
@@ -87,7 +87,7 @@ class OpenApiTest {
   }
 
   @Test
-  void theIndexNamesEveryVersion() {
+  void indexListsEveryVersion() {
     JsonObject index = OpenApi.index(CATALOG, version -> "X");
     assertThat(index.stringAt("paths", "apis/apps/v1", "serverRelativeURL"))
         .isEqualTo("/openapi/v3/apis/apps/v1?hash=X");
@@ -97,7 +97,7 @@ class OpenApiTest {
   }
 
   @Test
-  void protobufHasGnosticsForm() {
+  void protobufUsesGnosticFormat() {
     JsonObject document =
         Json.parseObject(
             "{\"swagger\":\"2.0\",\"definitions\":{\"a.B\":{\"type\":\"object\",\"required\":[\"c\"],"
@@ -124,7 +124,7 @@ class OpenApiTest {
   }
 
   @Test
-  void theWholeDocumentHasAProtobufForm() {
+  void encodesWholeDocumentAsProtobuf() {
     byte[] bytes = OpenApiProtobuf.encode(OpenApi.v2(CATALOG, "v1.36.0"));
     assertThat(bytes.length).isBetween(200_000, 8_000_000);
   }

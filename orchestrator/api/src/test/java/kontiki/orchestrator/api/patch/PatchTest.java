@@ -83,7 +83,7 @@ class PatchTest {
         "{}|MALFORMED",
         "[1]|MALFORMED"
       })
-  void jsonPatchesThatDoNotFit(String patch, PatchException.Reason reason) {
+  void rejectsInapplicableJsonPatches(String patch, PatchException.Reason reason) {
     JsonObject before = object("{'a':[1]}");
     assertThatThrownBy(() -> JsonPatch.apply(before, json(patch)))
         .isInstanceOfSatisfying(
@@ -142,7 +142,7 @@ class PatchTest {
             + " list",
         "{'$setElementOrder/containers':{}}|a list is expected"
       })
-  void refusesMalformedStrategicPatches(String patch, String message) {
+  void rejectsMalformedStrategicPatches(String patch, String message) {
     assertThatThrownBy(() ->
             StrategicMergePatch.apply(
                 BuiltinSchemas.struct("core/v1", "PodSpec"),

@@ -47,7 +47,7 @@ class QuotaUsageTest {
         "{metadata: {deletionTimestamp: '2030-01-01T00:09:50Z', deletionGracePeriodSeconds: 30}}"
             + " | count/pods=1,pods=1",
       })
-  void podsTakeWhatTheyRequest(String pod, String usage) {
+  void podUsageFollowsRequests(String pod, String usage) {
     assertThat(QuotaUsage.of("pods", tree(pod), NOW)).hasToString(usage);
   }
 
@@ -85,7 +85,7 @@ class QuotaUsageTest {
         "configmaps | {} | configmaps=1,count/configmaps=1",
         "deployments.apps | {} | count/deployments.apps=1",
       })
-  void otherObjectsTakeTheirPlace(String resource, String object, String usage) {
+  void computesUsageOfOtherKinds(String resource, String object, String usage) {
     assertThat(QuotaUsage.of(resource, tree(object), NOW)).hasToString(usage);
   }
 
@@ -104,7 +104,7 @@ class QuotaUsageTest {
     "count/deployments.apps,deployments.apps",
     "nonsense,''",
   })
-  void aNameTellsWhatIsCounted(String name, String resource) {
+  void mapsQuotaNameToResource(String name, String resource) {
     assertThat(QuotaUsage.resourceOf(name)).isEqualTo(resource);
     assertThat(QuotaUsage.tracks("widgets.example.com", name)).isFalse();
     assertThat(resource.isEmpty() || QuotaUsage.tracks(resource, name)).isTrue();
@@ -135,7 +135,7 @@ class QuotaUsageTest {
         "scopes: [CrossNamespacePodAffinity] | {affinity: {podAffinity:"
             + " {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: x}]}}} | false",
       })
-  void scopesChoosePods(String quota, String spec, boolean included) {
+  void scopesSelectPods(String quota, String spec, boolean included) {
     JsonObject pod = JsonObject.of("spec", tree(spec));
     assertThat(QuotaScopes.include(tree(quota), "pods", pod)).isEqualTo(included);
     assertThat(QuotaScopes.include(tree(quota), "services", pod)).isFalse();
@@ -157,7 +157,7 @@ class QuotaUsageTest {
         "In, values: [gold] | spec: {volumeAttributesClassName: iron} | false",
         "NotIn, values: [gold] | spec: {} | true",
       })
-  void scopesChooseClaims(String selector, String claim, boolean included) {
+  void scopesSelectPvcs(String selector, String claim, boolean included) {
     String quota =
         "scopeSelector: {matchExpressions: [{scopeName: VolumeAttributesClass, operator: %s}]}"
             .formatted(selector);
@@ -176,7 +176,7 @@ class QuotaUsageTest {
         "limits.cpu | {resources: {limits: {cpu: 1}}, containers: [{name: b}]} | ''",
         "ephemeral-storage | containers: [{name: a}] | ''",
       })
-  void containersMustStateWhatIsLimited(String limited, String spec, String missing) {
+  void containersMustSpecifyLimitedResources(String limited, String spec, String missing) {
     Set<String> names = new TreeSet<>(Set.of(limited.split(",")));
     assertThat(QuotaScopes.missing(names, tree(spec))).isEqualTo(missing);
   }

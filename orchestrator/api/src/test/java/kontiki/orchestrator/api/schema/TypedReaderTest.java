@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.orchestrator.api.PublishedObjects;
-import kontiki.orchestrator.api.PublishedObjects.Golden;
+import kontiki.orchestrator.api.GoldenApiObjects;
+import kontiki.orchestrator.api.GoldenApiObjects.Golden;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.wire.KubernetesProtobuf;
@@ -23,9 +23,9 @@ class TypedReaderTest {
   }
 
   @Test
-  void publishedObjectsAreCanonicalAlready() {
+  void goldenObjectsAreAlreadyCanonical() {
     List<String> unknown = new ArrayList<>();
-    for (Golden golden : PublishedObjects.all()) {
+    for (Golden golden : GoldenApiObjects.all()) {
       JsonObject json = Json.parseObject(golden.json());
       KubernetesProtobuf.Envelope envelope = KubernetesProtobuf.envelope(golden.protobuf());
       StructType type = BuiltinSchemas.forKind(envelope.apiVersion(), envelope.kind());
@@ -37,7 +37,7 @@ class TypedReaderTest {
   }
 
   @Test
-  void bringsAPodIntoCanonicalForm() {
+  void canonicalizesPod() {
     List<String> unknown = new ArrayList<>();
     assertThat(
             read(
@@ -83,7 +83,7 @@ class TypedReaderTest {
             + " must match",
         "{\"template\":{\"metadata\":{\"creationTimestamp\":\"now\"}}}|parsing time \"now\""
       })
-  void saysWhatDoesNotFit(String spec, String message) {
+  void reportsTypeMismatches(String spec, String message) {
     String json = "{\"apiVersion\":\"apps/v1\",\"kind\":\"Deployment\",\"spec\":" + spec + "}";
     assertThatThrownBy(() -> read(json, new ArrayList<>()))
         .isInstanceOf(TypeMismatchException.class)
@@ -101,7 +101,7 @@ class TypedReaderTest {
     "YWI==, 4",
     "YWJj\\n!, 5"
   })
-  void saysWhereBase64GoesWrong(String text, int place) {
+  void reportsOffsetOfInvalidBase64(String text, int place) {
     String json = "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"data\":{\"a\":\"" + text + "\"}}";
     assertThatThrownBy(() -> read(json, new ArrayList<>()))
         .hasMessage("illegal base64 data at input byte " + place + " in data.a");

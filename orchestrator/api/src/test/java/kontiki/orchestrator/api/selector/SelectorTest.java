@@ -36,7 +36,7 @@ class SelectorTest {
         "tier = web , app|true",
         "example.org/x=1|false"
       })
-  void labelsInTheFormOfQueries(String selector, boolean matches) {
+  void parsesLabelSelectorStrings(String selector, boolean matches) {
     assertThat(LabelSelector.parse(selector == null ? "" : selector).matches(LABELS))
         .isEqualTo(matches);
   }
@@ -46,14 +46,14 @@ class SelectorTest {
       strings = {
         "a=b=c", "a in b", "a in (b", ",", "a,", "=b", "a~b", "-a=b", "a=b c", "a>x", "a!b"
       })
-  void refusesMalformedSelectors(String selector) {
+  void rejectsMalformedSelectors(String selector) {
     assertThatThrownBy(() -> LabelSelector.parse(selector))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("unable to parse requirement");
   }
 
   @Test
-  void labelsInTheFormOfObjects() {
+  void parsesLabelSelectorObjects() {
     LabelSelector selector =
         LabelSelector.of(
             Json.parseObject(
@@ -69,7 +69,7 @@ class SelectorTest {
   }
 
   @Test
-  void fields() {
+  void parsesFieldSelectors() {
     FieldSelector selector =
         FieldSelector.parse("metadata.name=a,status.phase!=Running,x==b\\,c\\=d");
     assertThat(selector.required("metadata.name")).isEqualTo("a");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
-import kontiki.orchestrator.api.PublishedObjects;
+import kontiki.orchestrator.api.GoldenApiObjects;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -40,12 +40,12 @@ class TablesTest {
     "70000000, 2y80d",
     "315360000, 10y"
   })
-  void agesAreReadAsPeopleKnowThem(long seconds, String text) {
+  void formatsAges(long seconds, String text) {
     assertThat(HumanDuration.of(Duration.ofSeconds(seconds))).isEqualTo(text);
   }
 
   @Test
-  void aRunningPodThatRestarted() {
+  void printsRunningPodWithRestarts() {
     assertThat(
             cells(
                 "",
@@ -65,7 +65,7 @@ class TablesTest {
   }
 
   @Test
-  void aPodWhoseInitContainerWaits() {
+  void printsPodWithWaitingInitContainer() {
     assertThat(
             cells(
                 "",
@@ -80,7 +80,7 @@ class TablesTest {
   }
 
   @Test
-  void aPodBeingDeletedIsTerminating() {
+  void printsDeletedPodAsTerminating() {
     assertThat(
             cells(
                 "",
@@ -92,7 +92,7 @@ class TablesTest {
   }
 
   @Test
-  void aServiceShowsItsNodePorts() {
+  void printsServiceNodePorts() {
     assertThat(
             cells(
                 "",
@@ -107,7 +107,7 @@ class TablesTest {
   }
 
   @Test
-  void aNodeShowsStatusAndRoles() {
+  void printsNodeStatusAndRoles() {
     assertThat(
             cells(
                 "",
@@ -140,13 +140,13 @@ class TablesTest {
         "|{'kind':'ComponentStatus','conditions':[{'type':'Healthy','status':'True','message':'ok'}]}"
             + "|'Healthy','ok',''"
       })
-  void cellsAreAsKubernetesHasThem(String group, String object, String cell) {
+  void cellsMatchKubernetes(String group, String object, String cell) {
     String wanted = cell.replace('\'', '"').replace("?", "\\u003cunknown\\u003e");
     assertThat(cells(group == null ? "" : group, object.replace('\'', '"'))).contains(wanted);
   }
 
   @Test
-  void everyKindOfTheCatalogFillsItsColumnsFromNothing() {
+  void printsEmptyObjectOfEveryKind() {
     ResourceCatalog.builtin()
         .types()
         .forEach(type -> {
@@ -158,8 +158,8 @@ class TablesTest {
   }
 
   @Test
-  void everyPublishedObjectFillsItsColumns() {
-    for (PublishedObjects.Golden golden : PublishedObjects.all()) {
+  void printsEveryGoldenObject() {
+    for (GoldenApiObjects.Golden golden : GoldenApiObjects.all()) {
       JsonObject object = Json.parseObject(golden.json());
       String version = object.string("apiVersion", "");
       int slash = version.indexOf('/');

@@ -31,7 +31,7 @@ class JsonObjectTest {
   }
 
   @Test
-  void equalityIgnoresTheOrderOfKeysOnly() {
+  void equalityIgnoresOnlyKeyOrder() {
     JsonObject one = JsonObject.of("a", 1, "b", List.of(1, 2));
     assertThat(one)
         .isEqualTo(JsonObject.of("b", List.of(1, 2), "a", 1))
@@ -50,7 +50,7 @@ class JsonObjectTest {
   }
 
   @Test
-  void accessorsGiveNothingForOtherKinds() {
+  void accessorsReturnNothingForOtherTypes() {
     JsonObject object = JsonObject.of("s", "text", "o", JsonObject.of("in", 3), "n", null);
     assertThat(object.integer("s")).isNull();
     assertThat(object.integerAt("o", "in")).isEqualTo(3);

@@ -17,7 +17,7 @@ class JsonTest {
   }
 
   @Test
-  void writesWhatItReads() {
+  void roundTripsDocuments() {
     String text =
         "{\"z\":1,\"a\":[true,false,null,\"x\",1.5,-3,[],{}],\"big\":18446744073709551616,\"é\":\"😀"
             + " ü\"}";
@@ -25,7 +25,7 @@ class JsonTest {
   }
 
   @Test
-  void escapesAsGoDoes() {
+  void escapesLikeGo() {
     String odd = "<a&b>\u2028\"\\\n\t\u0001\u007f \ud800!";
     assertThat(Json.writeText(odd))
         .isEqualTo("\"\\u003ca\\u0026b\\u003e\\u2028\\\"\\\\\\n\\t\\u0001\u007f \ufffd!\"");
@@ -43,12 +43,12 @@ class JsonTest {
     "123456789.125,123456789.125",
     "-0.0,-0"
   })
-  void numbersHaveGosForm(double number, String expected) {
+  void formatsNumbersLikeGo(double number, String expected) {
     assertThat(Json.writeText(number)).isEqualTo(expected);
   }
 
   @Test
-  void namesFieldsThatComeTwice() {
+  void reportsDuplicateFields() {
     List<String> twice = new ArrayList<>();
     Object value =
         Json.parse(
@@ -61,12 +61,12 @@ class JsonTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "{", "{\"a\":}", "[1,]", "{\"a\":1}x", "nul", "{a:1}", "'a'", "01"})
-  void refusesWhatIsNotJson(String text) {
+  void rejectsInvalidJson(String text) {
     assertThatThrownBy(() -> Json.parse(utf8(text))).isInstanceOf(TreeSyntaxException.class);
   }
 
   @Test
-  void refusesBombs() {
+  void rejectsDocumentsOverLimits() {
     assertThatThrownBy(() -> Json.parse(utf8("[".repeat(501) + "]".repeat(501))))
         .hasMessageContaining("nested deeper than 500");
     assertThat(Json.parse(utf8("[".repeat(500) + "]".repeat(500)))).isNotNull();
@@ -77,7 +77,7 @@ class JsonTest {
   }
 
   @Test
-  void indentsAsToolsDo() {
+  void writesIndentedJson() {
     byte[] text = Json.writeIndented(JsonObject.of("a", 1, "b", List.of("x"), "c", List.of()));
     assertThat(new String(text, StandardCharsets.UTF_8))
         .isEqualTo("{\n  \"a\": 1,\n  \"b\": [\n    \"x\"\n  ],\n  \"c\": []\n}");
@@ -85,7 +85,7 @@ class JsonTest {
 
   /** The general parser is the reference for the fast parser's results. */
   @Test
-  void whatIsTrustedIsReadAsEverythingElse() {
+  void fastParserMatchesGeneralParser() {
     JsonLimits general = new JsonLimits(500, 1 << 20, 1 << 20);
     for (String document :
         List.of(
@@ -108,7 +108,7 @@ class JsonTest {
   }
 
   @Test
-  void whatIsTrustedMustBeJsonAllTheSame() {
+  void rejectsInvalidTrustedJson() {
     for (String document :
         List.of(
             "",

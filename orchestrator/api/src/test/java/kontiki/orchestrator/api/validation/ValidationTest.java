@@ -38,7 +38,7 @@ class ValidationTest {
   }
 
   @Test
-  void whatMayNotChangeMayNot() {
+  void rejectsChangesToImmutableFields() {
     String sealed = "{'apiVersion':'v1','kind':'ConfigMap','immutable':true,'data':{'a':'%s'}}";
     assertThat(update(sealed.formatted("1"), sealed.formatted("2")))
         .containsExactly("data: Forbidden: field is immutable when `immutable` is set");
@@ -73,7 +73,7 @@ class ValidationTest {
 
   @ParameterizedTest
   @CsvSource({"apps/v1,Deployment,false", "apiextensions.k8s.io/v1,CustomResourceDefinition,true"})
-  void finalizersHaveADomainUnlessTheyAreKnown(String version, String kind, boolean allowed) {
+  void nonStandardFinalizersNeedDomain(String version, String kind, boolean allowed) {
     JsonObject object =
         Json.parseObject("{\"metadata\":{\"name\":\"a.b\",\"finalizers\":[\"cleanup.b\"]}}");
     ResourceType type = ResourceCatalog.builtin().byKind(version, kind);
@@ -85,7 +85,7 @@ class ValidationTest {
   }
 
   @Test
-  void textStandsInMessagesAsItIs() {
+  void stringsInMessagesAreNotHtmlEscaped() {
     assertThat(FieldError.invalid("a", "<b> & \"c\"", "d").text())
         .isEqualTo("a: Invalid value: \"<b> & \\\"c\\\"\": d");
     assertThat(FieldError.invalid("a", JsonObject.of("b", "<"), "d").text())
@@ -93,7 +93,7 @@ class ValidationTest {
   }
 
   @Test
-  void severalErrorsStandInBrackets() {
+  void bracketsMultipleErrors() {
     JsonObject secret =
         object(
             "{'apiVersion':'v1','kind':'Secret','type':'kubernetes.io/tls','data':{'tls.crt':''}}");
@@ -122,7 +122,7 @@ class ValidationTest {
         "TZ=UTC * * * * *|timeZone",
         "1/2/3 * * * *|too many slashes"
       })
-  void cronSchedules(String schedule, String problem) {
+  void validatesCronSchedules(String schedule, String problem) {
     if (problem == null) {
       assertThat(CronSchedule.problem(schedule)).isNull();
     } else {
@@ -148,7 +148,7 @@ class ValidationTest {
     "a,false,false",
     "'',false,false"
   })
-  void addresses(String text, boolean v4, boolean v6) {
+  void validatesIpAddresses(String text, boolean v4, boolean v6) {
     assertThat(IpAddresses.isV4(text)).isEqualTo(v4);
     assertThat(IpAddresses.isV6(text)).isEqualTo(v6);
     assertThat(IpAddresses.isCidr(text + "/8")).isEqualTo(v4 || v6);

@@ -51,7 +51,7 @@ class WarningsTest {
         "'terminationGracePeriodSeconds':-1|spec.terminationGracePeriodSeconds: must be >= 0;"
             + " negative values are invalid and will be treated as 1"
       })
-  void ofPodsAndTheirTemplates(String spec, String warning) {
+  void warnsAboutPodsAndTemplates(String spec, String warning) {
     List<String> wanted = warning == null ? List.of() : List.of(warning.replace('\'', '"'));
     String pod = "'metadata':{'name':'p'},'spec':{" + spec + "}}";
     assertThat(warnings("{'apiVersion':'v1','kind':'Pod'," + pod)).isEqualTo(wanted);
@@ -71,7 +71,7 @@ class WarningsTest {
   }
 
   @Test
-  void ofOtherKinds() {
+  void warnsAboutOtherKinds() {
     assertThat(warnings("{'apiVersion':'v1','kind':'Pod','metadata':{'name':'a.b'}}"))
         .singleElement()
         .asString()
@@ -102,7 +102,7 @@ class WarningsTest {
         "apps/v1|StatefulSet|'volumeClaimTemplates':[{'spec':{'resources':{'requests':{'storage':'1500m'}}}}]|spec.volumeClaimTemplates[0].spec.resources.requests[storage]:"
             + " fractional byte value"
       })
-  void ofWorkloads(String version, String kind, String spec, String warning) {
+  void warnsAboutWorkloads(String version, String kind, String spec, String warning) {
     String object = "{'apiVersion':'%s','kind':'%s','metadata':{'name':'a'},'spec':{%s}}";
     assertThat(warnings(object.formatted(version, kind, spec)))
         .singleElement()
@@ -125,7 +125,7 @@ class WarningsTest {
         "'type':'ExternalName','externalIPs':['10.0.0.1']|spec.externalIPs is ignored when"
             + " spec.type is 'ExternalName'"
       })
-  void ofServices(String spec, String warning) {
+  void warnsAboutServices(String spec, String warning) {
     assertThat(warnings("{'apiVersion':'v1','kind':'Service','spec':{" + spec + "}}"))
         .isEqualTo(warning == null ? List.of() : List.of(warning.replace('\'', '"')));
   }

@@ -35,7 +35,7 @@ class CronScheduleTest {
         "@weekly|2026-03-04T05:06:07Z|2026-03-08T00:00:00Z",
         "@every 90m|2026-03-04T05:06:07Z|2026-03-04T06:36:07Z"
       })
-  void tellsTheNextTime(String schedule, Instant after, Instant next) {
+  void computesNextTime(String schedule, Instant after, Instant next) {
     assertThat(CronSchedule.parse(schedule).next(after, ZoneOffset.UTC))
         .isEqualTo(Optional.ofNullable(next));
   }
@@ -49,12 +49,12 @@ class CronScheduleTest {
     "Europe/Atlantis,unknown time zone Europe/Atlantis",
     "+02:00,unknown time zone +02:00"
   })
-  void knowsTheNamesOfTimeZones(String zone, String problem) {
+  void validatesTimeZoneNames(String zone, String problem) {
     assertThat(CronSchedule.zoneProblem(zone)).isEqualTo(problem);
   }
 
   @Test
-  void leavesOutTheHourThatIsNotThere() {
+  void skipsHourMissingAtDstStart() {
     ZoneId zone = ZoneId.of("Europe/Berlin");
     CronSchedule nightly = CronSchedule.parse("30 2 * * *");
     assertThat(nightly.next(Instant.parse("2026-03-28T12:00:00Z"), zone))
@@ -62,7 +62,7 @@ class CronScheduleTest {
   }
 
   @Test
-  void knowsThatAnHourComesTwice() {
+  void firesTwiceInHourRepeatedAtDstEnd() {
     ZoneId zone = ZoneId.of("America/New_York");
     CronSchedule nightly = CronSchedule.parse("30 1 * * *");
     List<Instant> times = new ArrayList<>();
@@ -81,7 +81,7 @@ class CronScheduleTest {
   /** The binary search must agree with stepping through the scheduled times one by one. */
   @ParameterizedTest
   @CsvSource({"*/7 3-5 * * *", "0 0 1 * *", "15 9 * * mon", "@every 1h", "* * 1 4 *"})
-  void tellsTheLatestTime(String text) {
+  void computesLatestTime(String text) {
     ZoneId zone = ZoneId.of("Australia/Lord_Howe");
     CronSchedule schedule = CronSchedule.parse(text);
     long seed = 7;

@@ -42,25 +42,25 @@ class QuantityTest {
     "1u,1u",
     "00.50,500m"
   })
-  void hasACanonicalForm(String text, String canonical) {
+  void formatsCanonically(String text, String canonical) {
     assertThat(Quantity.parse(text)).hasToString(canonical);
     assertThat(Quantity.parse(canonical)).isEqualTo(Quantity.parse(text));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "1 Gi", "1.1.1", "--1", ".", "+", "1 ", "1Gi1x"})
-  void refusesOtherForms(String text) {
+  void rejectsMalformedQuantities(String text) {
     assertThatThrownBy(() -> Quantity.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"1g", "1kB", "1Kii", "1mi", "1e", "1e1e1"})
-  void refusesUnknownSuffixes(String text) {
+  void rejectsUnknownSuffixes(String text) {
     assertThatThrownBy(() -> Quantity.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void countsAndCompares() {
+  void supportsArithmeticAndComparison() {
     assertThat(Quantity.parse("1Gi").plus(Quantity.parse("1Gi"))).hasToString("2Gi");
     assertThat(Quantity.parse("1").minus(Quantity.parse("250m"))).hasToString("750m");
     assertThat(Quantity.parse("1")).isGreaterThan(Quantity.parse("999m"));

@@ -28,14 +28,14 @@ class RegularExpressionsTest {
         "(a{100}[[:alpha:])]){11}",
         "(?P<name>a{100}){11}"
       })
-  void refusesNestedRepeatsAboveAThousand(String text) {
+  void rejectsNestedRepeatsAbove1000(String text) {
     assertThatThrownBy(() -> RegularExpressions.compile(text))
         .isInstanceOf(PatternSyntaxException.class)
         .hasMessageContaining("invalid repeat count");
   }
 
   @Test
-  void refusesWhatIsLargeOrDeep() {
+  void rejectsLargeOrDeepExpressions() {
     for (String text :
         List.of(
             "a{1000}".repeat(21),
@@ -57,7 +57,7 @@ class RegularExpressionsTest {
         "(?i)\\Q\u1c81",
         "(?i)\\\u1c82"
       })
-  void refusesWhatTheLibraryNeverFinishesCompiling(String text) {
+  void rejectsExpressionsThatHangRe2j(String text) {
     assertThatThrownBy(() -> RegularExpressions.compile(text))
         .hasMessageContaining("case-insensitively");
   }
@@ -73,7 +73,7 @@ class RegularExpressionsTest {
   }
 
   @Test
-  void theLargestAcceptedExpressionsFitTheStackOfAVirtualThread() throws Exception {
+  void largestAcceptedExpressionsFitVirtualThreadStack() throws Exception {
     FutureTask<Boolean> matching =
         new FutureTask<>(() ->
             RegularExpressions.compile("a?".repeat(2999)).matches("")
@@ -84,7 +84,7 @@ class RegularExpressionsTest {
   }
 
   @Test
-  void theMeasureBoundsWhatRandomExpressionsCompileTo() {
+  void estimateBoundsCompiledSizeOfRandomExpressions() {
     String[] parts = {
       "a",
       "(",

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import kontiki.orchestrator.api.PublishedObjects;
-import kontiki.orchestrator.api.PublishedObjects.Golden;
+import kontiki.orchestrator.api.GoldenApiObjects;
+import kontiki.orchestrator.api.GoldenApiObjects.Golden;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.Json;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class KubernetesProtobufGoldenTest {
   @Test
-  void everyPublishedObjectRoundTripsByteForByte() {
-    List<Golden> goldens = PublishedObjects.all();
+  void goldenObjectsRoundTripByteForByte() {
+    List<Golden> goldens = GoldenApiObjects.all();
     List<String> wrong = new ArrayList<>();
     for (Golden golden : goldens) {
       check(golden, wrong);

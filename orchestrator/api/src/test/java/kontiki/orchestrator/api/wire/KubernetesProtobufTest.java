@@ -41,7 +41,7 @@ class KubernetesProtobufTest {
   }
 
   @Test
-  void sparseObjectsKeepTheirZeroesAndNothingElse() {
+  void sparseObjectsKeepOnlyZeroValues() {
     check(
         "{\"kind\":\"ConfigMap\",\"apiVersion\":\"v1\",\"metadata\":{\"name\":\"a\"},\"data\":{\"k\":\"v\"},"
             + "\"binaryData\":{\"b\":\"AAE=\"}}",
@@ -59,7 +59,7 @@ class KubernetesProtobufTest {
   }
 
   @Test
-  void setPointersToZeroAreKept() {
+  void keepsPointersSetToZero() {
     String json =
         "{\"kind\":\"ReplicaSet\",\"apiVersion\":\"apps/v1\",\"metadata\":{\"name\":\"a\"},"
             + "\"spec\":{\"replicas\":0,\"selector\":null,\"template\":{\"metadata\":{},"
@@ -69,7 +69,7 @@ class KubernetesProtobufTest {
   }
 
   @Test
-  void customResourceDefinitionsHaveAForm() {
+  void encodesCrds() {
     String json =
         "{\"kind\":\"CustomResourceDefinition\",\"apiVersion\":\"apiextensions.k8s.io/v1\","
             + "\"metadata\":{\"name\":\"widgets.example.org\"},\"spec\":{\"group\":\"example.org\","
@@ -87,7 +87,7 @@ class KubernetesProtobufTest {
   }
 
   @Test
-  void apiServicesHaveAForm() {
+  void encodesApiServices() {
     check(
         "{\"kind\":\"APIService\",\"apiVersion\":\"apiregistration.k8s.io/v1\",\"metadata\":{\"name\":\"a\"},"
             + "\"spec\":{\"groupPriorityMinimum\":5,\"versionPriority\":300},\"status\":{}}",
@@ -98,7 +98,7 @@ class KubernetesProtobufTest {
   }
 
   @Test
-  void refusesMalformedBytesWithoutHarm() {
+  void rejectsMalformedBytes() {
     byte[] good =
         KubernetesProtobuf.encode(
             Json.parseObject(
@@ -123,7 +123,7 @@ class KubernetesProtobufTest {
   }
 
   @Test
-  void valuesThatDoNotFitAreRefused() {
+  void rejectsValuesOfWrongType() {
     assertThatThrownBy(() ->
             KubernetesProtobuf.encode(
                 Json.parseObject(

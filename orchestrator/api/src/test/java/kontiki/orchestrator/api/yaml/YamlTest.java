@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.orchestrator.api.PublishedObjects;
+import kontiki.orchestrator.api.GoldenApiObjects;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -40,12 +40,12 @@ class YamlTest {
           2001-01-01T00:00:00Z | "2001-01-01T00:00:00Z"
           18446744073709551615 | 18446744073709551615
           """)
-  void plainScalarsMeanWhatYaml11Says(String text, String json) {
+  void plainScalarsFollowYaml11(String text, String json) {
     assertThat(Json.writeText(parse("a: " + text))).isEqualTo("{\"a\":" + json + "}");
   }
 
   @Test
-  void everyDocumentOfAStreamIsReadAndEmptyOnesAreLeftOut() {
+  void parsesAllDocumentsAndSkipsEmptyOnes() {
     assertThat(
             Yaml.parseAll(
                 "---\na: 1\n---\n# nothing\n---\nb: [2, null]\n".getBytes(StandardCharsets.UTF_8),
@@ -55,13 +55,13 @@ class YamlTest {
   }
 
   @Test
-  void aliasesAreCopiedAndMergeKeysFillWhatIsAbsent() {
+  void expandsAliasesAndMergeKeys() {
     assertThat(Json.writeText(parse("base: &b {x: 1, y: 2}\nmore: {<<: *b, x: 3}\n")))
         .isEqualTo("{\"base\":{\"x\":1,\"true\":2},\"more\":{\"x\":3,\"true\":2}}");
   }
 
   @Test
-  void aBombOfAliasesIsRefused() {
+  void rejectsAliasBomb() {
     StringBuilder bomb = new StringBuilder("a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n");
     for (int i = 1; i < 9; i++) {
       bomb.append("a%d: &a%d [".formatted(i, i));
@@ -73,14 +73,14 @@ class YamlTest {
   }
 
   @Test
-  void deepNestingIsRefused() {
+  void rejectsDeepNesting() {
     assertThatThrownBy(() -> parse("[".repeat(600) + "]".repeat(600)))
         .isInstanceOf(TreeSyntaxException.class)
         .hasMessageContaining("nested more than 500 deep");
   }
 
   @Test
-  void brokenTextSaysWhere() {
+  void reportsLocationOfSyntaxError() {
     assertThatThrownBy(() -> parse("a: 1\nb: [\n"))
         .isInstanceOf(TreeSyntaxException.class)
         .hasMessageStartingWith("error converting YAML to JSON: yaml: ")
@@ -88,7 +88,7 @@ class YamlTest {
   }
 
   @Test
-  void aKeyGivenTwiceIsToldWithItsLine() {
+  void reportsDuplicateKeyWithLine() {
     List<String> twice = new ArrayList<>();
     Yaml.parseAll(
         "spec:\n  containers:\n  - name: a\n    name: b\n".getBytes(StandardCharsets.UTF_8),
@@ -98,7 +98,7 @@ class YamlTest {
   }
 
   @Test
-  void textIsQuotedWhereItWouldMeanSomethingElse() {
+  void quotesAmbiguousStrings() {
     assertThat(
             Yaml.write(
                 Json.parseObject(
@@ -126,7 +126,7 @@ class YamlTest {
 
   @Test
   void goldenFilesAreWrittenByteForByte() {
-    for (PublishedObjects.Golden golden : PublishedObjects.all()) {
+    for (GoldenApiObjects.Golden golden : GoldenApiObjects.all()) {
       assertThat(Yaml.write(Yaml.parseAll(golden.yaml(), JsonLimits.REQUEST).getFirst()))
           .as(golden.name())
           .isEqualTo(new String(golden.yaml(), StandardCharsets.UTF_8));
@@ -156,7 +156,7 @@ class YamlTest {
         "a: 1:30|{\"a\":\"1:30\"}",
         "{a: &x {k: 1}, b: {<<: *x, l: 2}}|{\"a\":{\"k\":1},\"b\":{\"l\":2,\"k\":1}}"
       })
-  void readsScalarsAsKubectlDoes(String yaml, String json) {
+  void parsesScalarsLikeKubectl(String yaml, String json) {
     assertThat(Json.writeText(parse(yaml))).isEqualTo(json);
   }
 
@@ -210,14 +210,14 @@ class YamlTest {
         "\\",
         "\u2028"
       })
-  void everyTextSurvives(String text) {
+  void allStringsRoundTrip(String text) {
     JsonObject object = JsonObject.of("k", text, text, List.of(text, List.of(List.of(text))));
     assertThat(parse(Yaml.write(object))).isEqualTo(object);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"a: [", "a: b: c", "\tx: 1", "a: *b", "? [a]\n: b", "a: &x [*x]"})
-  void refusesWhatIsNoTree(String yaml) {
+  void rejectsYamlThatIsNotValidAsJson(String yaml) {
     assertThatThrownBy(() -> parse(yaml)).isInstanceOf(TreeSyntaxException.class);
   }
 }

@@ -1,0 +1,128 @@
+package kontiki.orchestrator.api.apply;
+
+import java.util.List;
+import kontiki.orchestrator.api.schema.BuiltinSchemas;
+import kontiki.orchestrator.api.schema.Field;
+import kontiki.orchestrator.api.schema.Schema;
+import kontiki.orchestrator.api.schema.StructType;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes how a value is split up for field ownership and merging. Without a schema, objects are
+ * split by key and lists are atomic.
+ *
+ * @param root whether the value is a top-level object, whose metadata type is known even without a
+ *     schema
+ */
+record MergeSchema(@Nullable StructType struct, @Nullable Schema schema, boolean root) {
+  /** The level at which a value is owned and merged. */
+  enum Granularity {
+    /** Atomic: owned and replaced as a whole. */
+    LEAF,
+    /** An object or map, merged by key. */
+    FIELDS,
+    /** A list whose items are identified by value. */
+    SET,
+    /** A list whose items are identified by key fields. */
+    LIST
+  }
+
+  private static final MergeSchema UNKNOWN = new MergeSchema(null, null, false);
+
+  /**
+   * Returns the merge schema of a top-level object. A null type means a custom resource without a
+   * schema.
+   */
+  static MergeSchema of(@Nullable StructType type) {
+    return new MergeSchema(type, null, true);
+  }
+
+  private static MergeSchema of(Schema schema) {
+    return new MergeSchema(
+        schema.kind() == Schema.Kind.STRUCT ? schema.struct() : null, schema, false);
+  }
+
+  Granularity granularity() {
+    if (root || schema == null) {
+      return Granularity.FIELDS;
+    }
+    return switch (schema.kind()) {
+      case STRUCT, MAP -> schema.atomic() ? Granularity.LEAF : Granularity.FIELDS;
+      case LIST ->
+          switch (schema.merge().listType()) {
+            case ATOMIC -> Granularity.LEAF;
+            case SET -> Granularity.SET;
+            case MAP -> Granularity.LIST;
+          };
+      default -> Granularity.LEAF;
+    };
+  }
+
+  /**
+   * Returns the granularity for actual values. A value that does not have the schema's type is a
+   * leaf.
+   */
+  Granularity granularity(@Nullable Object one, @Nullable Object other) {
+    Granularity granularity = granularity();
+    Object value = one == null ? other : one;
+    boolean object = value instanceof JsonObject;
+    boolean list = value instanceof List<?>;
+    return switch (granularity) {
+      case LEAF -> Granularity.LEAF;
+      case FIELDS -> object || value == null && schema != null ? granularity : Granularity.LEAF;
+      case SET, LIST -> list || value == null ? granularity : Granularity.LEAF;
+    };
+  }
+
+  /** Returns the merge schema of a field. */
+  MergeSchema child(String key) {
+    if (struct != null) {
+      Field field = struct.find(key);
+      return field == null ? UNKNOWN : of(field.schema());
+    }
+    if (schema != null && schema.kind() == Schema.Kind.MAP) {
+      return of(schema.element());
+    }
+    return root && key.equals("metadata")
+        ? of(Schema.struct(() -> BuiltinSchemas.struct("meta/v1", "ObjectMeta")))
+        : UNKNOWN;
+  }
+
+  /** Returns whether the schema declares a field with this name. */
+  boolean declaresField(String key) {
+    return struct != null && struct.find(key) != null;
+  }
+
+  /** Returns the merge schema of a list's items. */
+  MergeSchema item() {
+    return schema == null ? UNKNOWN : of(schema.element());
+  }
+
+  /** Returns the path element that identifies a list item. */
+  String pathElement(@Nullable Object item) {
+    if (granularity() == Granularity.SET
+        || schema == null
+        || !(item instanceof JsonObject object)) {
+      return "v:" + Json.writeText(item);
+    }
+    return "k:" + Json.writeText(keys(object));
+  }
+
+  /** Returns the names of the list's key fields, in alphabetical order. */
+  List<String> listKeys() {
+    return schema == null ? List.of() : schema.merge().listKeys().stream().sorted().toList();
+  }
+
+  /** Returns the key fields of a list item. A key that the item omits is null. */
+  JsonObject keys(JsonObject item) {
+    JsonObject keys = new JsonObject();
+    for (String name : listKeys()) {
+      Object value = item.get(name);
+      // A port's protocol is the only key field that has a default.
+      keys.append(name, value == null && name.equals("protocol") ? "TCP" : value);
+    }
+    return keys;
+  }
+}

@@ -1,0 +1,163 @@
+package kontiki.orchestrator.api.cel;
+
+import dev.cel.common.values.CelByteString;
+import dev.cel.common.values.NullValue;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import kontiki.orchestrator.api.tree.Json;
+import org.jspecify.annotations.Nullable;
+
+/** Converts CEL values to strings and implements {@code format()} (cel-go, ext/formatting.go). */
+final class CelValueFormatter {
+  private static final int MAX_PRECISION = 100;
+
+  private CelValueFormatter() {}
+
+  /** Formats a value as {@code %s} does. */
+  static String stringify(Object value) {
+    return switch (value) {
+      case String text -> text;
+      case NullValue nullValue -> "null";
+      case Double number -> number(number);
+      case Instant time -> time.toString();
+      case Duration time ->
+          new BigDecimal(time.getSeconds())
+                  .add(BigDecimal.valueOf(time.getNano(), 9))
+                  .stripTrailingZeros()
+                  .toPlainString()
+              + "s";
+      case CelByteString bytes -> bytes.toStringUtf8();
+      case CelTypeValue type -> type.name();
+      case List<?> items -> join(items.iterator(), "[", "]", null);
+      case Optional<?> optional ->
+          optional.isPresent() ? "optional(" + stringify(optional.get()) + ")" : "optional.none()";
+      default ->
+          CelValues.isMap(value)
+              ? join(CelValues.iterate(value), "{", "}", value)
+              : String.valueOf(value);
+    };
+  }
+
+  private static String number(double number) {
+    return Double.isNaN(number) || Double.isInfinite(number)
+        ? String.valueOf(number).replace("Infinity", "Inf")
+        : Json.writeText(number);
+  }
+
+  private static String join(Iterator<?> parts, String open, String close, @Nullable Object map) {
+    StringBuilder text = new StringBuilder(open);
+    while (parts.hasNext()) {
+      Object part = CelValues.of(parts.next());
+      text.append(text.length() > 1 ? ", " : "").append(stringify(part));
+      if (map != null) {
+        text.append(": ").append(stringify(Objects.requireNonNull(CelValues.find(map, part))));
+      }
+    }
+    return text.append(close).toString();
+  }
+
+  /** Expands the clauses of a format string: {@code %s %d %f %e %b %o %x %X %%}. */
+  static String format(String template, List<?> arguments) {
+    StringBuilder text = new StringBuilder();
+    Iterator<?> next = arguments.iterator();
+    int at = 0;
+    while (at < template.length()) {
+      char c = template.charAt(at++);
+      if (c != '%') {
+        text.append(c);
+        continue;
+      }
+      int end = at;
+      while (end < template.length()
+          && (template.charAt(end) == '.' || isDigit(template.charAt(end)))) {
+        end++;
+      }
+      if (end == template.length()) {
+        throw new EvaluationException("unexpected end of string");
+      }
+      char clause = template.charAt(end);
+      if (clause == '%') {
+        text.append('%');
+      } else if (next.hasNext()) {
+        text.append(
+            formatClause(
+                clause, precision(template.substring(at, end)), CelValues.of(next.next())));
+      } else {
+        throw new EvaluationException("index " + arguments.size() + " out of range");
+      }
+      at = end + 1;
+    }
+    return text.toString();
+  }
+
+  private static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+
+  private static int precision(String spec) {
+    if (spec.isEmpty()) {
+      return 6;
+    }
+    if (!spec.matches("\\.[0-9]{1,3}")
+        || Integer.parseInt(spec, 1, spec.length(), 10) > MAX_PRECISION) {
+      throw new EvaluationException("invalid precision: " + spec);
+    }
+    return Integer.parseInt(spec, 1, spec.length(), 10);
+  }
+
+  private static String formatClause(char clause, int precision, Object value) {
+    return switch (clause) {
+      case 's' -> stringify(value);
+      case 'd' ->
+          value instanceof Double ? throwTypeError(clause, value) : integer(clause, value, 10);
+      case 'f' ->
+          new BigDecimal(asDouble(clause, value))
+              .setScale(precision, RoundingMode.HALF_EVEN)
+              .toPlainString();
+      case 'e' -> String.format(Locale.ROOT, "%." + precision + "e", asDouble(clause, value));
+      case 'b' -> value instanceof Boolean bool ? (bool ? "1" : "0") : integer(clause, value, 2);
+      case 'o' -> integer(clause, value, 8);
+      case 'x' -> hexadecimal(value);
+      case 'X' -> hexadecimal(value).toUpperCase(Locale.ROOT);
+      default -> throw new EvaluationException("unrecognized formatting clause \"" + clause + "\"");
+    };
+  }
+
+  private static String throwTypeError(char clause, Object value) {
+    throw new EvaluationException(
+        "error during formatting: clause %"
+            + clause
+            + " does not take "
+            + CelTypeValue.of(value).name());
+  }
+
+  private static double asDouble(char clause, Object value) {
+    return value instanceof Number number
+        ? number.doubleValue()
+        : Double.parseDouble(throwTypeError(clause, value));
+  }
+
+  private static String integer(char clause, Object value, int base) {
+    return value instanceof Number number && !(value instanceof Double)
+        ? Long.toString(number.longValue(), base)
+        : throwTypeError(clause, value);
+  }
+
+  private static String hexadecimal(Object value) {
+    if (value instanceof String text) {
+      return hexadecimal(CelByteString.copyFromUtf8(text));
+    }
+    if (value instanceof CelByteString bytes) {
+      return HexFormat.of().formatHex(bytes.toByteArray());
+    }
+    return integer('x', value, 16);
+  }
+}

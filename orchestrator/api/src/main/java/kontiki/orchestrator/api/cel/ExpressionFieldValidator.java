@@ -1,0 +1,24 @@
+package kontiki.orchestrator.api.cel;
+
+import java.util.List;
+import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.validation.FieldError.Type;
+
+/** Validates API fields that contain a CEL expression. */
+final class ExpressionFieldValidator {
+  private ExpressionFieldValidator() {}
+
+  /** Returns the validation errors of a required expression field. */
+  static List<FieldError> check(
+      String text, String path, Environment environment, String... results) {
+    if (text.isBlank()) {
+      return List.of(new FieldError(Type.REQUIRED, path, null, ""));
+    }
+    try {
+      environment.compile(text, results);
+      return List.of();
+    } catch (CompilationException invalid) {
+      return List.of(new FieldError(Type.INVALID, path, text, invalid.getMessage()));
+    }
+  }
+}

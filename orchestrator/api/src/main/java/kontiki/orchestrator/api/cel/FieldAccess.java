@@ -1,0 +1,77 @@
+package kontiki.orchestrator.api.cel;
+
+import java.util.List;
+import java.util.Optional;
+import kontiki.orchestrator.api.cel.internal.schema.CelIdentifierEscaper;
+import org.jspecify.annotations.Nullable;
+
+/** Implements CEL field selection and indexing, including on optional values. */
+final class FieldAccess {
+  private FieldAccess() {}
+
+  /** Selects a field by its CEL identifier, which may be escaped. */
+  static Optional<Object> field(Object operand, String identifier) {
+    if (operand instanceof Optional<?> optional) {
+      return optional.isPresent() ? field(optional.get(), identifier) : Optional.empty();
+    }
+    Object value = CelValues.find(operand, identifier);
+    if (value == null && identifier.contains("__")) {
+      value = CelValues.find(operand, CelIdentifierEscaper.unescape(identifier));
+    }
+    return Optional.ofNullable(value);
+  }
+
+  /** Returns {@code operand[key]}, or empty if there is no such entry. */
+  static Optional<Object> item(Object operand, Object key) {
+    return Optional.ofNullable(lookup(operand, key));
+  }
+
+  private static @Nullable Object lookup(Object operand, Object key) {
+    if (operand instanceof Optional<?> optional) {
+      return optional.isPresent() ? lookup(optional.get(), key) : null;
+    }
+    if (operand instanceof List<?> items) {
+      if (!(key instanceof Number number) || number.doubleValue() != number.longValue()) {
+        throw EvaluationException.noSuchOverload();
+      }
+      long position = number.longValue();
+      return position < 0 || position >= items.size()
+          ? null
+          : CelValues.of(items.get((int) position));
+    }
+    if (!CelValues.isMap(operand)) {
+      throw EvaluationException.noSuchOverload();
+    }
+    return CelValues.find(operand, key);
+  }
+
+  /** Returns {@code operand[key]}. A missing entry is an error unless the operand is optional. */
+  static Object index(Object operand, Object key) {
+    Optional<Object> value = item(operand, key);
+    if (operand instanceof Optional<?>) {
+      return value;
+    }
+    return value.orElseThrow(() ->
+        new EvaluationException(
+            (operand instanceof List<?> ? "index out of bounds: " : "no such key: ")
+                + CelValueFormatter.stringify(key)));
+  }
+
+  static Optional<?> asOptional(Object value) {
+    if (value instanceof Optional<?> optional) {
+      return optional;
+    }
+    throw EvaluationException.noSuchOverload();
+  }
+
+  /**
+   * Implements {@code or} and {@code orValue}. The alternative is evaluated only if it is needed.
+   */
+  static Object orElse(Object value, String function, CelEvalNode other, CelEvalNode.Frame frame) {
+    Optional<?> optional = asOptional(value);
+    if (optional.isEmpty()) {
+      return other.run(frame);
+    }
+    return function.equals("or") ? optional : optional.get();
+  }
+}

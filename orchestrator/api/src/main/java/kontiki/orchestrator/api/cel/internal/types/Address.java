@@ -1,0 +1,96 @@
+package kontiki.orchestrator.api.cel.internal.types;
+
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import kontiki.orchestrator.api.cel.EvaluationException;
+import kontiki.orchestrator.api.value.IpAddresses;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value of CEL's IP and CIDR types.
+ *
+ * @param prefixLength the prefix length, or -1 for a plain IP address
+ */
+public record Address(InetAddress address, int prefixLength) {
+  /** Parses an IP address. IPv4-mapped IPv6 addresses are rejected. */
+  public static Address ip(String text) {
+    if (!IpAddresses.isAddress(text)) {
+      throw new EvaluationException(
+          "IP Address \"" + text + "\" parse error during conversion from string");
+    }
+    return new Address(literal(text), -1);
+  }
+
+  public static Address cidr(String text) {
+    if (!IpAddresses.isCidr(text)) {
+      throw new EvaluationException(
+          "network address parse error during conversion from string: \"" + text + "\"");
+    }
+    int slash = text.indexOf('/');
+    return new Address(
+        literal(text.substring(0, slash)), Integer.parseInt(text, slash + 1, text.length(), 10));
+  }
+
+  private static InetAddress literal(String text) {
+    InetAddress address = InetAddress.ofLiteral(text);
+    if (address instanceof Inet4Address && text.contains(":")) {
+      throw new EvaluationException("IPv4-mapped IPv6 address \"" + text + "\" is not allowed");
+    }
+    return address;
+  }
+
+  boolean isCidr() {
+    return prefixLength >= 0;
+  }
+
+  public long family() {
+    return address instanceof Inet6Address ? 6 : 4;
+  }
+
+  /** Returns whether this CIDR contains an address or all of another CIDR. */
+  public boolean contains(Address other) {
+    return family() == other.family()
+        && (!other.isCidr() || other.prefixLength >= prefixLength)
+        && Arrays.equals(masked(other.address, prefixLength), masked(address, prefixLength));
+  }
+
+  /** Returns this CIDR with its host bits cleared. */
+  public Address masked() {
+    try {
+      return new Address(InetAddress.getByAddress(masked(address, prefixLength)), prefixLength);
+    } catch (UnknownHostException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  private static byte[] masked(InetAddress address, int prefixLength) {
+    byte[] bytes = address.getAddress();
+    for (int i = 0; i < bytes.length; i++) {
+      int left = Math.clamp(prefixLength - 8L * i, 0, 8);
+      bytes[i] &= (byte) (0xff00 >> left);
+    }
+    return bytes;
+  }
+
+  /** Returns the canonical string form (RFC 5952). */
+  @Override
+  public String toString() {
+    String text = IpAddresses.text(address);
+    return isCidr() ? text + "/" + prefixLength : text;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Address one
+        && one.prefixLength == prefixLength
+        && one.address.equals(address);
+  }
+
+  @Override
+  public int hashCode() {
+    return address.hashCode() * 31 + prefixLength;
+  }
+}

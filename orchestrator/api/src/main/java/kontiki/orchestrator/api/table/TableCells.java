@@ -1,0 +1,101 @@
+package kontiki.orchestrator.api.table;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/** Cell formatting shared by several table layouts. */
+final class TableCells {
+  private TableCells() {}
+
+  /** Adds the container names and images of the pod spec at {@code path}. */
+  static void addContainers(TableLayout.Row row, JsonObject object, String... path) {
+    JsonObject spec = object.objectAt(path);
+    List<JsonObject> containers = spec == null ? List.of() : spec.objects("containers");
+    row.add(join(containers, one -> one.string("name", "")));
+    row.add(join(containers, one -> one.string("image", "")));
+  }
+
+  static <T> String join(List<T> items, Function<T, String> text) {
+    return String.join(",", items.stream().map(text).toList());
+  }
+
+  /**
+   * Formats a map as {@code key=value,key=value}, sorted by key, or as {@code <none>} if it is
+   * empty.
+   */
+  static String labels(@Nullable JsonObject labels) {
+    if (labels == null || labels.isEmpty()) {
+      return "<none>";
+    }
+    List<String> pairs = new ArrayList<>();
+    labels.forEach((key, value) -> pairs.add(key + "=" + value));
+    pairs.sort(null);
+    return String.join(",", pairs);
+  }
+
+  /**
+   * Formats a LabelSelector in the syntax of {@code -l}, or as {@code <none>} if it selects
+   * everything.
+   */
+  static String selector(@Nullable JsonObject selector) {
+    if (selector == null || selector.isEmpty()) {
+      return "<none>";
+    }
+    List<String> parts = new ArrayList<>();
+    JsonObject labels = selector.object("matchLabels");
+    if (labels != null && !labels.isEmpty()) {
+      parts.add(labels(labels));
+    }
+    for (JsonObject one : selector.objects("matchExpressions")) {
+      String key = one.string("key", "");
+      String values = String.join(",", one.strings("values"));
+      parts.add(
+          switch (one.string("operator", "")) {
+            case "In" -> key + " in (" + values + ")";
+            case "NotIn" -> key + " notin (" + values + ")";
+            case "DoesNotExist" -> "!" + key;
+            default -> key;
+          });
+    }
+    return parts.isEmpty() ? "<none>" : String.join(",", parts);
+  }
+
+  /** Returns the number of entries in a map, or 0 for null. */
+  static long count(@Nullable JsonObject map) {
+    return map == null ? 0 : map.size();
+  }
+
+  static long count(@Nullable JsonArray list) {
+    return list == null ? 0 : list.size();
+  }
+
+  static long integer(JsonObject object, long defaultValue, String... path) {
+    Long value = object.integerAt(path);
+    return value == null ? defaultValue : value;
+  }
+
+  static String text(JsonObject object, String... path) {
+    Object value = object.at(path);
+    return value == null ? "" : String.valueOf(value);
+  }
+
+  /**
+   * Returns the status of the condition of the given type (True, False or Unknown), or an empty
+   * string if it is absent.
+   */
+  static String condition(JsonObject object, String type) {
+    JsonObject status = object.object("status");
+    if (status != null) {
+      for (JsonObject one : status.objects("conditions")) {
+        if (type.equals(one.string("type"))) {
+          return one.string("status", "");
+        }
+      }
+    }
+    return "";
+  }
+}

@@ -1,0 +1,79 @@
+package kontiki.orchestrator.api.validation;
+
+import java.util.List;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Names;
+import org.jspecify.annotations.Nullable;
+
+/** Validates labels and label selectors. Stateless. */
+final class LabelValidation {
+  private LabelValidation() {}
+
+  /** Validates the label map in the given field. */
+  static void labels(FieldValidator part, String name) {
+    JsonObject labels = part.fields().object(name);
+    for (int i = 0; labels != null && i < labels.size(); i++) {
+      String key = labels.keyAt(i);
+      part.addInvalid(name, key, Names.qualifiedName(key));
+      String value = labels.valueAt(i) instanceof String text ? text : "";
+      part.addInvalid(name, value, Names.labelValue(value));
+    }
+  }
+
+  /** Validates a label selector (matchLabels and matchExpressions) if the field is set. */
+  static void selector(FieldValidator part, String name) {
+    if (part.has(name)) {
+      selector(part.child(name));
+    }
+  }
+
+  static void selector(FieldValidator selector) {
+    labels(selector, "matchLabels");
+    for (FieldValidator expression : selector.children("matchExpressions")) {
+      operator(expression);
+      key(expression, "key");
+      values(expression);
+    }
+  }
+
+  /** Validates the operator of a selector requirement, and whether it has values to match. */
+  static void operator(FieldValidator expression) {
+    List<String> values = expression.strings("values");
+    switch (expression.string("operator")) {
+      case "In", "NotIn" -> {
+        if (values.isEmpty()) {
+          expression.required("values", "must be specified when `operator` is 'In' or 'NotIn'");
+        }
+      }
+      case "Exists", "DoesNotExist" -> {
+        if (!values.isEmpty()) {
+          expression.forbidden(
+              "values", "may not be specified when `operator` is 'Exists' or 'DoesNotExist'");
+        }
+      }
+      default ->
+          expression.invalid(
+              "operator", expression.string("operator"), "not a valid selector operator");
+    }
+  }
+
+  /** Validates a label key. An empty key is invalid. */
+  static void key(FieldValidator part, String name) {
+    part.addInvalid(name, part.string(name), Names.qualifiedName(part.string(name)));
+  }
+
+  /** Checks that each value of a selector requirement is a valid label value. */
+  static void values(FieldValidator expression) {
+    List<String> values = expression.strings("values");
+    for (int i = 0; i < values.size(); i++) {
+      expression.addInvalid("values[" + i + "]", values.get(i), Names.labelValue(values.get(i)));
+    }
+  }
+
+  static boolean isEmpty(@Nullable JsonObject selector) {
+    return selector == null
+        || selector.objects("matchExpressions").isEmpty()
+            && (selector.object("matchLabels") == null
+                || selector.ensureObject("matchLabels").isEmpty());
+  }
+}

@@ -1,0 +1,95 @@
+package kontiki.orchestrator.api.validation;
+
+import java.util.List;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.Names;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates kinds that have only a few rules: PodTemplate, ControllerRevision, IPAddress and
+ * ServiceCIDR. Stateless.
+ */
+final class MiscKindValidation {
+  private MiscKindValidation() {}
+
+  static void podTemplate(FieldValidator object, @Nullable JsonObject old) {
+    PodValidation.template(object.child("template"));
+  }
+
+  static void controllerRevision(FieldValidator revision, @Nullable JsonObject old) {
+    if (!revision.has("data")) {
+      revision.required("data", "data is mandatory");
+    }
+    revision.notNegative("revision");
+    if (old != null) {
+      revision.checkImmutable("data", old);
+    }
+  }
+
+  static void ipAddress(FieldValidator address, @Nullable JsonObject old) {
+    FieldValidator spec = address.child("spec");
+    if (!spec.has("parentRef")) {
+      spec.required("parentRef", "");
+      return;
+    }
+    FieldValidator parent = spec.child("parentRef");
+    parent.checkFormat("group", Names::dnsSubdomain);
+    parent.requireFormat("resource", Names::pathSegment);
+    parent.requireFormat("name", Names::pathSegment);
+    parent.checkFormat("namespace", Names::pathSegment);
+    if (old != null) {
+      spec.checkImmutable("parentRef", Validation.objectOrEmpty(old, "spec"));
+    }
+  }
+
+  static void serviceCidr(FieldValidator serviceCidr, @Nullable JsonObject old) {
+    FieldValidator spec = serviceCidr.child("spec");
+    if (old == null) {
+      cidrs(spec);
+      return;
+    }
+    List<String> given = spec.strings("cidrs");
+    List<String> before = Validation.objectOrEmpty(old, "spec").strings("cidrs");
+    boolean addsSecondCidr = before.size() == 1 && given.size() == 2;
+    if (given.size() != before.size() && !addsSecondCidr) {
+      spec.invalid("cidrs", given, FieldValidator.IMMUTABLE);
+      return;
+    }
+    for (int i = 0; i < before.size(); i++) {
+      if (!given.get(i).equals(before.get(i))) {
+        spec.invalid("cidrs[" + i + "]", given.get(i), FieldValidator.IMMUTABLE);
+      }
+    }
+    if (addsSecondCidr) {
+      cidrs(spec);
+    }
+  }
+
+  /** Checks that there is one CIDR, or one per IP family. */
+  private static void cidrs(FieldValidator spec) {
+    List<String> cidrs = spec.strings("cidrs");
+    if (cidrs.isEmpty()) {
+      spec.required("cidrs", "at least one CIDR required");
+      return;
+    }
+    if (cidrs.size() > 2) {
+      spec.invalid("cidrs", spec.fields(), "may only hold up to 2 values");
+      return;
+    }
+    for (int i = 0; i < cidrs.size(); i++) {
+      if (!IpAddresses.isCidr(cidrs.get(i))) {
+        spec.invalid("cidrs[" + i + "]", cidrs.get(i), NodeValidation.INVALID_CIDR);
+      }
+    }
+    if (cidrs.size() == 2
+        && cidrs.stream().allMatch(IpAddresses::isCidr)
+        && cidrs.getFirst().contains(":") == cidrs.getLast().contains(":")) {
+      spec.invalid(
+          "cidrs",
+          cidrs,
+          "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and"
+              + " 2001:db8::/64");
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package kontiki.orchestrator.api.validation;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Validates a projected volume and its sources. Has no side effects. */
+final class ProjectedVolumeValidation {
+  private static final long MIN_TOKEN_SECONDS = 600;
+  private static final long MAX_TOKEN_SECONDS = 1L << 32;
+  private static final List<String> KEY_TYPES =
+      List.of("RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519");
+
+  private final FieldValidator volume;
+  private final Set<String> paths = new HashSet<>();
+
+  private ProjectedVolumeValidation(FieldValidator volume) {
+    this.volume = volume;
+  }
+
+  static void check(FieldValidator volume) {
+    VolumeValidation.mode(volume, "defaultMode");
+    ProjectedVolumeValidation validation = new ProjectedVolumeValidation(volume);
+    volume.children("sources").forEach(validation::source);
+  }
+
+  private void source(FieldValidator source) {
+    for (String kind : List.of("secret", "configMap")) {
+      FieldValidator keys = source.child(kind);
+      if (source.has(kind)) {
+        keys.requireNonEmpty("name");
+      }
+      for (FieldValidator item : keys.children("items")) {
+        VolumeValidation.keyToPath(item);
+        path(item.string("path"), keys.string("name"));
+      }
+    }
+    FieldValidator fields = source.child("downwardAPI");
+    for (FieldValidator item : fields.children("items")) {
+      VolumeValidation.downwardApiFile(fields, item);
+      path(item.string("path"), item.string("path"));
+    }
+    if (source.has("serviceAccountToken")) {
+      token(source.child("serviceAccountToken"));
+    }
+    if (source.has("clusterTrustBundle")) {
+      bundle(source.child("clusterTrustBundle"));
+    }
+    if (source.has("podCertificate")) {
+      certificate(source.child("podCertificate"));
+    }
+    if (source.fields().size() > 1) {
+      source.forbidden("", "may not specify more than 1 volume type per source");
+    }
+  }
+
+  private void path(String path, String reportedValue) {
+    if (!path.isEmpty() && !paths.add(path)) {
+      volume.invalid("", reportedValue, "conflicting duplicate paths");
+    }
+  }
+
+  private void token(FieldValidator token) {
+    long seconds = token.number("expirationSeconds", MIN_TOKEN_SECONDS);
+    if (seconds < MIN_TOKEN_SECONDS) {
+      token.invalid(
+          "expirationSeconds", seconds, "may not specify a duration less than 10 minutes");
+    } else if (seconds > MAX_TOKEN_SECONDS) {
+      token.invalid(
+          "expirationSeconds", seconds, "may not specify a duration larger than 2^32 seconds");
+    }
+    if (token.string("path").isEmpty()) {
+      volume.required("path", "");
+    } else {
+      VolumeValidation.localNonReservedPath(volume, "path", token.string("path"));
+    }
+  }
+
+  private void bundle(FieldValidator bundle) {
+    boolean named = bundle.has("name");
+    boolean hasSignerName = bundle.has("signerName");
+    if (named && hasSignerName) {
+      bundle.invalid("", bundle.fields(), "only one of name and signerName may be used");
+    } else if (named) {
+      if (bundle.string("name").isEmpty()) {
+        bundle.required("name", "must be a valid object name");
+      }
+      if (bundle.has("labelSelector")) {
+        bundle.invalid(
+            "labelSelector",
+            bundle.value("labelSelector"),
+            "labelSelector must be unset if name is specified");
+      }
+    } else if (hasSignerName) {
+      SignerNameValidation.check(bundle, "signerName");
+      LabelValidation.selector(bundle, "labelSelector");
+    } else {
+      bundle.required("", "either name or signerName must be specified");
+    }
+    bundle.requireNonEmpty("path");
+    VolumeValidation.localNonReservedPath(bundle, "path", bundle.string("path"));
+    path(bundle.string("path"), bundle.string("path"));
+  }
+
+  private void certificate(FieldValidator certificate) {
+    SignerNameValidation.check(certificate, "signerName");
+    if (!KEY_TYPES.contains(certificate.string("keyType"))) {
+      certificate.unsupported("keyType", certificate.string("keyType"), KEY_TYPES);
+    }
+    Long seconds = certificate.number("maxExpirationSeconds");
+    if (seconds != null && seconds < 3_600) {
+      certificate.invalid(
+          "maxExpirationSeconds", seconds, "if provided, maxExpirationSeconds must be >= 3600");
+    }
+    int given = 0;
+    for (String name : List.of("credentialBundlePath", "keyPath", "certificateChainPath")) {
+      String path = certificate.string(name);
+      if (!path.isEmpty()) {
+        given++;
+        VolumeValidation.localNonReservedPath(certificate, name, path);
+        path(path, path);
+      }
+    }
+    if (given == 0) {
+      certificate.required(
+          "", "specify at least one of credentialBundlePath, keyPath, and certificateChainPath");
+    }
+  }
+}
