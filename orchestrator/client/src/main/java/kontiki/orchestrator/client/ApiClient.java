@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
+import kontiki.orchestrator.client.internal.json.ManagedFieldsStripper;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
@@ -25,10 +26,10 @@ public final class ApiClient implements AutoCloseable {
   public static final int MAX_TRIES = 4;
 
   /** How long to wait for a ready server before continuing anyway. */
-  private static final Duration SERVER_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration SERVER_WAIT_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration SERVER_INTERVAL = Duration.ofMillis(200);
+  private static final Duration SERVER_POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration MAX_RETRY_WAIT = Duration.ofSeconds(5);
 
   private final ApiTransport transport;
@@ -73,10 +74,10 @@ public final class ApiClient implements AutoCloseable {
   /** Returns a transport to the kubeconfig's server, with failover if it lists several. */
   private static ApiTransport transport(KubeConfig config, String component) {
     HttpTransport transport = HttpTransport.of(config.connection(), component);
-    KnownServers servers = config.servers();
+    KubeConfigServerList servers = config.servers();
     return servers.get().isEmpty()
         ? transport
-        : new FailoverTransport(servers, transport::towards).start();
+        : new FailoverTransport(servers, transport::withServer).start();
   }
 
   public String server() {
@@ -104,16 +105,16 @@ public final class ApiClient implements AutoCloseable {
    * callers must still retry, and must serve their liveness endpoint before calling this.
    */
   public void awaitServer() throws InterruptedException {
-    long deadline = System.nanoTime() + SERVER_PATIENCE.toNanos();
+    long deadline = System.nanoTime() + SERVER_WAIT_TIMEOUT.toNanos();
     while (!isReady() && System.nanoTime() < deadline) {
-      Thread.sleep(SERVER_INTERVAL);
+      Thread.sleep(SERVER_POLL_INTERVAL);
     }
   }
 
   private boolean isReady() {
-    try (ApiTransport.Answer answer = raw(ApiRequest.get("/readyz").withTimeout(READY_TIMEOUT))) {
-      return answer.status() == 200;
-    } catch (ApiException absent) {
+    try (ApiTransport.Answer response = raw(ApiRequest.get("/readyz").withTimeout(READY_TIMEOUT))) {
+      return response.status() == 200;
+    } catch (ApiException unreachable) {
       return false;
     }
   }
@@ -127,9 +128,9 @@ public final class ApiClient implements AutoCloseable {
   public ApiTransport.Answer raw(ApiRequest request) {
     try {
       limiter.acquire();
-      ApiTransport.Answer answer = transport.send(request);
-      Headway.answered();
-      return answer;
+      ApiTransport.Answer response = transport.send(request);
+      ProgressTracker.recordResponse();
+      return response;
     } catch (IOException e) {
       throw ApiException.unreachable(transport.server(), e);
     } catch (InterruptedException e) {
@@ -145,7 +146,7 @@ public final class ApiClient implements AutoCloseable {
 
   <T> T read(byte[] json, Class<T> type) {
     try {
-      return Json.mapper().readValue(json, 0, WithoutOwners.cut(json), type);
+      return Json.mapper().readValue(json, 0, ManagedFieldsStripper.strip(json), type);
     } catch (JacksonException e) {
       throw new ApiException(
           0, "MalformedAnswer", "cannot decode the response as " + type.getSimpleName(), null, e);
@@ -157,18 +158,18 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /** Sends a request exactly once, for callers that handle retries themselves. */
-  byte[] once(
+  byte[] requestOnce(
       String method,
       String path,
       @Nullable String contentType,
       byte @Nullable [] body,
-      Duration limit) {
-    try (ApiTransport.Answer answer = raw(request(method, path, contentType, body, limit))) {
-      byte[] bytes = readAll(answer);
-      if (answer.status() < 300) {
+      Duration timeout) {
+    try (ApiTransport.Answer response = raw(request(method, path, contentType, body, timeout))) {
+      byte[] bytes = readAll(response);
+      if (response.status() < 300) {
         return bytes;
       }
-      throw refusal(answer.status(), bytes);
+      throw refusal(response.status(), bytes);
     }
   }
 
@@ -201,29 +202,29 @@ public final class ApiClient implements AutoCloseable {
   <T> T get(String path, Function<InputStream, T> reader) {
     return send(
         request("GET", path, null, null, ApiRequest.DEFAULT_TIMEOUT),
-        answer -> reader.apply(answer.body()));
+        response -> reader.apply(response.body()));
   }
 
   private <T> T send(ApiRequest request, Function<ApiTransport.Answer, T> reader) {
-    long patience = System.nanoTime() + request.timeout().toNanos();
+    long deadline = System.nanoTime() + request.timeout().toNanos();
     for (int attempt = 1; ; attempt++) {
       boolean last = attempt == MAX_TRIES;
-      try (ApiTransport.Answer answer = raw(request)) {
-        if (answer.status() < 300) {
-          return reader.apply(answer);
+      try (ApiTransport.Answer response = raw(request)) {
+        if (response.status() < 300) {
+          return reader.apply(response);
         }
-        byte[] bytes = readAll(answer);
-        if (last || !wantsRetry(answer)) {
-          throw refusal(answer.status(), bytes);
+        byte[] bytes = readAll(response);
+        if (last || !shouldRetry(response)) {
+          throw refusal(response.status(), bytes);
         }
-        pause(retryAfter(answer));
+        sleep(retryAfter(response));
       } catch (ApiException e) {
-        boolean again =
+        boolean retry =
             e.code() == 0
                 && request.method().equals("GET")
                 && attempt <= 1
-                && System.nanoTime() < patience;
-        if (!again || Thread.currentThread().isInterrupted()) {
+                && System.nanoTime() < deadline;
+        if (!retry || Thread.currentThread().isInterrupted()) {
           throw e;
         }
       }
@@ -232,18 +233,18 @@ public final class ApiClient implements AutoCloseable {
 
   /** Opens a streaming response, or throws if it has an error status. */
   ApiTransport.Answer open(ApiRequest request) {
-    ApiTransport.Answer answer = raw(request);
-    if (answer.status() < 300) {
-      return answer;
+    ApiTransport.Answer response = raw(request);
+    if (response.status() < 300) {
+      return response;
     }
-    try (answer) {
-      throw refusal(answer.status(), readAll(answer));
+    try (response) {
+      throw refusal(response.status(), readAll(response));
     }
   }
 
-  private byte[] readAll(ApiTransport.Answer answer) {
+  private byte[] readAll(ApiTransport.Answer response) {
     try {
-      byte[] bytes = answer.body().readNBytes(MAX_ANSWER_BYTES);
+      byte[] bytes = response.body().readNBytes(MAX_ANSWER_BYTES);
       if (bytes.length == MAX_ANSWER_BYTES) {
         throw new IOException("the response is larger than " + MAX_ANSWER_BYTES + " bytes");
       }
@@ -253,22 +254,22 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  private static boolean wantsRetry(ApiTransport.Answer answer) {
-    return answer.status() == 429
-        ? !"0".equals(answer.header("Retry-After"))
-        : answer.status() == 503 && answer.header("Retry-After") != null;
+  private static boolean shouldRetry(ApiTransport.Answer response) {
+    return response.status() == 429
+        ? !"0".equals(response.header("Retry-After"))
+        : response.status() == 503 && response.header("Retry-After") != null;
   }
 
-  private static Duration retryAfter(ApiTransport.Answer answer) {
-    String value = answer.header("Retry-After");
+  private static Duration retryAfter(ApiTransport.Answer response) {
+    String value = response.header("Retry-After");
     if (value == null || !value.chars().allMatch(Character::isDigit) || value.length() > 6) {
       return Duration.ofSeconds(1);
     }
-    Duration asked = Duration.ofSeconds(Long.parseLong(value));
-    return asked.compareTo(MAX_RETRY_WAIT) > 0 ? MAX_RETRY_WAIT : asked;
+    Duration requested = Duration.ofSeconds(Long.parseLong(value));
+    return requested.compareTo(MAX_RETRY_WAIT) > 0 ? MAX_RETRY_WAIT : requested;
   }
 
-  private void pause(Duration wait) {
+  private void sleep(Duration wait) {
     try {
       Thread.sleep(wait);
     } catch (InterruptedException e) {

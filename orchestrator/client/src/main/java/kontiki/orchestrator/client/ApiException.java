@@ -32,8 +32,9 @@ public final class ApiException extends RuntimeException {
   }
 
   static ApiException unreachable(String server, Throwable cause) {
-    String why = cause.getMessage();
-    String detail = why == null || why.isBlank() ? cause.getClass().getSimpleName() : why;
+    String message = cause.getMessage();
+    String detail =
+        message == null || message.isBlank() ? cause.getClass().getSimpleName() : message;
     return new ApiException(
         0, UNREACHABLE, "cannot reach the API server " + server + ": " + detail, null, cause);
   }

@@ -52,7 +52,7 @@ public record ApiRequest(
     return new ApiRequest(method, path, more, body, timeout);
   }
 
-  public ApiRequest withTimeout(Duration limit) {
-    return new ApiRequest(method, path, headers, body, limit);
+  public ApiRequest withTimeout(Duration newTimeout) {
+    return new ApiRequest(method, path, headers, body, newTimeout);
   }
 }

@@ -10,21 +10,21 @@ import java.util.random.RandomGenerator;
 public final class Backoff {
   private static final int MAX_DOUBLINGS = 20;
 
-  private final Duration first;
-  private final Duration most;
+  private final Duration initial;
+  private final Duration max;
   private final RandomGenerator random;
   private int failures;
 
-  public Backoff(Duration first, Duration most, RandomGenerator random) {
-    this.first = first;
-    this.most = most;
+  public Backoff(Duration initial, Duration max, RandomGenerator random) {
+    this.initial = initial;
+    this.max = max;
     this.random = random;
   }
 
   /** Returns the next delay, and doubles the following one. */
   public Duration next() {
-    long nanos = first.toNanos() << Math.min(failures, MAX_DOUBLINGS);
-    nanos = Math.min(nanos, most.toNanos());
+    long nanos = initial.toNanos() << Math.min(failures, MAX_DOUBLINGS);
+    nanos = Math.min(nanos, max.toNanos());
     failures++;
     return Duration.ofNanos(nanos / 2 + (long) (random.nextDouble() * (nanos - nanos / 2)));
   }

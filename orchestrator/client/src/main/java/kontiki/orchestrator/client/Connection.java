@@ -35,12 +35,12 @@ public record Connection(
    * @throws kontiki.pki.ca.PkiException if a file has invalid contents
    */
   public TlsIdentity identity() throws IOException {
-    if (authority instanceof PemSource.File trust) {
+    if (authority instanceof PemSource.File caFile) {
       if (certificate == null || key == null) {
-        return TlsIdentity.trusting(trust.path());
+        return TlsIdentity.trusting(caFile.path());
       }
-      if (certificate instanceof PemSource.File chain && key instanceof PemSource.File secret) {
-        return TlsIdentity.load(chain.path(), secret.path(), trust.path());
+      if (certificate instanceof PemSource.File chain && key instanceof PemSource.File keyFile) {
+        return TlsIdentity.load(chain.path(), keyFile.path(), caFile.path());
       }
     }
     return TlsIdentity.ofPem(
@@ -50,7 +50,7 @@ public record Connection(
   }
 
   /** Returns a copy for another API server of the same cluster. */
-  Connection towards(URI other) {
+  Connection withServer(URI other) {
     return new Connection(other, authority, certificate, key, token, tokenFile, namespace);
   }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * immediately.
  */
 public final class ElectedProcess {
-  private static final Duration REPORT = Duration.ofSeconds(10);
+  private static final Duration SYNC_LOG_INTERVAL = Duration.ofSeconds(10);
   private static final Logger LOG = LoggerFactory.getLogger(ElectedProcess.class);
 
   /**
@@ -57,7 +57,7 @@ public final class ElectedProcess {
   private final Settings settings;
   private final Loops loops;
   private final AtomicBoolean stopped = new AtomicBoolean();
-  private volatile boolean lost;
+  private volatile boolean leaseLost;
   private volatile @Nullable LeaderElector elector;
 
   public ElectedProcess(ApiClient client, Settings settings, Loops loops) {
@@ -90,19 +90,19 @@ public final class ElectedProcess {
     Thread hook = Thread.ofPlatform().name("shutdown").unstarted(this::stop);
     Runtime.getRuntime().addShutdownHook(hook);
     client.awaitServer();
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     loops.views().start();
-    while (!loops.views().awaitSync(REPORT)) {
+    while (!loops.views().awaitSync(SYNC_LOG_INTERVAL)) {
       LOG.warn("event=waiting server={} kinds={}", client.server(), String.join(",", waiting()));
     }
-    LOG.info("event=synced millis={}", (System.nanoTime() - began) / 1_000_000);
+    LOG.info("event=synced millis={}", (System.nanoTime() - startNanos) / 1_000_000);
     if (settings.elect()) {
-      elect();
+      runElection();
     } else {
       loops.start();
       Thread.currentThread().join();
     }
-    if (lost) {
+    if (leaseLost) {
       throw new IllegalStateException(
           "the lease " + settings.namespace() + "/" + settings.lease() + " was lost; exiting");
     }
@@ -112,20 +112,20 @@ public final class ElectedProcess {
     return loops.views().waiting();
   }
 
-  private void elect() {
+  private void runElection() {
     RandomGenerator random = RandomGenerator.getDefault();
-    LeaderElector made =
+    LeaderElector currentElector =
         new LeaderElector(
             client.resource(Lease.class).inNamespace(settings.namespace()),
             settings.lease(),
-            settings.identity().orElseGet(() -> unique(random)),
+            settings.identity().orElseGet(() -> uniqueIdentity(random)),
             settings.timing(),
             new Listener(),
             InstantSource.system(),
             random);
-    elector = made;
+    elector = currentElector;
     if (!stopped.get()) {
-      made.run();
+      currentElector.run();
     }
   }
 
@@ -139,11 +139,11 @@ public final class ElectedProcess {
 
     @Override
     public void stopped() {
-      lost = true;
+      leaseLost = true;
       loops.stop();
-      LeaderElector made = elector;
-      if (made != null) {
-        made.close();
+      LeaderElector currentElector = elector;
+      if (currentElector != null) {
+        currentElector.close();
       }
     }
   }
@@ -153,24 +153,24 @@ public final class ElectedProcess {
       return;
     }
     loops.stop();
-    LeaderElector made = elector;
-    if (made != null) {
-      made.close();
-      made.release();
+    LeaderElector currentElector = elector;
+    if (currentElector != null) {
+      currentElector.close();
+      currentElector.release();
     }
     loops.views().close();
     client.close();
   }
 
-  private static String unique(RandomGenerator random) {
-    byte[] unique = new byte[8];
-    random.nextBytes(unique);
+  private static String uniqueIdentity(RandomGenerator random) {
+    byte[] suffix = new byte[8];
+    random.nextBytes(suffix);
     String host;
     try {
       host = InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException e) {
       host = "localhost";
     }
-    return host + "_" + HexFormat.of().formatHex(unique);
+    return host + "_" + HexFormat.of().formatHex(suffix);
   }
 }

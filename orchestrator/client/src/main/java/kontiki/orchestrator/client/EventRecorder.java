@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import kontiki.orchestrator.client.internal.flowcontrol.EventSpamFilter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Writes Event objects, as shown by {@code kubectl describe}, without blocking the caller. Events
  * are queued and written by one virtual thread; beyond {@link #MAX_PENDING} they are dropped, and
  * the total is logged. A repeated event only increments the count of the existing one. Events are
- * rate-limited per object ({@link EventAllowance}). Thread-safe.
+ * rate-limited per object ({@link EventSpamFilter}). Thread-safe.
  */
 public final class EventRecorder implements Events, AutoCloseable {
   public static final int MAX_PENDING = 1000;
@@ -31,30 +32,30 @@ public final class EventRecorder implements Events, AutoCloseable {
   private static final int MAX_MESSAGE = 1024;
   private static final Logger LOG = LoggerFactory.getLogger(EventRecorder.class);
 
-  private record Note(
-      ObjectReference about, String type, String reason, String message, Instant time) {}
+  private record PendingEvent(
+      ObjectReference involvedObject, String type, String reason, String message, Instant time) {}
 
   private record Key(String object, @Nullable String field, String reason, String message) {}
 
-  private record Written(String namespace, String name, int count) {}
+  private record RecordedEvent(String namespace, String name, int count) {}
 
   private final ApiClient client;
   private final String component;
   private final @Nullable String host;
   private final InstantSource clock;
-  private final BlockingQueue<Note> pending = new ArrayBlockingQueue<>(MAX_PENDING);
+  private final BlockingQueue<PendingEvent> pending = new ArrayBlockingQueue<>(MAX_PENDING);
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong sequence = new AtomicLong();
-  private final Map<Key, Written> written =
+  private final Map<Key, RecordedEvent> recorded =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, Written> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Key, RecordedEvent> eldest) {
           return size() > MAX_REMEMBERED;
         }
       };
-  private final EventAllowance allowance = new EventAllowance();
+  private final EventSpamFilter spamFilter = new EventSpamFilter();
   private final Thread thread;
 
   /**
@@ -73,29 +74,29 @@ public final class EventRecorder implements Events, AutoCloseable {
   }
 
   @Override
-  public void normal(HasMetadata about, String reason, String message) {
-    record(reference(about, null), "Normal", reason, message);
+  public void normal(HasMetadata involvedObject, String reason, String message) {
+    record(reference(involvedObject, null), "Normal", reason, message);
   }
 
   @Override
-  public void warning(HasMetadata about, String reason, String message) {
-    record(reference(about, null), "Warning", reason, message);
+  public void warning(HasMetadata involvedObject, String reason, String message) {
+    record(reference(involvedObject, null), "Warning", reason, message);
   }
 
   /** Records an event of the given type for an object reference, which may include a field path. */
-  public void record(ObjectReference about, String type, String reason, String message) {
+  public void record(ObjectReference involvedObject, String type, String reason, String message) {
     String text = message.length() > MAX_MESSAGE ? message.substring(0, MAX_MESSAGE) : message;
     Instant now = clock.instant();
     // Filter before queueing, so that a flood for one object cannot crowd out other events.
-    synchronized (allowance) {
-      if (!allowance.take(key(about), now)) {
+    synchronized (spamFilter) {
+      if (!spamFilter.tryAcquire(key(involvedObject), now)) {
         return;
       }
     }
-    if (!pending.offer(new Note(about, type, reason, text, now))) {
-      long lost = dropped.incrementAndGet();
-      if (Long.bitCount(lost) == 1) {
-        LOG.warn("events={} event=dropped total={}", component, lost);
+    if (!pending.offer(new PendingEvent(involvedObject, type, reason, text, now))) {
+      long droppedTotal = dropped.incrementAndGet();
+      if (Long.bitCount(droppedTotal) == 1) {
+        LOG.warn("events={} event=dropped total={}", component, droppedTotal);
       }
     }
   }
@@ -104,14 +105,14 @@ public final class EventRecorder implements Events, AutoCloseable {
    * Returns a reference to an object, or to a part of it with a field path such as {@code
    * spec.containers{web}}.
    */
-  public static ObjectReference reference(HasMetadata about, @Nullable String fieldPath) {
+  public static ObjectReference reference(HasMetadata involvedObject, @Nullable String fieldPath) {
     return new ObjectReferenceBuilder()
-        .withApiVersion(about.getApiVersion())
-        .withKind(about.getKind())
-        .withName(about.getMetadata().getName())
-        .withNamespace(about.getMetadata().getNamespace())
-        .withUid(about.getMetadata().getUid())
-        .withResourceVersion(about.getMetadata().getResourceVersion())
+        .withApiVersion(involvedObject.getApiVersion())
+        .withKind(involvedObject.getKind())
+        .withName(involvedObject.getMetadata().getName())
+        .withNamespace(involvedObject.getMetadata().getNamespace())
+        .withUid(involvedObject.getMetadata().getUid())
+        .withResourceVersion(involvedObject.getMetadata().getResourceVersion())
         .withFieldPath(fieldPath)
         .build();
   }
@@ -126,17 +127,23 @@ public final class EventRecorder implements Events, AutoCloseable {
     }
   }
 
-  private static String key(ObjectReference about) {
-    return about.getKind() + "/" + about.getUid() + "/" + about.getName();
+  private static String key(ObjectReference involvedObject) {
+    return involvedObject.getKind()
+        + "/"
+        + involvedObject.getUid()
+        + "/"
+        + involvedObject.getName();
   }
 
-  private void write(Note note) {
-    ObjectReference about = note.about();
-    Key key = new Key(key(about), about.getFieldPath(), note.reason(), note.message());
+  private void write(PendingEvent event) {
+    ObjectReference involvedObject = event.involvedObject();
+    Key key =
+        new Key(
+            key(involvedObject), involvedObject.getFieldPath(), event.reason(), event.message());
     try {
-      Written before = written.get(key);
-      if (before == null || !raise(key, before, note.time())) {
-        create(key, note);
+      RecordedEvent before = recorded.get(key);
+      if (before == null || !incrementCount(key, before, event.time())) {
+        create(key, event);
       }
     } catch (ApiException e) {
       LOG.debug("events={} event=not-written error={}", component, e.getMessage());
@@ -145,7 +152,7 @@ public final class EventRecorder implements Events, AutoCloseable {
     }
   }
 
-  private boolean raise(Key key, Written before, Instant time) {
+  private boolean incrementCount(Key key, RecordedEvent before, Instant time) {
     int count = before.count() + 1;
     Map<String, Object> patch = new LinkedHashMap<>();
     patch.put("count", count);
@@ -158,17 +165,19 @@ public final class EventRecorder implements Events, AutoCloseable {
       }
       throw e;
     }
-    written.put(key, new Written(before.namespace(), before.name(), count));
+    recorded.put(key, new RecordedEvent(before.namespace(), before.name(), count));
     return true;
   }
 
-  private void create(Key key, Note note) {
-    ObjectReference about = note.about();
-    String own = about.getNamespace();
-    String namespace = own == null || own.isEmpty() ? "default" : own;
-    long unique = note.time().getEpochSecond() * 1_000_000_000L + note.time().getNano();
-    String name = about.getName() + "." + Long.toHexString(unique + sequence.getAndIncrement());
-    String time = Timestamps.format(note.time());
+  private void create(Key key, PendingEvent event) {
+    ObjectReference involvedObject = event.involvedObject();
+    String objectNamespace = involvedObject.getNamespace();
+    String namespace =
+        objectNamespace == null || objectNamespace.isEmpty() ? "default" : objectNamespace;
+    long unique = event.time().getEpochSecond() * 1_000_000_000L + event.time().getNano();
+    String name =
+        involvedObject.getName() + "." + Long.toHexString(unique + sequence.getAndIncrement());
+    String time = Timestamps.format(event.time());
     client
         .resource(Event.class)
         .create(
@@ -177,10 +186,10 @@ public final class EventRecorder implements Events, AutoCloseable {
                 .withName(name)
                 .withNamespace(namespace)
                 .endMetadata()
-                .withInvolvedObject(about)
-                .withType(note.type())
-                .withReason(note.reason())
-                .withMessage(note.message())
+                .withInvolvedObject(involvedObject)
+                .withType(event.type())
+                .withReason(event.reason())
+                .withMessage(event.message())
                 .withFirstTimestamp(time)
                 .withLastTimestamp(time)
                 .withCount(1)
@@ -191,7 +200,7 @@ public final class EventRecorder implements Events, AutoCloseable {
                 .withReportingComponent(component)
                 .withReportingInstance(host == null ? "" : host)
                 .build());
-    written.put(key, new Written(namespace, name, 1));
+    recorded.put(key, new RecordedEvent(namespace, name, 1));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import kontiki.orchestrator.client.internal.flowcontrol.SharedConnectionGate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,34 +23,35 @@ final class FailoverTransport implements ApiTransport {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverTransport.class);
 
   /** How often the servers are probed. */
-  static final Duration LOOK = Duration.ofSeconds(5);
+  static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
 
   /** More than one failed probe is needed, so that a briefly busy server keeps its clients. */
-  private static final int MISSES = 2;
+  private static final int FAILURE_THRESHOLD = 2;
 
-  private static final ApiRequest READY =
+  private static final ApiRequest READYZ_REQUEST =
       ApiRequest.get("/readyz").withTimeout(Duration.ofSeconds(3));
 
-  private final Supplier<List<URI>> known;
-  private final Function<URI, ApiTransport> opener;
-  private final Map<URI, ApiTransport> open = new HashMap<>();
-  private final Thread looking = Thread.ofVirtual().name("api-servers").unstarted(this::run);
+  private final Supplier<List<URI>> knownServers;
+  private final Function<URI, ApiTransport> transportFactory;
+  private final Map<URI, ApiTransport> transports = new HashMap<>();
+  private final Thread probeThread = Thread.ofVirtual().name("api-servers").unstarted(this::run);
   private URI current;
-  private int misses;
+  private int probeFailures;
 
   /**
-   * @param known supplies the servers, never an empty list; called repeatedly
-   * @param opener creates the transport for a server
+   * @param knownServers supplies the servers, never an empty list; called repeatedly
+   * @param transportFactory creates the transport for a server
    */
-  FailoverTransport(Supplier<List<URI>> known, Function<URI, ApiTransport> opener) {
-    this.known = known;
-    this.opener = opener;
-    this.current = known.get().getFirst();
+  FailoverTransport(
+      Supplier<List<URI>> knownServers, Function<URI, ApiTransport> transportFactory) {
+    this.knownServers = knownServers;
+    this.transportFactory = transportFactory;
+    this.current = knownServers.get().getFirst();
   }
 
   /** Starts probing the servers until this transport is closed. */
   FailoverTransport start() {
-    looking.start();
+    probeThread.start();
     return this;
   }
 
@@ -62,19 +64,19 @@ final class FailoverTransport implements ApiTransport {
     return current;
   }
 
-  private synchronized ApiTransport to(URI server) {
-    return open.computeIfAbsent(server, opener);
+  private synchronized ApiTransport transportFor(URI server) {
+    return transports.computeIfAbsent(server, transportFactory);
   }
 
   @Override
   public Answer send(ApiRequest request) throws IOException, InterruptedException {
     URI first = current();
-    List<URI> others = new ArrayList<>(known.get());
+    List<URI> others = new ArrayList<>(knownServers.get());
     others.remove(first);
     try {
-      return to(first).send(request);
+      return transportFor(first).send(request);
     } catch (IOException failed) {
-      if (others.isEmpty() || !OneConnection.isUnsent(failed)) {
+      if (others.isEmpty() || !SharedConnectionGate.isUnsent(failed)) {
         throw failed;
       }
       return sendTo(others, first, request, failed);
@@ -85,11 +87,11 @@ final class FailoverTransport implements ApiTransport {
       throws IOException, InterruptedException {
     for (URI other : others) {
       try {
-        Answer answer = to(other).send(request);
-        leave(dead, other);
-        return answer;
+        Answer response = transportFor(other).send(request);
+        failOver(dead, other);
+        return response;
       } catch (IOException failed) {
-        if (!OneConnection.isUnsent(failed)) {
+        if (!SharedConnectionGate.isUnsent(failed)) {
           throw failed;
         }
         failure.addSuppressed(failed);
@@ -99,26 +101,26 @@ final class FailoverTransport implements ApiTransport {
   }
 
   /** Switches to another server and cancels the requests still pending on the failed one. */
-  private void leave(URI dead, URI next) {
-    ApiTransport left;
+  private void failOver(URI dead, URI next) {
+    ApiTransport oldTransport;
     synchronized (this) {
       if (!current.equals(dead)) {
         return;
       }
       current = next;
-      left = open.remove(dead);
+      oldTransport = transports.remove(dead);
     }
     LOG.info("event=server-changed from={} to={}", dead, next);
-    if (left != null) {
-      left.close();
+    if (oldTransport != null) {
+      oldTransport.close();
     }
   }
 
   private void run() {
     try {
       while (true) {
-        Thread.sleep(LOOK);
-        look();
+        Thread.sleep(PROBE_INTERVAL);
+        probeServers();
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
@@ -126,26 +128,26 @@ final class FailoverTransport implements ApiTransport {
   }
 
   /** Selects the first ready server. Must be called by one thread only. */
-  void look() throws InterruptedException {
-    List<URI> servers = known.get();
-    URI present = current();
-    if (servers.equals(List.of(present))) {
+  void probeServers() throws InterruptedException {
+    List<URI> servers = knownServers.get();
+    URI active = current();
+    if (servers.equals(List.of(active))) {
       return;
     }
-    boolean isDead = !servers.contains(present);
+    boolean isDead = !servers.contains(active);
     for (URI server : servers) {
       if (isReady(server)) {
-        misses = 0;
+        probeFailures = 0;
         if (isDead) {
-          leave(present, server);
-        } else if (!server.equals(present)) {
-          comeBack(server);
+          failOver(active, server);
+        } else if (!server.equals(active)) {
+          failBack(server);
         }
         return;
       }
-      if (server.equals(present)) {
-        misses++;
-        isDead = misses >= MISSES;
+      if (server.equals(active)) {
+        probeFailures++;
+        isDead = probeFailures >= FAILURE_THRESHOLD;
         if (!isDead) {
           return;
         }
@@ -156,25 +158,25 @@ final class FailoverTransport implements ApiTransport {
   /**
    * Switches to a more preferred server. Streams to the previous one stay open until they finish.
    */
-  private synchronized void comeBack(URI server) {
+  private synchronized void failBack(URI server) {
     LOG.info("event=server-changed from={} to={}", current, server);
     current = server;
   }
 
   private boolean isReady(URI server) throws InterruptedException {
-    try (Answer answer = to(server).send(READY)) {
-      return answer.status() == 200;
-    } catch (IOException absent) {
+    try (Answer response = transportFor(server).send(READYZ_REQUEST)) {
+      return response.status() == 200;
+    } catch (IOException unreachable) {
       return false;
     }
   }
 
   @Override
   public void close() {
-    looking.interrupt();
+    probeThread.interrupt();
     List<ApiTransport> all;
     synchronized (this) {
-      all = List.copyOf(open.values());
+      all = List.copyOf(transports.values());
     }
     all.forEach(ApiTransport::close);
   }

@@ -54,25 +54,25 @@ public final class Health {
   private static Answer answer(
       String path, Map<String, Check> first, Map<String, Check> second, boolean isVerbose) {
     StringBuilder lines = new StringBuilder("[+]ping ok\n");
-    boolean isWell = append(lines, first.entrySet()) & append(lines, second.entrySet());
+    boolean healthy = append(lines, first.entrySet()) & append(lines, second.entrySet());
     String name = path.substring(1);
-    if (!isWell) {
+    if (!healthy) {
       return new Answer(500, lines + name + " check failed\n");
     }
     return new Answer(200, isVerbose ? lines + name + " check passed\n" : "ok");
   }
 
   private static boolean append(StringBuilder lines, Collection<Map.Entry<String, Check>> checks) {
-    boolean isWell = true;
+    boolean healthy = true;
     for (Map.Entry<String, Check> check : checks) {
       Optional<String> problem = check.getValue().problem();
-      isWell &= problem.isEmpty();
+      healthy &= problem.isEmpty();
       lines
           .append(problem.isEmpty() ? "[+]" : "[-]")
           .append(check.getKey())
           .append(problem.map(reason -> " failed: " + reason).orElse(" ok"))
           .append('\n');
     }
-    return isWell;
+    return healthy;
   }
 }

@@ -47,7 +47,7 @@ public final class HealthFlags {
       names = "--client-ca-file",
       paramLabel = "FILE",
       description = "The CA that verifies client certificates.")
-  private @Nullable Path clientAuthority;
+  private @Nullable Path clientCa;
 
   /** Called by picocli. */
   public HealthFlags() {}
@@ -65,11 +65,11 @@ public final class HealthFlags {
   /**
    * Starts the server, or returns empty if no port is set.
    *
-   * @param pages additional handlers, by path
+   * @param extraHandlers additional handlers, by path
    * @throws IOException if the port is in use
    * @throws IllegalArgumentException if a required file flag is missing
    */
-  public Optional<TlsServer> serve(Health health, Map<String, HttpHandler> pages)
+  public Optional<TlsServer> serve(Health health, Map<String, HttpHandler> extraHandlers)
       throws IOException {
     if (port == 0) {
       return Optional.empty();
@@ -79,29 +79,30 @@ public final class HealthFlags {
             .listen(new InetSocketAddress(address, port))
             .identity(
                 TlsIdentity.load(
-                    named(certificate, "--tls-cert-file"),
-                    named(key, "--tls-private-key-file"),
-                    named(clientAuthority, "--client-ca-file")))
-            .http(exchange -> answer(exchange, health, pages))
+                    requireFlag(certificate, "--tls-cert-file"),
+                    requireFlag(key, "--tls-private-key-file"),
+                    requireFlag(clientCa, "--client-ca-file")))
+            .http(exchange -> handle(exchange, health, extraHandlers))
             .start());
   }
 
-  private static Path named(@Nullable Path file, String flag) {
+  private static Path requireFlag(@Nullable Path file, String flag) {
     if (file == null) {
       throw new IllegalArgumentException("--secure-port needs " + flag);
     }
     return file;
   }
 
-  private static void answer(HttpExchange exchange, Health health, Map<String, HttpHandler> pages)
+  private static void handle(
+      HttpExchange exchange, Health health, Map<String, HttpHandler> extraHandlers)
       throws Exception {
-    Optional<Health.Answer> answer =
+    Optional<Health.Answer> response =
         health.answer(exchange.path(), exchange.query("verbose").isPresent());
-    HttpHandler page = pages.get(exchange.path());
-    if (answer.isPresent()) {
-      exchange.respond(answer.get().status(), answer.get().text());
-    } else if (page != null) {
-      page.handle(exchange);
+    HttpHandler handler = extraHandlers.get(exchange.path());
+    if (response.isPresent()) {
+      exchange.respond(response.get().status(), response.get().text());
+    } else if (handler != null) {
+      handler.handle(exchange);
     } else {
       exchange.respond(404, "404 page not found\n");
     }

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import kontiki.orchestrator.client.internal.flowcontrol.SharedConnectionGate;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
@@ -19,26 +20,26 @@ final class HttpTransport implements ApiTransport {
   private final Connection connection;
   private final TlsIdentity identity;
   private final HttpsClient client;
-  private final String agent;
-  private final OneConnection shared = new OneConnection();
+  private final String userAgent;
+  private final SharedConnectionGate connectionGate = new SharedConnectionGate();
 
-  private HttpTransport(Connection connection, TlsIdentity identity, String agent) {
+  private HttpTransport(Connection connection, TlsIdentity identity, String userAgent) {
     this.connection = connection;
     this.identity = identity;
-    this.agent = agent;
+    this.userAgent = userAgent;
     this.client = HttpsClient.create(identity);
   }
 
   /**
    * Creates a transport for a connection. Certificate files are reloaded when they change.
    *
-   * @param agent the User-Agent, which identifies the client in the server's log and as a field
+   * @param userAgent the User-Agent, which identifies the client in the server's log and as a field
    *     manager
    * @throws IllegalArgumentException if the certificates are unusable; the message says why
    */
-  static HttpTransport of(Connection connection, String agent) {
+  static HttpTransport of(Connection connection, String userAgent) {
     try {
-      return new HttpTransport(connection, connection.identity(), agent);
+      return new HttpTransport(connection, connection.identity(), userAgent);
     } catch (IOException | PkiException e) {
       throw new IllegalArgumentException(
           "cannot use the kubeconfig's certificates: " + e.getMessage(), e);
@@ -46,8 +47,8 @@ final class HttpTransport implements ApiTransport {
   }
 
   /** Returns a transport to another API server of the same cluster. */
-  HttpTransport towards(URI server) {
-    return new HttpTransport(connection.towards(server), identity, agent);
+  HttpTransport withServer(URI server) {
+    return new HttpTransport(connection.withServer(server), identity, userAgent);
   }
 
   @Override
@@ -60,7 +61,7 @@ final class HttpTransport implements ApiTransport {
     HttpRequest.Builder builder =
         HttpRequest.newBuilder(URI.create(connection.server() + request.path()))
             .timeout(request.timeout())
-            .header("User-Agent", agent);
+            .header("User-Agent", userAgent);
     request.headers().forEach(builder::header);
     String bearer = connection.bearer();
     if (bearer != null) {
@@ -72,9 +73,9 @@ final class HttpTransport implements ApiTransport {
         body == null
             ? HttpRequest.BodyPublishers.noBody()
             : HttpRequest.BodyPublishers.ofByteArray(body));
-    HttpRequest ready = builder.build();
+    HttpRequest httpRequest = builder.build();
     try {
-      return new HttpAnswer(shared.send(() -> client.send(ready)));
+      return new StreamingResponse(connectionGate.send(() -> client.send(httpRequest)));
     } catch (HttpTimeoutException e) {
       throw new IOException("no response within " + request.timeout().toSeconds() + " s", e);
     }
@@ -85,7 +86,7 @@ final class HttpTransport implements ApiTransport {
     client.close();
   }
 
-  private record HttpAnswer(HttpResponse<InputStream> response) implements Answer {
+  private record StreamingResponse(HttpResponse<InputStream> response) implements Answer {
     @Override
     public int status() {
       return response.statusCode();

@@ -28,7 +28,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
 
   private final Resource<T> resource;
   private final Store<T> store;
-  private final InformerCore<T> core;
+  private final Reflector<T> core;
   private final InstantSource clock;
   private final CountDownLatch synced = new CountDownLatch(1);
   private final Thread thread;
@@ -44,7 +44,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     this.clock = clock;
     this.store = new Store<>();
     String name = resource.ref().qualifiedName();
-    this.core = new InformerCore<>(name, selectors, store, random);
+    this.core = new Reflector<>(name, selectors, store, random);
     this.thread = Thread.ofVirtual().name("informer-" + name).unstarted(this::run);
   }
 
@@ -85,9 +85,9 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
    */
   public Informer<T> within(ObjectBudget budget) {
     requireNotStarted();
-    ObjectBudget.Account charges = budget.new Account();
-    account = charges;
-    core.onListed(charges::retainOnly);
+    ObjectBudget.Account newAccount = budget.new Account();
+    account = newAccount;
+    core.onListed(newAccount::retainOnly);
     return this;
   }
 
@@ -107,17 +107,17 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
             }));
   }
 
-  private Decoded<T> admit(Decoded<T> item) {
+  private DecodeResult<T> admit(DecodeResult<T> item) {
     return account != null
-            && item instanceof Decoded.Readable<T>(T object)
+            && item instanceof DecodeResult.Readable<T>(T object)
             && !account.admit(object)
-        ? new Decoded.Unreadable<>(UnreadableObject.tooLarge(object, resource.ref()))
+        ? new DecodeResult.Unreadable<>(UnreadableObject.tooLarge(object, resource.ref()))
         : item;
   }
 
-  private WatchEvent<Decoded<T>> admit(WatchEvent<Decoded<T>> event) {
+  private WatchEvent<DecodeResult<T>> admit(WatchEvent<DecodeResult<T>> event) {
     if (account != null && event.type() == WatchEvent.Type.DELETED) {
-      account.release(Store.key(InformerCore.metadata(event.object())));
+      account.release(Store.key(Reflector.metadata(event.object())));
       return event;
     }
     return event.type() == WatchEvent.Type.BOOKMARK
@@ -180,11 +180,11 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
    * @return false if there is nothing to do now
    */
   public boolean poll() {
-    InformerCore.Step step = core.next(clock.instant());
+    Reflector.Step step = core.next(clock.instant());
     Watch<T> open = watch;
     boolean wouldWait =
-        step instanceof InformerCore.Step.Wait
-            || (step instanceof InformerCore.Step.ReadWatch && open != null && !open.ready());
+        step instanceof Reflector.Step.Wait
+            || (step instanceof Reflector.Step.ReadWatch && open != null && !open.ready());
     if (wouldWait) {
       return false;
     }
@@ -211,22 +211,22 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
   }
 
   /** Runs one step, blocking on the network or for a backoff delay. */
-  private void step(InformerCore.Step step) throws InterruptedException {
+  private void step(Reflector.Step step) throws InterruptedException {
     switch (step) {
-      case InformerCore.Step.Wait wait -> {
+      case Reflector.Step.Wait wait -> {
         Duration left = Duration.between(clock.instant(), wait.until());
         if (left.isPositive()) {
           Thread.sleep(left);
         }
       }
-      case InformerCore.Step.ListChunk list -> list(list.options());
-      case InformerCore.Step.OpenWatch open -> open(open.options());
-      case InformerCore.Step.ReadWatch read -> read();
+      case Reflector.Step.ListChunk list -> list(list.options());
+      case Reflector.Step.OpenWatch open -> open(open.options());
+      case Reflector.Step.ReadWatch read -> read();
     }
   }
 
   private void list(ListOptions options) {
-    ResourceList<Decoded<T>> chunk;
+    ResourceList<DecodeResult<T>> chunk;
     try {
       chunk = resource.listEach(options, this::admit);
     } catch (ApiException e) {
@@ -254,21 +254,21 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
       core.watchEnded(null, clock.instant());
       return;
     }
-    WatchEvent<Decoded<T>> event;
+    WatchEvent<DecodeResult<T>> event;
     try {
       event = open.nextDecoded();
     } catch (ApiException e) {
-      end(open, e);
+      closeWatch(open, e);
       return;
     }
     if (event == null) {
-      end(open, null);
+      closeWatch(open, null);
     } else {
       core.watchEvent(admit(event));
     }
   }
 
-  private void end(Watch<T> open, @Nullable ApiException failure) {
+  private void closeWatch(Watch<T> open, @Nullable ApiException failure) {
     open.close();
     watch = null;
     core.watchEnded(failure, clock.instant());

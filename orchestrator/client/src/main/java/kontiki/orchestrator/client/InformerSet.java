@@ -34,11 +34,11 @@ public final class InformerSet implements AutoCloseable {
     Resource<T> objects = client.resource(type);
     // Only Pods are trimmed. Pod templates in other kinds stay complete, because pods are created
     // from them.
-    Informer<T> made =
+    Informer<T> informer =
         new Informer<>(type == Pod.class ? objects.inOutline() : objects, selectors, clock, random)
             .index(Indexes.OWNER, Indexes::ownerUids);
-    informers.add(made);
-    return made;
+    informers.add(informer);
+    return informer;
   }
 
   public void start() {

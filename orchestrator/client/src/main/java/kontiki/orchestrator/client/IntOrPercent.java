@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 
 /** Resolves values that are either an integer or a percentage, such as {@code 25%}. */
 public final class IntOrPercent {
-  private static final int WHOLE = 100;
+  private static final int HUNDRED_PERCENT = 100;
 
   private IntOrPercent() {}
 
@@ -13,9 +13,9 @@ public final class IntOrPercent {
    * percentage.
    *
    * @param total the value that a percentage refers to
-   * @param up whether to round up instead of down
+   * @param roundUp whether to round up instead of down
    */
-  public static int of(IntOrString value, int total, boolean up) {
+  public static int of(IntOrString value, int total, boolean roundUp) {
     if (value.getIntVal() != null) {
       return value.getIntVal();
     }
@@ -24,7 +24,8 @@ public final class IntOrPercent {
       return 0;
     }
     // Exact for every result that fits in an int; the cast clamps larger ones.
-    double count = Double.parseDouble(text.substring(0, text.length() - 1)) * total / WHOLE;
-    return (int) (up ? Math.ceil(count) : Math.floor(count));
+    double count =
+        Double.parseDouble(text.substring(0, text.length() - 1)) * total / HUNDRED_PERCENT;
+    return (int) (roundUp ? Math.ceil(count) : Math.floor(count));
   }
 }

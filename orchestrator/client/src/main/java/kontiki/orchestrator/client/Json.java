@@ -23,12 +23,12 @@ public final class Json {
    * server preserves them when an update omits them.
    */
   @JsonIgnoreProperties("managedFields")
-  private interface WithoutOwners {}
+  private interface IgnoreManagedFields {}
 
   private static final class Holder {
     static final JsonMapper MAPPER =
         JsonMapper.builder()
-            .addMixIn(ObjectMeta.class, WithoutOwners.class)
+            .addMixIn(ObjectMeta.class, IgnoreManagedFields.class)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
             // Go writes an empty list as null, so treat null as empty.
@@ -43,10 +43,10 @@ public final class Json {
   /**
    * Returns a reader for the next value of a parser, which ignores trailing tokens.
    *
-   * @param outline whether to drop the pod fields that controllers do not use
+   * @param trimPods whether to drop the pod fields that controllers do not use
    */
-  static ObjectReader next(Class<?> type, boolean outline) {
-    return (outline ? Outline.mapper() : mapper())
+  static ObjectReader streamingReader(Class<?> type, boolean trimPods) {
+    return (trimPods ? InformerTransform.mapper() : mapper())
         .readerFor(type)
         .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
   }

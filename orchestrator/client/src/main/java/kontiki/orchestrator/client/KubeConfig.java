@@ -100,13 +100,13 @@ public final class KubeConfig {
     Map<String, Object> credentials = new LinkedHashMap<>();
     credentials.put("client-certificate-data", base64(certPem));
     credentials.put("client-key-data", base64(keyPem));
-    Map<String, Object> link = new LinkedHashMap<>();
-    link.put("cluster", context);
-    link.put("user", user);
+    Map<String, Object> contextEntry = new LinkedHashMap<>();
+    contextEntry.put("cluster", context);
+    contextEntry.put("user", user);
     KubeConfig out = empty();
     out.document.put("clusters", List.of(entry(context, "cluster", cluster)));
     out.document.put("users", List.of(entry(user, "user", credentials)));
-    out.document.put("contexts", List.of(entry(context, "context", link)));
+    out.document.put("contexts", List.of(entry(context, "context", contextEntry)));
     out.document.put("current-context", context);
     return out;
   }
@@ -150,8 +150,8 @@ public final class KubeConfig {
    * preference. Kontiki's clients fail over between them; other clients use only {@code server}.
    */
   public KubeConfig withServers(List<String> urls) {
-    Map<String, Object> link = body("contexts", currentContext());
-    Object name = link == null ? null : link.get("cluster");
+    Map<String, Object> contextEntry = body("contexts", currentContext());
+    Object name = contextEntry == null ? null : contextEntry.get("cluster");
     Map<String, Object> cluster = body("clusters", String.valueOf(name));
     if (cluster == null) {
       return this;
@@ -160,10 +160,11 @@ public final class KubeConfig {
     changed.put(
         "clusters",
         entries("clusters").stream()
-            .map(one ->
-                Objects.equals(one.get("name"), name)
-                    ? entry(String.valueOf(name), "cluster", KnownServers.with(cluster, urls))
-                    : one)
+            .map(clusterEntry ->
+                Objects.equals(clusterEntry.get("name"), name)
+                    ? entry(
+                        String.valueOf(name), "cluster", KubeConfigServerList.with(cluster, urls))
+                    : clusterEntry)
             .toList());
     return new KubeConfig(changed, directory);
   }
@@ -171,11 +172,12 @@ public final class KubeConfig {
   /**
    * Returns the API server list of the current context's cluster, which is empty if it has none.
    */
-  KnownServers servers() {
-    Map<String, Object> link = body("contexts", currentContext());
+  KubeConfigServerList servers() {
+    Map<String, Object> contextEntry = body("contexts", currentContext());
     Map<String, Object> cluster =
-        link == null ? null : body("clusters", String.valueOf(link.get("cluster")));
-    return new KnownServers(cluster == null ? List.of() : KnownServers.of(cluster), file);
+        contextEntry == null ? null : body("clusters", String.valueOf(contextEntry.get("cluster")));
+    return new KubeConfigServerList(
+        cluster == null ? List.of() : KubeConfigServerList.of(cluster), file);
   }
 
   /** Returns a copy with the other kubeconfig's entries added, replacing those of the same name. */
@@ -204,8 +206,8 @@ public final class KubeConfig {
    * uses them.
    */
   public KubeConfig without(String context) {
-    Map<String, Object> link = body("contexts", context);
-    if (link == null) {
+    Map<String, Object> contextEntry = body("contexts", context);
+    if (contextEntry == null) {
       return this;
     }
     TreeSet<String> used = new TreeSet<>();
@@ -218,11 +220,11 @@ public final class KubeConfig {
     }
     Map<String, Object> changed = new LinkedHashMap<>(document);
     changed.put("contexts", remove("contexts", context));
-    if (!used.contains("clusters/" + link.get("cluster"))) {
-      changed.put("clusters", remove("clusters", String.valueOf(link.get("cluster"))));
+    if (!used.contains("clusters/" + contextEntry.get("cluster"))) {
+      changed.put("clusters", remove("clusters", String.valueOf(contextEntry.get("cluster"))));
     }
-    if (!used.contains("users/" + link.get("user"))) {
-      changed.put("users", remove("users", String.valueOf(link.get("user"))));
+    if (!used.contains("users/" + contextEntry.get("user"))) {
+      changed.put("users", remove("users", String.valueOf(contextEntry.get("user"))));
     }
     if (currentContext().equals(context)) {
       changed.put("current-context", "");
@@ -246,17 +248,17 @@ public final class KubeConfig {
     Path parent =
         Objects.requireNonNull(target.getParent(), "the file must have a parent directory");
     Files.createDirectories(parent);
-    Path draft =
+    Path tempFile =
         Files.createTempFile(
             parent,
             ".kubeconfig",
             "",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     try {
-      Files.writeString(draft, yaml());
-      Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+      Files.writeString(tempFile, yaml());
+      Files.move(tempFile, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Files.deleteIfExists(draft);
+      Files.deleteIfExists(tempFile);
     }
   }
 
@@ -277,13 +279,13 @@ public final class KubeConfig {
    *     unusable; the message says which
    */
   public Connection connection(String context) {
-    Map<String, Object> link = body("contexts", context);
-    if (link == null) {
+    Map<String, Object> contextEntry = body("contexts", context);
+    if (contextEntry == null) {
       throw new IllegalArgumentException(
           "the kubeconfig has no context " + context + ", only " + contexts());
     }
-    String clusterName = String.valueOf(link.get("cluster"));
-    String userName = String.valueOf(link.get("user"));
+    String clusterName = String.valueOf(contextEntry.get("cluster"));
+    String userName = String.valueOf(contextEntry.get("user"));
     Map<String, Object> cluster = body("clusters", clusterName);
     Map<String, Object> user = body("users", userName);
     if (cluster == null || user == null) {
@@ -303,8 +305,8 @@ public final class KubeConfig {
             "cluster " + clusterName + " sets " + unsupported + ", which is not supported");
       }
     }
-    PemSource authority = pem(cluster, "certificate-authority");
-    if (authority == null) {
+    PemSource ca = pem(cluster, "certificate-authority");
+    if (ca == null) {
       throw new IllegalArgumentException(
           "cluster " + clusterName + " has no certificate-authority");
     }
@@ -315,10 +317,10 @@ public final class KubeConfig {
           "user " + userName + " must set both client-certificate and client-key, or neither");
     }
     String tokenFile = string(user, "tokenFile");
-    String namespace = string(link, "namespace");
+    String namespace = string(contextEntry, "namespace");
     return new Connection(
         server(cluster, clusterName),
-        authority,
+        ca,
         certificate,
         key,
         string(user, "token"),

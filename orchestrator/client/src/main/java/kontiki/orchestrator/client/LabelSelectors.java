@@ -34,8 +34,8 @@ public final class LabelSelectors {
   }
 
   /** Returns whether the labels contain every required key-value pair. */
-  public static boolean matches(Map<String, String> wanted, Map<String, String> labels) {
-    for (Map.Entry<String, String> pair : wanted.entrySet()) {
+  public static boolean matches(Map<String, String> required, Map<String, String> labels) {
+    for (Map.Entry<String, String> pair : required.entrySet()) {
       if (!Objects.requireNonNullElse(pair.getValue(), "").equals(labels.get(pair.getKey()))) {
         return false;
       }
@@ -62,10 +62,10 @@ public final class LabelSelectors {
                 || selector.getMatchExpressions().isEmpty()));
   }
 
-  private static boolean matches(LabelSelectorRequirement rule, Map<String, String> labels) {
-    String value = labels.get(Objects.requireNonNullElse(rule.getKey(), ""));
-    List<String> values = rule.getValues() == null ? List.of() : rule.getValues();
-    return switch (rule.getOperator()) {
+  private static boolean matches(LabelSelectorRequirement requirement, Map<String, String> labels) {
+    String value = labels.get(Objects.requireNonNullElse(requirement.getKey(), ""));
+    List<String> values = requirement.getValues() == null ? List.of() : requirement.getValues();
+    return switch (requirement.getOperator()) {
       case "In" -> value != null && values.contains(value);
       case "NotIn" -> value == null || !values.contains(value);
       case "Exists" -> value != null;

@@ -53,7 +53,7 @@ public final class LeaderElector implements AutoCloseable {
   }
 
   /** A process that still leads this long after its lease expired is considered hung. */
-  static final Duration OVERDUE = Duration.ofSeconds(20);
+  static final Duration HUNG_LEADER_TOLERANCE = Duration.ofSeconds(20);
 
   /** Receives leadership changes, on the elector's thread. */
   public interface Listener {
@@ -74,7 +74,7 @@ public final class LeaderElector implements AutoCloseable {
   private volatile Instant renewedAt = Instant.MIN;
   private volatile boolean leading;
   private @Nullable Lease held;
-  private volatile @Nullable Thread driver;
+  private volatile @Nullable Thread runThread;
   private volatile boolean closed;
   private long failures;
 
@@ -101,7 +101,7 @@ public final class LeaderElector implements AutoCloseable {
    * @return how long to wait before the next attempt
    */
   public synchronized Duration tick() {
-    boolean held = attempt();
+    boolean held = tryAcquireOrRenew();
     Instant now = clock.instant();
     if (held) {
       renewedAt = now;
@@ -115,7 +115,7 @@ public final class LeaderElector implements AutoCloseable {
       return third.compareTo(timing.retry()) > 0 ? third : timing.retry();
     }
     if (leading && !now.isBefore(renewedAt.plus(timing.renewDeadline()))) {
-      stop("not renewed in time");
+      stepDown("not renewed in time");
     }
     double jitter = leading ? 0 : 0.2 * random.nextDouble();
     return timing.retry().plusNanos((long) (timing.retry().toNanos() * jitter));
@@ -131,14 +131,15 @@ public final class LeaderElector implements AutoCloseable {
    */
   Optional<String> problem() {
     Instant renewed = renewedAt;
-    return leading && clock.instant().isAfter(renewed.plus(timing.lease()).plus(OVERDUE))
+    return leading
+            && clock.instant().isAfter(renewed.plus(timing.lease()).plus(HUNG_LEADER_TOLERANCE))
         ? Optional.of("still leading, but the lease " + name + " was last renewed at " + renewed)
         : Optional.empty();
   }
 
-  private void stop(String why) {
+  private void stepDown(String reason) {
     leading = false;
-    LOG.warn("lease={} event=stopped-leading reason=\"{}\"", name, why);
+    LOG.warn("lease={} event=stopped-leading reason=\"{}\"", name, reason);
     listener.stopped();
   }
 
@@ -147,37 +148,38 @@ public final class LeaderElector implements AutoCloseable {
    *
    * @throws ApiException if the deadline has passed
    */
-  private Resource<Lease> soon() {
-    Duration patience = timing.renewDeadline().dividedBy(2);
+  private Resource<Lease> leasesWithTimeout() {
+    Duration timeout = timing.renewDeadline().dividedBy(2);
     if (leading) {
-      Duration left = Duration.between(clock.instant(), renewedAt.plus(timing.renewDeadline()));
-      if (!left.isPositive()) {
+      Duration remaining =
+          Duration.between(clock.instant(), renewedAt.plus(timing.renewDeadline()));
+      if (!remaining.isPositive()) {
         throw new ApiException(0, "Timeout", "the lease was not renewed in time");
       }
-      patience = left.compareTo(patience) < 0 ? left : patience;
+      timeout = remaining.compareTo(timeout) < 0 ? remaining : timeout;
     }
-    return leases.within(patience);
+    return leases.withTimeout(timeout);
   }
 
-  private boolean attempt() {
-    Lease own = held;
+  private boolean tryAcquireOrRenew() {
+    Lease lastHeld = held;
     held = null;
     try {
-      if (leading && own != null) {
-        held = soon().update(lease(own));
+      if (leading && lastHeld != null) {
+        held = leasesWithTimeout().update(buildLease(lastHeld));
         return true;
       }
-      Optional<Lease> found = soon().find(name);
+      Optional<Lease> found = leasesWithTimeout().find(name);
       if (found.isEmpty()) {
-        held = soon().create(lease(null));
+        held = leasesWithTimeout().create(buildLease(null));
         return true;
       }
       Lease current = found.get();
       observe(current.getSpec());
-      if (!mine(current.getSpec()) && !lapsed(current.getSpec())) {
-        return lost();
+      if (!isHeldByUs(current.getSpec()) && !isExpired(current.getSpec())) {
+        return handleOtherHolder();
       }
-      held = soon().update(lease(current));
+      held = leasesWithTimeout().update(buildLease(current));
       return true;
     } catch (ApiException e) {
       LOG.atLevel(++failures % FAILURES_PER_WARNING == 0 ? Level.WARN : Level.DEBUG)
@@ -187,9 +189,9 @@ public final class LeaderElector implements AutoCloseable {
   }
 
   /** Handles a lease held by another process: a leader steps down immediately. */
-  private boolean lost() {
+  private boolean handleOtherHolder() {
     if (leading) {
-      stop("another process holds the lease");
+      stepDown("another process holds the lease");
     }
     return false;
   }
@@ -201,11 +203,11 @@ public final class LeaderElector implements AutoCloseable {
     }
   }
 
-  private boolean mine(@Nullable LeaseSpec spec) {
+  private boolean isHeldByUs(@Nullable LeaseSpec spec) {
     return spec != null && identity.equals(spec.getHolderIdentity());
   }
 
-  private boolean lapsed(@Nullable LeaseSpec spec) {
+  private boolean isExpired(@Nullable LeaseSpec spec) {
     if (spec == null || spec.getHolderIdentity() == null || spec.getHolderIdentity().isEmpty()) {
       return true;
     }
@@ -214,11 +216,11 @@ public final class LeaderElector implements AutoCloseable {
     return !clock.instant().isBefore(observedAt.plus(duration));
   }
 
-  private Lease lease(@Nullable Lease current) {
+  private Lease buildLease(@Nullable Lease current) {
     ZonedDateTime now = clock.instant().truncatedTo(ChronoUnit.MICROS).atZone(ZoneOffset.UTC);
     LeaseBuilder builder = current == null ? new LeaseBuilder() : new LeaseBuilder(current);
     LeaseSpec old = current == null ? null : current.getSpec();
-    boolean renewal = mine(old);
+    boolean renewal = isHeldByUs(old);
     Integer transitions = old == null ? null : old.getLeaseTransitions();
     int count = transitions == null ? 0 : transitions;
     ZonedDateTime acquired = renewal && old != null ? old.getAcquireTime() : now;
@@ -241,7 +243,7 @@ public final class LeaderElector implements AutoCloseable {
    * to give up the lease.
    */
   public void run() {
-    driver = Thread.currentThread();
+    runThread = Thread.currentThread();
     while (!closed) {
       Duration wait = tick();
       try {
@@ -259,9 +261,9 @@ public final class LeaderElector implements AutoCloseable {
     }
     leading = false;
     try {
-      Lease current = soon().get(name);
-      if (mine(current.getSpec())) {
-        soon()
+      Lease current = leasesWithTimeout().get(name);
+      if (isHeldByUs(current.getSpec())) {
+        leasesWithTimeout()
             .update(
                 new LeaseBuilder(current)
                     .editSpec()
@@ -278,7 +280,7 @@ public final class LeaderElector implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    Thread thread = driver;
+    Thread thread = runThread;
     if (thread != null) {
       thread.interrupt();
     }

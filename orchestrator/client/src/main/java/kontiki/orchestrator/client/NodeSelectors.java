@@ -50,19 +50,20 @@ public final class NodeSelectors {
             || matches(fields, Map.of("metadata.name", node.getMetadata().getName())));
   }
 
-  private static boolean matches(List<NodeSelectorRequirement> rules, Map<String, String> values) {
-    for (NodeSelectorRequirement rule : rules) {
-      if (!matches(rule, values)) {
+  private static boolean matches(
+      List<NodeSelectorRequirement> requirements, Map<String, String> values) {
+    for (NodeSelectorRequirement requirement : requirements) {
+      if (!matches(requirement, values)) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean matches(NodeSelectorRequirement rule, Map<String, String> values) {
-    String value = values.get(rule.getKey());
-    List<String> wanted = rule.getValues();
-    return switch (rule.getOperator()) {
+  private static boolean matches(NodeSelectorRequirement requirement, Map<String, String> values) {
+    String value = values.get(requirement.getKey());
+    List<String> wanted = requirement.getValues();
+    return switch (requirement.getOperator()) {
       case "In" -> value != null && wanted.contains(value);
       case "NotIn" -> value == null || !wanted.contains(value);
       case "Exists" -> value != null;

@@ -28,14 +28,14 @@ public final class ObjectBudget {
 
   private record Charge(String namespace, long bytes) {}
 
-  private final long perNamespace;
-  private final long inAll;
+  private final long namespaceLimit;
+  private final long totalLimit;
   private final Map<String, Long> byNamespace = new HashMap<>();
   private long total;
 
-  ObjectBudget(long perNamespace, long inAll) {
-    this.perNamespace = perNamespace;
-    this.inAll = inAll;
+  ObjectBudget(long namespaceLimit, long totalLimit) {
+    this.namespaceLimit = namespaceLimit;
+    this.totalLimit = totalLimit;
   }
 
   private static long estimatedBytes(HasMetadata object) {
@@ -64,8 +64,8 @@ public final class ObjectBudget {
         long growth = bytes - (old == null ? 0 : old.bytes());
         double slack = old == null ? 1 : 1.25;
         if (growth > 0
-            && (byNamespace.getOrDefault(namespace, 0L) + growth > perNamespace * slack
-                || total + growth > inAll * slack)) {
+            && (byNamespace.getOrDefault(namespace, 0L) + growth > namespaceLimit * slack
+                || total + growth > totalLimit * slack)) {
           return false;
         }
         release(key);

@@ -31,11 +31,11 @@ public final class OomScoreAdj {
     }
     try {
       Files.writeString(file, value);
-    } catch (IOException refused) {
+    } catch (IOException denied) {
       LOG.info(
           "cannot set the OOM score adjustment to {}; lowering it needs CAP_SYS_RESOURCE: {}",
           value,
-          refused.getMessage());
+          denied.getMessage());
     }
   }
 }

@@ -26,16 +26,16 @@ public final class Resource<T extends HasMetadata> {
   private final ResourceRef ref;
   private final Class<T> type;
   private final @Nullable String namespace;
-  private final boolean outline;
-  private final @Nullable Duration limit;
+  private final boolean trimPods;
+  private final @Nullable Duration timeout;
 
   Resource(
       ApiClient client,
       ResourceRef ref,
       Class<T> type,
       @Nullable String namespace,
-      boolean outline) {
-    this(client, ref, type, namespace, outline, null);
+      boolean trimPods) {
+    this(client, ref, type, namespace, trimPods, null);
   }
 
   private Resource(
@@ -43,14 +43,14 @@ public final class Resource<T extends HasMetadata> {
       ResourceRef ref,
       Class<T> type,
       @Nullable String namespace,
-      boolean outline,
-      @Nullable Duration limit) {
+      boolean trimPods,
+      @Nullable Duration timeout) {
     this.client = client;
     this.ref = ref;
     this.type = type;
     this.namespace = namespace;
-    this.outline = outline;
-    this.limit = limit;
+    this.trimPods = trimPods;
+    this.timeout = timeout;
   }
 
   public ResourceRef ref() {
@@ -61,7 +61,7 @@ public final class Resource<T extends HasMetadata> {
    * Returns a client scoped to a namespace. The namespace is ignored for cluster-scoped resources.
    */
   public Resource<T> inNamespace(String name) {
-    return new Resource<>(client, ref, type, ref.namespaced() ? name : null, outline, limit);
+    return new Resource<>(client, ref, type, ref.namespaced() ? name : null, trimPods, timeout);
   }
 
   /**
@@ -69,22 +69,22 @@ public final class Resource<T extends HasMetadata> {
    * pods must not be written back with a full update.
    */
   public Resource<T> inOutline() {
-    return new Resource<>(client, ref, type, namespace, true, limit);
+    return new Resource<>(client, ref, type, namespace, true, timeout);
   }
 
   /**
    * Returns a client for time-critical callers, which sends each request once and fails it after
    * the timeout.
    */
-  Resource<T> within(Duration time) {
-    return new Resource<>(client, ref, type, namespace, outline, time);
+  Resource<T> withTimeout(Duration time) {
+    return new Resource<>(client, ref, type, namespace, trimPods, time);
   }
 
   private byte[] request(
       String method, String path, @Nullable String contentType, byte @Nullable [] body) {
-    return limit == null
+    return timeout == null
         ? client.request(method, path, contentType, body)
-        : client.once(method, path, contentType, body, limit);
+        : client.requestOnce(method, path, contentType, body, timeout);
   }
 
   public T get(String name) {
@@ -106,17 +106,18 @@ public final class Resource<T extends HasMetadata> {
   /** Sends one list request. Returns all items, or one page if the options have a limit. */
   public ResourceList<T> list(ListOptions options) {
     String path = ref.path(namespace, null, null) + options.query(false);
-    return ListReader.read(request("GET", path, null, null), type, outline);
+    return ListResponseDecoder.read(request("GET", path, null, null), type, trimPods);
   }
 
   /** Like {@link #list}, but an undecodable item does not fail the others. */
-  ResourceList<Decoded<T>> listEach(ListOptions options, UnaryOperator<Decoded<T>> admit) {
+  ResourceList<DecodeResult<T>> listEach(
+      ListOptions options, UnaryOperator<DecodeResult<T>> admit) {
     String path = ref.path(namespace, null, null) + options.query(false);
     return client.get(
         path,
         body -> {
           try {
-            return ListReader.readEach(body, ref, type, outline, admit);
+            return ListResponseDecoder.readEach(body, ref, type, trimPods, admit);
           } catch (IOException e) {
             throw ApiException.unreachable(client.server(), e);
           }
@@ -156,9 +157,9 @@ public final class Resource<T extends HasMetadata> {
   }
 
   /** Patches the object, or a subresource such as {@code status}. */
-  public T patch(String name, PatchType form, byte[] patch, @Nullable String subresource) {
+  public T patch(String name, PatchType patchType, byte[] patch, @Nullable String subresource) {
     String path = ref.path(namespace, name, subresource);
-    return client.read(request("PATCH", path, form.contentType(), patch), type);
+    return client.read(request("PATCH", path, patchType.contentType(), patch), type);
   }
 
   /** Applies a merge patch given as maps, lists and scalars. */
@@ -195,12 +196,12 @@ public final class Resource<T extends HasMetadata> {
   /**
    * Deletes all objects that match the list options, page by page so that each request stays short.
    */
-  public void deleteCollection(DeleteOptions options, ListOptions which) {
+  public void deleteCollection(DeleteOptions options, ListOptions listOptions) {
     String token = null;
     do {
-      String path = ref.path(namespace, null, null) + which.page(CHUNK, token).query(false);
+      String path = ref.path(namespace, null, null) + listOptions.page(CHUNK, token).query(false);
       byte[] deleted = request("DELETE", path, JSON_TYPE, options.json());
-      token = ListReader.read(deleted, PartialObjectMetadata.class, false).continueToken();
+      token = ListResponseDecoder.read(deleted, PartialObjectMetadata.class, false).continueToken();
     } while (token != null);
   }
 
@@ -213,15 +214,15 @@ public final class Resource<T extends HasMetadata> {
   /** Opens a watch. The caller must close it. */
   public Watch<T> watch(ListOptions options) {
     String path = ref.path(namespace, null, null) + options.query(true);
-    return new Watch<>(client.open(ApiRequest.get(path)), ref, type, outline, client.server());
+    return new Watch<>(client.open(ApiRequest.get(path)), ref, type, trimPods, client.server());
   }
 
   private @Nullable String namespaceOf(T object) {
     if (!ref.namespaced()) {
       return null;
     }
-    String own = object.getMetadata().getNamespace();
-    String found = own != null ? own : namespace;
+    String objectNamespace = object.getMetadata().getNamespace();
+    String found = objectNamespace != null ? objectNamespace : namespace;
     if (found == null) {
       throw new IllegalArgumentException("a " + ref.kind() + " needs a namespace");
     }

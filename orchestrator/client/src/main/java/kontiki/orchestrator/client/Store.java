@@ -151,9 +151,9 @@ public final class Store<T extends HasMetadata> {
   }
 
   /** Returns the stored keys that are not in the given collection. */
-  synchronized List<String> keysWithout(Collection<String> kept) {
+  synchronized List<String> keysWithout(Collection<String> present) {
     return Stream.concat(byKey.keySet().stream(), unreadable.keySet().stream())
-        .filter(key -> !kept.contains(key))
+        .filter(key -> !present.contains(key))
         .distinct()
         .toList();
   }

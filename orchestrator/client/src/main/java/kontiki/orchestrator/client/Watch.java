@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.internal.json.ManagedFieldsStripper;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -21,11 +22,11 @@ public final class Watch<T> implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 16 << 10;
 
-  private final ApiTransport.Answer answer;
+  private final ApiTransport.Answer response;
   private final InputStream in;
   private final ResourceRef ref;
   private final Class<T> type;
-  private final boolean outline;
+  private final boolean trimPods;
   private final String server;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   // Created on the first event, because introspecting a type is expensive.
@@ -34,12 +35,16 @@ public final class Watch<T> implements AutoCloseable {
   private int end;
 
   Watch(
-      ApiTransport.Answer answer, ResourceRef ref, Class<T> type, boolean outline, String server) {
+      ApiTransport.Answer response,
+      ResourceRef ref,
+      Class<T> type,
+      boolean trimPods,
+      String server) {
     this.ref = ref;
-    this.answer = answer;
-    this.in = answer.body();
+    this.response = response;
+    this.in = response.body();
     this.type = type;
-    this.outline = outline;
+    this.trimPods = trimPods;
     this.server = server;
   }
 
@@ -51,27 +56,27 @@ public final class Watch<T> implements AutoCloseable {
    * @throws ApiException if the server sent an error (on 410, relist) or the stream broke
    */
   public @Nullable WatchEvent<T> next() {
-    WatchEvent<Decoded<T>> event = nextDecoded();
+    WatchEvent<DecodeResult<T>> event = nextDecoded();
     if (event == null) {
       return null;
     }
     return switch (event.object()) {
-      case Decoded.Readable<T>(T object) -> new WatchEvent<>(event.type(), object);
-      case Decoded.Unreadable<T>(UnreadableObject object) ->
+      case DecodeResult.Readable<T>(T object) -> new WatchEvent<>(event.type(), object);
+      case DecodeResult.Unreadable<T>(UnreadableObject object) ->
           throw new ApiException(
               0, "MalformedAnswer", "cannot decode " + object.key() + ": " + object.reason());
     };
   }
 
   /** Like {@link #next}, but also returns events whose object cannot be decoded. */
-  @Nullable WatchEvent<Decoded<T>> nextDecoded() {
+  @Nullable WatchEvent<DecodeResult<T>> nextDecoded() {
     byte[] line;
     try {
       line = readLine();
     } catch (IOException e) {
       throw ApiException.unreachable(server, e);
     }
-    return line == null ? null : event(line);
+    return line == null ? null : parseEvent(line);
   }
 
   /** Returns whether {@link #next} can start reading without blocking. */
@@ -83,17 +88,18 @@ public final class Watch<T> implements AutoCloseable {
     }
   }
 
-  private WatchEvent<Decoded<T>> event(byte[] line) {
-    int length = WithoutOwners.cut(line);
+  private WatchEvent<DecodeResult<T>> parseEvent(byte[] line) {
+    int length = ManagedFieldsStripper.strip(line);
     try {
-      return stream(line, length);
+      return parseInOnePass(line, length);
     } catch (JacksonException e) {
-      JsonObject event = Decoded.tree(line, length);
+      JsonObject event = DecodeResult.tree(line, length);
       JsonObject object = event.object("object");
       if (object == null) {
-        throw noEvent();
+        throw malformedEvent();
       }
-      return new WatchEvent<>(type(event.string("type", "")), Decoded.of(object, ref, objects()));
+      return new WatchEvent<>(
+          type(event.string("type", "")), DecodeResult.of(object, ref, objectReader()));
     }
   }
 
@@ -103,15 +109,15 @@ public final class Watch<T> implements AutoCloseable {
         return type;
       }
     }
-    throw noEvent();
+    throw malformedEvent();
   }
 
-  private static ApiException noEvent() {
+  private static ApiException malformedEvent() {
     return new ApiException(0, "MalformedAnswer", "the watch stream contains a malformed event");
   }
 
   /** Parses an event in one pass, relying on the server to send the type field first. */
-  private WatchEvent<Decoded<T>> stream(byte[] line, int length) {
+  private WatchEvent<DecodeResult<T>> parseInOnePass(byte[] line, int length) {
     try (JsonParser in = Json.mapper().createParser(line, 0, length)) {
       in.nextToken();
       String kind = "";
@@ -121,24 +127,25 @@ public final class Watch<T> implements AutoCloseable {
         if (field.equals("type")) {
           kind = in.getValueAsString("");
         } else if (field.equals("object") && kind.equals("ERROR")) {
-          throw ApiException.of(Json.next(Status.class, false).readValue(in));
+          throw ApiException.of(Json.streamingReader(Status.class, false).readValue(in));
         } else if (field.equals("object") && !kind.isEmpty()) {
-          return new WatchEvent<>(type(kind), new Decoded.Readable<>(objects().<T>readValue(in)));
+          return new WatchEvent<>(
+              type(kind), new DecodeResult.Readable<>(objectReader().<T>readValue(in)));
         } else {
           in.skipChildren();
         }
       }
-      throw noEvent();
+      throw malformedEvent();
     }
   }
 
-  private ObjectReader objects() {
-    ObjectReader known = reader;
-    if (known == null) {
-      known = Json.next(type, outline);
-      reader = known;
+  private ObjectReader objectReader() {
+    ObjectReader cached = reader;
+    if (cached == null) {
+      cached = Json.streamingReader(type, trimPods);
+      reader = cached;
     }
-    return known;
+    return cached;
   }
 
   private byte @Nullable [] readLine() throws IOException {
@@ -174,6 +181,6 @@ public final class Watch<T> implements AutoCloseable {
 
   @Override
   public void close() {
-    answer.close();
+    response.close();
   }
 }

@@ -20,7 +20,7 @@ public final class WorkLoop<K> implements AutoCloseable {
    * Every request has a timeout, so a worker that gets no response for this long while processing a
    * key is hung.
    */
-  static final Duration HANGS_AFTER = Duration.ofMinutes(5);
+  static final Duration STUCK_THRESHOLD = Duration.ofMinutes(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkLoop.class);
 
@@ -39,7 +39,7 @@ public final class WorkLoop<K> implements AutoCloseable {
   private final WorkQueue<K> queue;
   private final Reconcile<K> reconcile;
   private final List<Thread> workers = new CopyOnWriteArrayList<>();
-  private final Map<K, Headway> working = new ConcurrentHashMap<>();
+  private final Map<K, ProgressTracker> inProgress = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   public WorkLoop(String name, WorkQueue<K> queue, Reconcile<K> reconcile) {
@@ -61,7 +61,7 @@ public final class WorkLoop<K> implements AutoCloseable {
   private void run() {
     try {
       for (Optional<K> key = queue.take(); key.isPresent(); key = queue.take()) {
-        work(key.get());
+        process(key.get());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -72,18 +72,18 @@ public final class WorkLoop<K> implements AutoCloseable {
   public boolean step() throws InterruptedException {
     Optional<K> key = queue.poll();
     if (key.isPresent()) {
-      work(key.get());
+      process(key.get());
     }
     return key.isPresent();
   }
 
-  private void work(K key) throws InterruptedException {
-    try (Headway headway = Headway.begin()) {
-      working.put(key, headway);
-      Duration later = reconcile.reconcile(key);
+  private void process(K key) throws InterruptedException {
+    try (ProgressTracker progress = ProgressTracker.begin()) {
+      inProgress.put(key, progress);
+      Duration requeueAfter = reconcile.reconcile(key);
       queue.forget(key);
-      if (later != null) {
-        queue.addAfter(key, later);
+      if (requeueAfter != null) {
+        queue.addAfter(key, requeueAfter);
       }
     } catch (ApiException e) {
       if (e.isConflict()) {
@@ -96,7 +96,7 @@ public final class WorkLoop<K> implements AutoCloseable {
       LOG.error("loop={} key={} event=defect", name, key, e);
       queue.addRateLimited(key);
     } finally {
-      working.remove(key);
+      inProgress.remove(key);
       queue.done(key);
     }
   }
@@ -112,12 +112,12 @@ public final class WorkLoop<K> implements AutoCloseable {
   }
 
   Optional<String> stuckAt(long nanos) {
-    for (Map.Entry<K, Headway> each : working.entrySet()) {
-      Duration silence = Duration.ofNanos(nanos - each.getValue().lastNanos());
-      if (silence.compareTo(HANGS_AFTER) >= 0) {
+    for (Map.Entry<K, ProgressTracker> entry : inProgress.entrySet()) {
+      Duration idle = Duration.ofNanos(nanos - entry.getValue().lastProgressNanos());
+      if (idle.compareTo(STUCK_THRESHOLD) >= 0) {
         return Optional.of(
             "loop %s has been processing %s without an API response for %d min"
-                .formatted(name, each.getKey(), silence.toMinutes()));
+                .formatted(name, entry.getKey(), idle.toMinutes()));
       }
     }
     return Optional.empty();

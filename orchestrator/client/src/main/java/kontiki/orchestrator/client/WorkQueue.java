@@ -36,8 +36,8 @@ public final class WorkQueue<K> implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Set<K> ready = new LinkedHashSet<>();
-  private final Set<K> working = new LinkedHashSet<>();
-  private final Set<K> again = new LinkedHashSet<>();
+  private final Set<K> processing = new LinkedHashSet<>();
+  private final Set<K> dirty = new LinkedHashSet<>();
   private final Map<K, Instant> due = new HashMap<>();
   private final Map<K, Integer> failures = new HashMap<>();
   private final PriorityQueue<Delayed<K>> delayed =
@@ -65,8 +65,8 @@ public final class WorkQueue<K> implements AutoCloseable {
     if (closed) {
       return;
     }
-    if (working.contains(key)) {
-      again.add(key);
+    if (processing.contains(key)) {
+      dirty.add(key);
     } else {
       ready.add(key);
     }
@@ -193,7 +193,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
     K key = keys.next();
     keys.remove();
-    working.add(key);
+    processing.add(key);
     return key;
   }
 
@@ -201,8 +201,8 @@ public final class WorkQueue<K> implements AutoCloseable {
   public void done(K key) {
     lock.lock();
     try {
-      working.remove(key);
-      if (again.remove(key)) {
+      processing.remove(key);
+      if (dirty.remove(key)) {
         ready.add(key);
       }
       changed.signalAll();
@@ -215,7 +215,7 @@ public final class WorkQueue<K> implements AutoCloseable {
   public int size() {
     lock.lock();
     try {
-      return ready.size() + working.size();
+      return ready.size() + processing.size();
     } finally {
       lock.unlock();
     }

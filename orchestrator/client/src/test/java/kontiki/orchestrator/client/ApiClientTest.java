@@ -43,7 +43,7 @@ class ApiClientTest {
   }
 
   @Test
-  void createsReadsAndRefusesAStaleUpdate() {
+  void createsReadsAndRejectsStaleUpdate() {
     Pod made = pods.create(pod("a", "x"));
     assertThat(made.getMetadata().getUid()).isNotEmpty();
     Pod relabelled =
@@ -57,7 +57,7 @@ class ApiClientTest {
   }
 
   @Test
-  void listsInChunksAndBySelector() {
+  void listsWithPaginationAndSelector() {
     for (int i = 0; i < 7; i++) {
       pods.create(pod("p" + i, i % 2 == 0 ? "even" : "odd"));
     }
@@ -71,7 +71,7 @@ class ApiClientTest {
   }
 
   @Test
-  void keepsStatusAndSpecApart() {
+  void updatesStatusAndSpecSeparately() {
     Pod made = pods.create(pod("a", "x"));
     Pod running =
         new PodBuilder(made)
@@ -88,7 +88,7 @@ class ApiClientTest {
   }
 
   @Test
-  void deletesOnlyTheObjectThatWasMeant() {
+  void deleteHonorsUidPrecondition() {
     Pod made = pods.create(pod("a", "x"));
     assertThatThrownBy(() -> pods.delete("a", DeleteOptions.ofUid("another")))
         .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.isConflict()).isTrue());
@@ -97,7 +97,7 @@ class ApiClientTest {
   }
 
   @Test
-  void keepsFieldsThatItDoesNotKnow() {
+  void preservesUnknownFields() {
     byte[] body =
         ("{\"kind\":\"Pod\",\"apiVersion\":\"v1\",\"metadata\":{\"name\":\"n\",\"namespace\":\"ns\"},"
              + "\"spec\":{\"containers\":[],\"inventedLater\":{\"deep\":[1,2]}}}")
@@ -108,7 +108,7 @@ class ApiClientTest {
   }
 
   @Test
-  void readsANullListAsAnEmptyOne() {
+  void readsNullListAsEmpty() {
     byte[] body =
         "{\"metadata\":{\"finalizers\":null},\"spec\":{\"containers\":null}}"
             .getBytes(StandardCharsets.UTF_8);
@@ -118,7 +118,7 @@ class ApiClientTest {
   }
 
   @Test
-  void readsAgainAfterABrokenConnectionButNeverWritesTwice() {
+  void retriesReadsButNotWritesAfterBrokenConnection() {
     int[] calls = {0};
     pods.create(pod("a", "x"));
     api.faults((m, p) -> calls[0]++ == 0 ? MemoryApi.Fault.LOST_ANSWER : MemoryApi.Fault.NONE);
@@ -131,7 +131,7 @@ class ApiClientTest {
   }
 
   @Test
-  void doesNotAskAgainWhenNoAnswerCameInTime() {
+  void doesNotRetryAfterTimeout() {
     AtomicInteger asked = new AtomicInteger();
     CountDownLatch never = new CountDownLatch(1);
     ApiTransport silent =
@@ -160,13 +160,13 @@ class ApiClientTest {
   }
 
   @Test
-  void findsTheKindsThatAreServed() {
+  void discoversServedResources() {
     List<Discovery.Served> all = Discovery.all(client);
     assertThat(all).extracting(s -> s.ref().qualifiedName()).contains("pods", "deployments.apps");
   }
 
   @Test
-  void limitsItsOwnRate() {
+  void appliesClientSideRateLimit() {
     RateLimiter limiter = RateLimiter.of(10, 3, 5);
     long now = 1_000_000_000_000L;
     assertThat(limiter.reserve(now)).isZero();

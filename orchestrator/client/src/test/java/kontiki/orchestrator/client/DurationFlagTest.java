@@ -13,13 +13,13 @@ class DurationFlagTest {
 
   @ParameterizedTest
   @CsvSource({"500ms,PT0.5S", "15s,PT15S", "5m0s,PT5M", "1h30m,PT1H30M", "0s,PT0S"})
-  void readsWhatGoWrites(String text, Duration duration) {
+  void parsesGoDurations(String text, Duration duration) {
     assertThat(flag.convert(text)).isEqualTo(duration);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "5", "5 s", "s", "-5s", "5x", "5s5"})
-  void refusesWhatIsNone(String text) {
+  void rejectsInvalidDurations(String text) {
     assertThatThrownBy(() -> flag.convert(text)).hasMessageContaining("is not a valid duration");
   }
 }

@@ -32,22 +32,22 @@ import org.junit.jupiter.api.io.TempDir;
 class FailoverTransportTest {
   private static final CertificateSet SET = CertificateSet.API_SERVER;
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
   private static PkiDirectory pki;
 
   @BeforeAll
-  static void makeCertificates() {
+  static void createCertificates() {
     ClusterPlan plan = ClusterPlan.of(List.of(), List.of(), List.of("127.0.0.1"));
-    pki = PkiDirectory.create(folder.resolve("pki"), plan, InstantSource.system());
+    pki = PkiDirectory.create(directory.resolve("pki"), plan, InstantSource.system());
   }
 
   /** A server that responds with its name, and never finishes a request for {@code /watch}. */
-  private static final class Named implements AutoCloseable {
+  private static final class NamedServer implements AutoCloseable {
     final AtomicInteger readiness = new AtomicInteger(200);
     final CountDownLatch end = new CountDownLatch(1);
     final TlsServer server;
 
-    Named(String name, int port) throws IOException {
+    NamedServer(String name, int port) throws IOException {
       server =
           TlsServer.builder()
               .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
@@ -86,8 +86,8 @@ class FailoverTransportTest {
     }
   }
 
-  private static KubeConfig config(Named... servers) throws IOException {
-    List<String> urls = Stream.of(servers).map(Named::url).toList();
+  private static KubeConfig config(NamedServer... servers) throws IOException {
+    List<String> urls = Stream.of(servers).map(NamedServer::url).toList();
     return KubeConfig.of(
             "test",
             "admin",
@@ -98,40 +98,40 @@ class FailoverTransportTest {
         .withServers(urls);
   }
 
-  private static FailoverTransport towards(KubeConfig config) {
+  private static FailoverTransport transportTo(KubeConfig config) {
     HttpTransport first = HttpTransport.of(config.connection(), "test");
-    return new FailoverTransport(config.servers(), first::towards);
+    return new FailoverTransport(config.servers(), first::withServer);
   }
 
-  private static String ask(ApiTransport transport) throws Exception {
-    try (ApiTransport.Answer answer = transport.send(ApiRequest.get("/"))) {
-      return new String(answer.body().readAllBytes(), StandardCharsets.UTF_8);
+  private static String request(ApiTransport transport) throws Exception {
+    try (ApiTransport.Answer response = transport.send(ApiRequest.get("/"))) {
+      return new String(response.body().readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
   @Test
-  void requestsGoOnWhenAServerDiesAndReturnToItLater() throws Exception {
+  void failsOverAndFailsBack() throws Exception {
     int port;
-    try (Named second = new Named("second", 0)) {
+    try (NamedServer second = new NamedServer("second", 0)) {
       FailoverTransport transport;
-      try (Named first = new Named("first", 0)) {
+      try (NamedServer first = new NamedServer("first", 0)) {
         port = first.port();
-        transport = towards(config(first, second));
-        assertThat(ask(transport)).isEqualTo("first");
+        transport = transportTo(config(first, second));
+        assertThat(request(transport)).isEqualTo("first");
       }
       try (transport) {
         // A request in flight to the stopped server may fail once; later requests must not.
         try {
-          assertThat(ask(transport)).isEqualTo("second");
+          assertThat(request(transport)).isEqualTo("second");
         } catch (IOException broken) {
-          assertThat(ask(transport)).isEqualTo("second");
+          assertThat(request(transport)).isEqualTo("second");
         }
-        transport.look();
-        assertThat(ask(transport)).isEqualTo("second");
-        try (Named again = new Named("again", port)) {
+        transport.probeServers();
+        assertThat(request(transport)).isEqualTo("second");
+        try (NamedServer again = new NamedServer("again", port)) {
           assertThat(again.port()).isEqualTo(port);
-          transport.look();
-          assertThat(ask(transport)).isEqualTo("again");
+          transport.probeServers();
+          assertThat(request(transport)).isEqualTo("again");
         }
       }
     }
@@ -139,31 +139,31 @@ class FailoverTransportTest {
 
   /** The server may no longer receive changes, so its watchers would see stale state forever. */
   @Test
-  void streamsOfAServerThatIsNotReadyAnyMoreEnd() throws Exception {
-    try (Named first = new Named("first", 0);
-        Named second = new Named("second", 0);
-        FailoverTransport transport = towards(config(first, second));
+  void closesStreamsToUnreadyServer() throws Exception {
+    try (NamedServer first = new NamedServer("first", 0);
+        NamedServer second = new NamedServer("second", 0);
+        FailoverTransport transport = transportTo(config(first, second));
         ApiTransport.Answer watch = transport.send(ApiRequest.get("/watch"))) {
       InputStream body = watch.body();
       assertThat(body.read()).isEqualTo('1');
       first.readiness.set(500);
-      transport.look();
+      transport.probeServers();
       assertThat(transport.server()).as("one miss is not enough").isEqualTo(first.url());
-      transport.look();
+      transport.probeServers();
       assertThat(transport.server()).isEqualTo(second.url());
       assertThatThrownBy(body::read).isInstanceOf(IOException.class);
-      assertThat(ask(transport)).isEqualTo("second");
+      assertThat(request(transport)).isEqualTo("second");
     }
   }
 
   @Test
-  void serversOfAFileAreFollowed() throws Exception {
-    Path file = folder.resolve("followed");
-    try (Named first = new Named("first", 0);
-        Named second = new Named("second", 0)) {
+  void reloadsServerListFromKubeconfig() throws Exception {
+    Path file = directory.resolve("followed");
+    try (NamedServer first = new NamedServer("first", 0);
+        NamedServer second = new NamedServer("second", 0)) {
       config(first).write(file);
       KubeConfig config = KubeConfig.load(file);
-      KnownServers servers = config.servers();
+      KubeConfigServerList servers = config.servers();
       assertThat(servers.get()).containsExactly(URI.create(first.url()));
       Files.delete(file);
       assertThat(servers.get()).containsExactly(URI.create(first.url()));
@@ -173,7 +173,7 @@ class FailoverTransportTest {
   }
 
   @Test
-  void aKubeconfigThatNamesNoOthersHasOneServer() {
+  void kubeconfigWithoutServerListUsesSingleServer() {
     KubeConfig config = KubeConfig.of("c", "u", "https://10.0.0.1:6443", "CA", "CERT", "KEY");
     assertThat(config.servers().get()).isEmpty();
     assertThat(config.withServers(List.of("https://10.0.0.2:6443")).connection())

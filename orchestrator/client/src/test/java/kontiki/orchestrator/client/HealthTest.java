@@ -20,7 +20,7 @@ class HealthTest {
   }
 
   @Test
-  void whatItWaitsForMakesItUnreadyAndNotDead() {
+  void failedReadinessCheckDoesNotFailLiveness() {
     sync.set("waiting for pods");
     assertThat(status("/readyz")).isEqualTo(500);
     assertThat(status("/livez")).isEqualTo(200);
@@ -36,7 +36,7 @@ class HealthTest {
   }
 
   @Test
-  void whatHangsFailsEveryQuestion() {
+  void failedLivenessCheckFailsAllEndpoints() {
     loop.set("no round for 400 s");
     assertThat(status("/readyz")).isEqualTo(500);
     assertThat(status("/livez")).isEqualTo(500);
@@ -44,7 +44,7 @@ class HealthTest {
   }
 
   @Test
-  void allChecksAreListedForWhoWantsThem() {
+  void verboseListsAllChecks() {
     assertThat(health.answer("/readyz", false).orElseThrow().text()).isEqualTo("ok");
     assertThat(health.answer("/livez", true).orElseThrow().text())
         .isEqualTo("[+]ping ok\n[+]loop ok\nlivez check passed\n");

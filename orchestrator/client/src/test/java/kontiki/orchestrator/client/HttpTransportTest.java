@@ -35,20 +35,20 @@ class HttpTransportTest {
 
   private static final int CALLERS = 50;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private PkiDirectory pki;
 
   @BeforeEach
-  void makeCertificates() throws Exception {
+  void createCertificates() throws Exception {
     ClusterPlan plan = ClusterPlan.of(List.of(), List.of(), List.of("127.0.0.1"));
-    pki = PkiDirectory.create(folder.resolve("pki"), plan, InstantSource.system());
+    pki = PkiDirectory.create(directory.resolve("pki"), plan, InstantSource.system());
   }
 
   /** The API server derives the field manager from the User-Agent. */
   @Test
-  void aComponentNamesItself() throws Exception {
+  void sendsComponentNameAsUserAgent() throws Exception {
     HttpHandler names =
-        exchange -> answer(exchange, exchange.headers().first("user-agent").orElse(""));
+        exchange -> respond(exchange, exchange.headers().first("user-agent").orElse(""));
     try (TlsServer server = serve(names);
         ApiClient client = ApiClient.connect(config(server), "kube-scheduler")) {
       assertThat(get(client)).isEqualTo("kube-scheduler");
@@ -57,20 +57,20 @@ class HttpTransportTest {
 
   /** Otherwise a thousand reconnecting informers would cause a thousand TLS handshakes. */
   @Test
-  void whoBeginsTogetherSharesAConnection() throws Exception {
+  void concurrentRequestsShareOneConnection() throws Exception {
     Set<SocketAddress> connections = ConcurrentHashMap.newKeySet();
     HttpHandler counts =
         exchange -> {
           connections.add(exchange.remoteAddress());
-          answer(exchange, "c");
+          respond(exchange, "c");
         };
     try (TlsServer server = serve(counts);
         ApiClient client = ApiClient.unlimited(config(server), "kontiki-test");
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<String>> answers =
+      List<Future<String>> responses =
           threads.invokeAll(Collections.nCopies(CALLERS, () -> get(client)));
-      for (Future<String> answer : answers) {
-        assertThat(answer.get()).isEqualTo("c");
+      for (Future<String> respond : responses) {
+        assertThat(respond.get()).isEqualTo("c");
       }
     }
     assertThat(connections).hasSize(1);
@@ -80,7 +80,7 @@ class HttpTransportTest {
     return client.resource(ConfigMap.class).inNamespace("n").get("c").getMetadata().getName();
   }
 
-  private static void answer(HttpExchange exchange, String name) throws IOException {
+  private static void respond(HttpExchange exchange, String name) throws IOException {
     exchange.respond(
         200,
         Headers.of("content-type", "application/json"),

@@ -69,7 +69,7 @@ class InformerIsolationTest {
   }
 
   @Test
-  void anUndecodableItemDoesNotFailTheList() {
+  void undecodableItemDoesNotFailList() {
     create("a", GOOD);
     create("b", BAD);
     create("c", GOOD);
@@ -83,7 +83,7 @@ class InformerIsolationTest {
   }
 
   @Test
-  void anObjectThatBecomesUndecodableIsNotTakenForDeleted() {
+  void undecodableUpdateIsNotTreatedAsDeletion() {
     create("a", GOOD);
     informer.handler(new Recorder());
     drain();
@@ -106,7 +106,7 @@ class InformerIsolationTest {
   }
 
   @Test
-  void theDeletionOfAnUndecodableObjectIsSeen() {
+  void observesDeletionOfUndecodableObject() {
     create("a", GOOD);
     informer.handler(new Recorder());
     drain();
@@ -118,7 +118,7 @@ class InformerIsolationTest {
   }
 
   @Test
-  void aKeyThatLooksLikeManagedFieldsIsKept() {
+  void keepsKeyThatResemblesManagedFields() {
     create("a", "{'x\\'managedFields':[1]}");
     drain();
     assertThat(informer.store().get("default/a").orElseThrow().getSpec().getAdditionalProperties())
@@ -126,7 +126,7 @@ class InformerIsolationTest {
   }
 
   @Test
-  void aFailingIndexOrHandlerAffectsOnlyItself() {
+  void failingIndexOrHandlerDoesNotAffectOthers() {
     create("a", "{'ports':[]}");
     create("b", GOOD);
     Function<Service, List<String>> port =
@@ -143,7 +143,7 @@ class InformerIsolationTest {
   }
 
   @Test
-  void aWaitOfCenturiesIsCutShort() {
+  void capsExtremelyLongDelay() {
     WorkQueue<String> queue = new WorkQueue<>(clock);
     queue.addAfter("a", Duration.ofDays(365_000));
     assertThat(queue.nextDue()).contains(clock.instant().plus(WorkQueue.MAX_WAIT));

@@ -31,13 +31,13 @@ class InformerSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void followsTheServerThroughFaults(long seed) {
+  void convergesDespiteFaults(long seed) {
     RandomGenerator random = new Random(seed);
     SteppingClock clock = new SteppingClock();
     MemoryApi api = new MemoryApi(clock, random);
     ApiClient client = new ApiClient(api);
     Resource<ConfigMap> maps = client.resource(ConfigMap.class);
-    Mirror mirror = new Mirror();
+    MirroringHandler mirror = new MirroringHandler();
     Informer<ConfigMap> informer =
         new Informer<>(maps, ListOptions.ALL, clock, random).handler(mirror);
     for (int i = 0; i < STEPS; i++) {
@@ -108,7 +108,7 @@ class InformerSimulationTest {
   }
 
   /** Rebuilds the state from handler calls alone. */
-  private static final class Mirror implements ResourceHandler<ConfigMap> {
+  private static final class MirroringHandler implements ResourceHandler<ConfigMap> {
     private final Map<String, String> seen = new TreeMap<>();
 
     @Override

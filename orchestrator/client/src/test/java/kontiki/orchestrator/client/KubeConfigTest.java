@@ -47,7 +47,7 @@ class KubeConfigTest {
   }
 
   @Test
-  void readsFilesRelativeToItself() throws IOException {
+  void resolvesPathsRelativeToKubeconfig() throws IOException {
     Path file = Files.writeString(dir.resolve("config"), FOREIGN);
     Files.writeString(dir.resolve("ca.crt"), "PEM");
     Connection connection = KubeConfig.load(file).connection();
@@ -58,7 +58,7 @@ class KubeConfigTest {
   }
 
   @Test
-  void mergesIntoAnExistingFileAndLeavesItAgain() throws IOException {
+  void mergesIntoExistingFileAndRemovesContext() throws IOException {
     KubeConfig before = KubeConfig.parse(FOREIGN, dir);
     Path file = dir.resolve("config");
     before.merge(kontiki()).withCurrentContext("kontiki").write(file);
@@ -76,13 +76,13 @@ class KubeConfigTest {
   }
 
   @Test
-  void keepsAClusterThatAnotherContextUses() {
+  void keepsClusterUsedByAnotherContext() {
     KubeConfig after = KubeConfig.parse(FOREIGN, dir).without("work");
     assertThat(after.yaml()).contains("elsewhere").doesNotContain("token");
   }
 
   @Test
-  void saysWhatIsWrong() {
+  void explainsInvalidKubeconfig() {
     KubeConfig foreign = KubeConfig.parse(FOREIGN, dir);
     assertThatThrownBy(() -> foreign.connection("cloud")).hasMessageContaining("credential plugin");
     assertThatThrownBy(() -> foreign.connection("nowhere"))

@@ -32,7 +32,7 @@ class LeaderElectorTest {
       new ApiClient(api).resource(Lease.class).inNamespace("kube-system");
 
   @Test
-  void leadsAtOnceWhereThereIsNoLease() {
+  void acquiresMissingLeaseImmediately() {
     Candidate only = new Candidate("a");
     only.elector.tick();
     assertThat(only.leads).isTrue();
@@ -42,7 +42,7 @@ class LeaderElectorTest {
   }
 
   @Test
-  void followsAtOnceAfterARelease() {
+  void takesOverImmediatelyAfterRelease() {
     Candidate first = new Candidate("a");
     first.elector.tick();
     Candidate second = new Candidate("b");
@@ -55,7 +55,7 @@ class LeaderElectorTest {
   }
 
   @Test
-  void waitsOnlyTheLeaseAfterAKill() {
+  void takesOverAfterLeaseDurationWhenLeaderIsKilled() {
     Candidate killed = new Candidate("a");
     killed.elector.tick();
     Candidate second = new Candidate("b");
@@ -69,7 +69,7 @@ class LeaderElectorTest {
   }
 
   @Test
-  void comesBackUnderItsNameAndLeadsAtOnce() {
+  void restartWithSameIdentityLeadsImmediately() {
     Candidate killed = new Candidate("a");
     killed.elector.tick();
     Candidate again = new Candidate("a");
@@ -79,10 +79,10 @@ class LeaderElectorTest {
   }
 
   @Test
-  void aLeaderThatNoLongerTicksIsKnownToHang() {
+  void reportsHungLeader() {
     Candidate only = new Candidate("a");
     only.elector.tick();
-    clock.advance(TIMING.lease().plus(LeaderElector.OVERDUE));
+    clock.advance(TIMING.lease().plus(LeaderElector.HUNG_LEADER_TOLERANCE));
     assertThat(only.elector.problem()).isEmpty();
     clock.advance(Duration.ofMillis(1));
     assertThat(only.elector.problem()).get().asString().contains("lease role was last renewed");
@@ -91,11 +91,11 @@ class LeaderElectorTest {
   }
 
   @Test
-  void aLeaderWhoseRequestsHangStopsBeforeAnotherLeads() {
-    SlowWay way = new SlowWay();
+  void leaderWithHungRequestsStepsDownBeforeTakeover() {
+    HangingTransport way = new HangingTransport();
     Candidate cutOff = new Candidate("a", way);
     Candidate other = new Candidate("b");
-    way.meanwhile =
+    way.whileHanging =
         () -> {
           clock.advance(STEP);
           other.tickIfDue();
@@ -105,14 +105,14 @@ class LeaderElectorTest {
     way.hangs = true;
     while (!other.leads) {
       cutOff.tickIfDue();
-      way.meanwhile.run();
+      way.whileHanging.run();
     }
     assertThat(cutOff.leads).isFalse();
   }
 
   @Test
-  void whoStandsByAsksAgainSoonWhenNoAnswerComes() {
-    SlowWay way = new SlowWay();
+  void standbyRetriesPromptlyAfterTimeout() {
+    HangingTransport way = new HangingTransport();
     Candidate waiting = new Candidate("a", way);
     way.hangs = true;
     Instant began = clock.instant();
@@ -123,7 +123,7 @@ class LeaderElectorTest {
   }
 
   @Test
-  void refusesATimingThatCannotBeSafe() {
+  void rejectsUnsafeTiming() {
     assertThatThrownBy(() ->
             new LeaderElector.Timing(
                 Duration.ofSeconds(3), Duration.ofSeconds(3), Duration.ofSeconds(1)))
@@ -132,7 +132,7 @@ class LeaderElectorTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void atMostOneLeadsThroughFaults(long seed) {
+  void atMostOneLeaderDespiteFaults(long seed) {
     RandomGenerator faults = new Random(seed);
     List<Candidate> candidates = new ArrayList<>();
     for (String name : List.of("a", "b", "c")) {
@@ -163,9 +163,9 @@ class LeaderElectorTest {
   }
 
   /** A transport on which requests can hang without ever getting a response. */
-  private final class SlowWay implements ApiTransport {
+  private final class HangingTransport implements ApiTransport {
     private boolean hangs;
-    private Runnable meanwhile = () -> clock.advance(STEP);
+    private Runnable whileHanging = () -> clock.advance(STEP);
 
     @Override
     public String server() {
@@ -179,7 +179,7 @@ class LeaderElectorTest {
       }
       Instant end = clock.instant().plus(request.timeout());
       while (clock.instant().isBefore(end)) {
-        meanwhile.run();
+        whileHanging.run();
       }
       throw new IOException("no response within " + request.timeout());
     }

@@ -39,7 +39,7 @@ class ObjectBudgetTest {
         .build();
   }
 
-  private List<String> held(Informer<ConfigMap> informer) {
+  private List<String> cached(Informer<ConfigMap> informer) {
     for (int i = 0; i < 20; i++) {
       informer.poll();
       clock.advance(Duration.ofSeconds(5));
@@ -49,41 +49,41 @@ class ObjectBudgetTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void eachNamespaceHasItsShareAndOrdinaryObjectsAreFree(boolean byWatch) {
+  void limitsEachNamespaceAndExemptsSmallObjects(boolean byWatch) {
     if (byWatch) {
-      assertThat(held(informer)).isEmpty();
+      assertThat(cached(informer)).isEmpty();
     }
     for (String key : List.of("a/1", "a/2", "a/3", "b/1", "b/2")) {
       maps.create(map(key.substring(0, 1), key.substring(2), LARGE));
     }
     maps.create(map("a", "small", 50_000));
 
-    assertThat(held(informer)).containsExactly("a/1", "a/2", "a/small", "b/1");
+    assertThat(cached(informer)).containsExactly("a/1", "a/2", "a/small", "b/1");
     assertThat(informer.store().unreadable())
         .extracting(UnreadableObject::key)
         .containsExactly("a/3", "b/2");
   }
 
   @Test
-  void anObjectThatIsHeldMayGrowALittleAndItsDeletionFreesItsShare() {
+  void cachedObjectMayGrowSlightlyAndDeletionFreesBudget() {
     maps.create(map("a", "1", LARGE));
     maps.create(map("a", "2", LARGE));
-    held(informer);
+    cached(informer);
     maps.update(map("a", "1", LARGE + 20_000));
-    held(informer);
+    cached(informer);
     assertThat(informer.store().unreadable()).isEmpty();
 
     maps.inNamespace("a").deleteIfPresent("1", DeleteOptions.ofUid(null));
     maps.create(map("a", "3", LARGE));
-    assertThat(held(informer)).containsExactly("a/2", "a/3");
+    assertThat(cached(informer)).containsExactly("a/2", "a/3");
   }
 
   @Test
-  void informersShareTheBudgetUntilTheyAreClosed() {
+  void informersShareBudgetUntilClosed() {
     maps.create(map("a", "1", LARGE + 50_000));
-    assertThat(held(informer)).containsExactly("a/1");
-    assertThat(held(informer())).isEmpty();
+    assertThat(cached(informer)).containsExactly("a/1");
+    assertThat(cached(informer())).isEmpty();
     informer.close();
-    assertThat(held(informer())).containsExactly("a/1");
+    assertThat(cached(informer())).containsExactly("a/1");
   }
 }

@@ -14,7 +14,7 @@ class OomScoreAdjTest {
   @TempDir Path directory;
 
   @Test
-  void itIsWrittenIfThatIsPermitted() {
+  void writesScoreIfPermitted() {
     OomScoreAdj.apply(OomScoreAdj.DEFAULT, directory.resolve("adj"));
     assertThat(directory.resolve("adj")).hasContent("-999");
     assertThatNoException().isThrownBy(() -> OomScoreAdj.apply("-1000", directory));
@@ -22,7 +22,7 @@ class OomScoreAdjTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"1001", "-1001", "", "low", "010"})
-  void otherValuesAreRejected(String value) {
+  void rejectsInvalidValues(String value) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> OomScoreAdj.apply(value, directory.resolve("adj")))
         .withMessageContaining("from -1000 to 1000");

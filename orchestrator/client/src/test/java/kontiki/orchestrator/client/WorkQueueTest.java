@@ -16,7 +16,7 @@ class WorkQueueTest {
   private final WorkQueue<String> queue = new WorkQueue<>(clock);
 
   @Test
-  void holdsAKeyOnce() {
+  void deduplicatesKeys() {
     queue.add("a");
     queue.add("a");
     assertThat(queue.poll()).contains("a");
@@ -24,7 +24,7 @@ class WorkQueueTest {
   }
 
   @Test
-  void givesAKeyAgainThatWasAddedWhileWorkedOn() {
+  void requeuesKeyAddedDuringProcessing() {
     queue.add("a");
     assertThat(queue.poll()).contains("a");
     queue.add("a");
@@ -34,7 +34,7 @@ class WorkQueueTest {
   }
 
   @Test
-  void waitsTheShortestOfSeveralWaits() {
+  void usesShortestDelay() {
     queue.addAfter("a", Duration.ofSeconds(10));
     queue.addAfter("a", Duration.ofSeconds(2));
     queue.addAfter("a", Duration.ofSeconds(5));
@@ -46,7 +46,7 @@ class WorkQueueTest {
   }
 
   @Test
-  void doublesTheWaitOfAKeyThatFails() {
+  void backsOffExponentiallyOnFailure() {
     for (long expected : List.of(5L, 10L, 20L, 40L)) {
       queue.addRateLimited("a");
       assertThat(queue.nextDue()).contains(clock.instant().plusMillis(expected));
@@ -60,7 +60,7 @@ class WorkQueueTest {
   }
 
   @Test
-  void neverGivesOneKeyToTwoWorkers() throws InterruptedException {
+  void neverGivesSameKeyToTwoWorkers() throws InterruptedException {
     WorkQueue<String> real = new WorkQueue<>(InstantSource.system());
     AtomicInteger inside = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();

@@ -49,18 +49,18 @@ public final class MemoryApi implements ApiTransport {
   }
 
   private final MemoryStore store = new MemoryStore();
-  private final MemoryWrites writes;
+  private final MemoryWriteHandler writes;
   private Faults faults = Faults.NONE;
   private Set<String> permitted = Set.of();
   private final List<String> proxied = new ArrayList<>();
 
   public MemoryApi(InstantSource clock, RandomGenerator random) {
-    this.writes = new MemoryWrites(store, () -> Timestamps.format(clock.instant()), random);
+    this.writes = new MemoryWriteHandler(store, () -> Timestamps.format(clock.instant()), random);
   }
 
   /** Sets the faults to inject into subsequent requests. */
-  public synchronized void faults(Faults plan) {
-    this.faults = plan;
+  public synchronized void faults(Faults injector) {
+    this.faults = injector;
   }
 
   /** Sets the users for which every SubjectAccessReview is allowed. */
@@ -75,12 +75,12 @@ public final class MemoryApi implements ApiTransport {
 
   /** Breaks every open watch, as a lost connection does. */
   public synchronized void breakWatches() {
-    store.watches().forEach(MemoryWatch::tear);
+    store.watches().forEach(MemoryWatchStream::abort);
   }
 
   /** Closes every open watch normally, as a server does when the watch times out. */
   public synchronized void endWatches() {
-    store.watches().forEach(MemoryWatch::end);
+    store.watches().forEach(MemoryWatchStream::finish);
   }
 
   /** Sends a bookmark to every watch. */
@@ -110,32 +110,32 @@ public final class MemoryApi implements ApiTransport {
       case LOST_REQUEST -> throw new IOException("connection refused");
       case SERVER_ERROR -> failure(new ApiException(500, "InternalError", "injected fault"));
       case FORBIDDEN -> failure(new ApiException(403, "Forbidden", "injected fault"));
-      case NONE -> carryOut(request);
+      case NONE -> execute(request);
       case LOST_ANSWER -> {
-        carryOut(request).close();
+        execute(request).close();
         throw new IOException("connection reset");
       }
     };
   }
 
-  private Answer carryOut(ApiRequest request) {
+  private Answer execute(ApiRequest request) {
     try {
       String path = request.path();
       if (path.equals("/api") || path.equals("/apis")) {
         return ok(200, MemoryDiscovery.document(path));
       }
-      return route(request, MemoryPath.parse(path));
+      return route(request, MemoryRequestPath.parse(path));
     } catch (ApiException e) {
       return failure(e);
     }
   }
 
-  private Answer route(ApiRequest request, MemoryPath path) {
+  private Answer route(ApiRequest request, MemoryRequestPath path) {
     byte[] bytes = request.body();
     Map<String, Object> body = bytes == null ? Map.of() : Json.map(Json.tree(bytes));
     if (path.plural().equals("subjectaccessreviews")) {
-      boolean allowed = permitted.contains(Trees.text(body, "spec", "user"));
-      return ok(201, Trees.merge(body, Map.of("status", Map.of("allowed", allowed))));
+      boolean allowed = permitted.contains(UnstructuredMaps.text(body, "spec", "user"));
+      return ok(201, UnstructuredMaps.merge(body, Map.of("status", Map.of("allowed", allowed))));
     }
     if ("proxy".equals(path.subresource())) {
       proxied.add(request.method() + " " + request.path());
@@ -156,36 +156,36 @@ public final class MemoryApi implements ApiTransport {
     };
   }
 
-  private Object delete(MemoryPath path, Map<String, Object> options) {
+  private Object delete(MemoryRequestPath path, Map<String, Object> options) {
     if (path.name() != null) {
       return writes.delete(path, path.name(), options);
     }
     for (Map<String, Object> object : store.list(path)) {
-      MemoryPath one =
-          new MemoryPath(
+      MemoryRequestPath objectPath =
+          new MemoryRequestPath(
               path.group(),
               path.version(),
-              Trees.text(object, "metadata", "namespace"),
+              UnstructuredMaps.text(object, "metadata", "namespace"),
               path.plural(),
               null,
               null,
               Map.of());
-      writes.delete(one, Trees.text(object, "metadata", "name"), options);
+      writes.delete(objectPath, UnstructuredMaps.text(object, "metadata", "name"), options);
     }
     return Map.of("kind", "Status", "status", "Success");
   }
 
-  private Answer read(MemoryPath path) {
+  private Answer read(MemoryRequestPath path) {
     if (path.name() != null) {
       return ok(200, writes.require(path, path.name()));
     }
     if ("true".equals(path.query().get("watch"))) {
-      return new MemoryAnswer(200, store.watch(path));
+      return new MemoryResponse(200, store.watch(path));
     }
     return ok(200, list(path));
   }
 
-  private Map<String, Object> list(MemoryPath path) {
+  private Map<String, Object> list(MemoryRequestPath path) {
     List<Map<String, Object>> all = store.list(path);
     String token = path.query().get("continue");
     int from = 0;
@@ -214,7 +214,7 @@ public final class MemoryApi implements ApiTransport {
   }
 
   private static Answer ok(int status, Object body) {
-    return new MemoryAnswer(status, new ByteArrayInputStream(Json.write(body)));
+    return new MemoryResponse(status, new ByteArrayInputStream(Json.write(body)));
   }
 
   private static Answer failure(ApiException e) {
@@ -225,10 +225,10 @@ public final class MemoryApi implements ApiTransport {
     status.put("reason", e.reason());
     status.put("message", Objects.requireNonNullElse(e.getMessage(), ""));
     status.put("code", e.code());
-    return new MemoryAnswer(e.code(), new ByteArrayInputStream(Json.write(status)));
+    return new MemoryResponse(e.code(), new ByteArrayInputStream(Json.write(status)));
   }
 
-  private record MemoryAnswer(int status, InputStream body) implements Answer {
+  private record MemoryResponse(int status, InputStream body) implements Answer {
     @Override
     public @Nullable String header(String name) {
       return null;
@@ -236,7 +236,7 @@ public final class MemoryApi implements ApiTransport {
 
     @Override
     public void close() {
-      if (body instanceof MemoryWatch watch) {
+      if (body instanceof MemoryWatchStream watch) {
         watch.close();
       }
     }

@@ -31,13 +31,14 @@ final class MemoryStore {
       @Nullable String namespace,
       @Nullable String labels,
       @Nullable String fields,
-      MemoryWatch out) {
+      MemoryWatchStream out) {
 
     boolean selects(@Nullable Map<String, Object> object) {
       return object != null
-          && (namespace == null || namespace.equals(Trees.text(object, "metadata", "namespace")))
-          && MemorySelectors.labels(labels, object)
-          && MemorySelectors.fields(fields, object);
+          && (namespace == null
+              || namespace.equals(UnstructuredMaps.text(object, "metadata", "namespace")))
+          && MemorySelectorMatcher.labels(labels, object)
+          && MemorySelectorMatcher.fields(fields, object);
     }
   }
 
@@ -56,21 +57,23 @@ final class MemoryStore {
   }
 
   static String keyOf(Map<String, Object> object) {
-    return key(Trees.text(object, "metadata", "namespace"), Trees.text(object, "metadata", "name"));
+    return key(
+        UnstructuredMaps.text(object, "metadata", "namespace"),
+        UnstructuredMaps.text(object, "metadata", "name"));
   }
 
   @Nullable Map<String, Object> get(String collection, String key) {
     return objects(collection).get(key);
   }
 
-  List<Map<String, Object>> list(MemoryPath path) {
+  List<Map<String, Object>> list(MemoryRequestPath path) {
     Watcher selector =
         new Watcher(
             path.collection(),
             path.namespace(),
             path.query().get("labelSelector"),
             path.query().get("fieldSelector"),
-            new MemoryWatch());
+            new MemoryWatchStream());
     return objects(path.collection()).values().stream().filter(selector::selects).toList();
   }
 
@@ -81,7 +84,8 @@ final class MemoryStore {
   /** Stores an object at the next revision and notifies the watches. */
   Map<String, Object> put(String collection, Map<String, Object> object) {
     revision++;
-    Map<String, Object> stored = Trees.withMeta(object, "resourceVersion", Long.toString(revision));
+    Map<String, Object> stored =
+        UnstructuredMaps.withMeta(object, "resourceVersion", Long.toString(revision));
     Map<String, Object> before = objects(collection).put(keyOf(stored), stored);
     publish(new Change(revision, collection, before, stored));
     return stored;
@@ -91,7 +95,8 @@ final class MemoryStore {
   Map<String, Object> remove(String collection, Map<String, Object> object) {
     revision++;
     objects(collection).remove(keyOf(object));
-    Map<String, Object> last = Trees.withMeta(object, "resourceVersion", Long.toString(revision));
+    Map<String, Object> last =
+        UnstructuredMaps.withMeta(object, "resourceVersion", Long.toString(revision));
     publish(new Change(revision, collection, last, null));
     return last;
   }
@@ -101,28 +106,31 @@ final class MemoryStore {
     if (history.size() > MAX_HISTORY) {
       compact(history.get(history.size() / 2).revision());
     }
-    watchers.removeIf(watcher -> watcher.out().ended());
+    watchers.removeIf(watcher -> watcher.out().isFinished());
     for (Watcher watcher : watchers) {
-      tell(watcher, change);
+      dispatch(watcher, change);
     }
   }
 
-  private static void tell(Watcher watcher, Change change) {
+  private static void dispatch(Watcher watcher, Change change) {
     if (!watcher.collection().equals(change.collection())) {
       return;
     }
-    boolean was = watcher.selects(change.before());
-    boolean is = watcher.selects(change.after());
-    if (is) {
-      send(watcher.out(), was ? "MODIFIED" : "ADDED", Objects.requireNonNull(change.after()));
-    } else if (was) {
+    boolean matchedBefore = watcher.selects(change.before());
+    boolean matchesNow = watcher.selects(change.after());
+    if (matchesNow) {
+      send(
+          watcher.out(),
+          matchedBefore ? "MODIFIED" : "ADDED",
+          Objects.requireNonNull(change.after()));
+    } else if (matchedBefore) {
       Map<String, Object> last =
           change.after() == null ? Objects.requireNonNull(change.before()) : change.after();
       send(watcher.out(), "DELETED", last);
     }
   }
 
-  private static void send(MemoryWatch out, String type, Object object) {
+  private static void send(MemoryWatchStream out, String type, Object object) {
     Map<String, Object> event = new LinkedHashMap<>();
     event.put("type", type);
     event.put("object", object);
@@ -139,9 +147,9 @@ final class MemoryStore {
     compacted = Math.max(compacted, upTo);
   }
 
-  MemoryWatch watch(MemoryPath path) {
+  MemoryWatchStream watch(MemoryRequestPath path) {
     String from = path.query().getOrDefault("resourceVersion", "0");
-    MemoryWatch out = new MemoryWatch();
+    MemoryWatchStream out = new MemoryWatchStream();
     Watcher watcher =
         new Watcher(
             path.collection(),
@@ -158,7 +166,7 @@ final class MemoryStore {
       }
       for (Change change : history) {
         if (change.revision() > after) {
-          tell(watcher, change);
+          dispatch(watcher, change);
         }
       }
     }
@@ -177,7 +185,7 @@ final class MemoryStore {
     }
   }
 
-  List<MemoryWatch> watches() {
+  List<MemoryWatchStream> watches() {
     return watchers.stream().map(Watcher::out).toList();
   }
 }

@@ -46,7 +46,7 @@ public final class Attaching {
     return csi != null
         && !NodeDisk.DRIVER.equals(csi.getDriver())
         && driver
-            .map(each -> !Boolean.FALSE.equals(each.getSpec().getAttachRequired()))
+            .map(csiDriver -> !Boolean.FALSE.equals(csiDriver.getSpec().getAttachRequired()))
             .orElse(true);
   }
 }

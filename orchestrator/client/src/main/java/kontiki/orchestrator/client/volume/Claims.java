@@ -22,7 +22,7 @@ public final class Claims {
   /** The annotation on a PVC that names the node to provision its volume for. */
   public static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
 
-  private static final String OLD_CLASS = "volume.beta.kubernetes.io/storage-class";
+  private static final String BETA_STORAGE_CLASS = "volume.beta.kubernetes.io/storage-class";
   private static final String STORAGE = "storage";
 
   private Claims() {}
@@ -54,7 +54,7 @@ public final class Claims {
   }
 
   static String storageClass(ObjectMeta metadata, @Nullable String field) {
-    String old = annotation(metadata, OLD_CLASS);
+    String old = annotation(metadata, BETA_STORAGE_CLASS);
     return !old.isEmpty() || field == null ? old : field;
   }
 
@@ -89,7 +89,7 @@ public final class Claims {
   }
 
   /** Returns the volume mode: Filesystem (the default), or Block for a raw device. */
-  static String mode(@Nullable String field) {
+  static String volumeMode(@Nullable String field) {
     return field == null ? "Filesystem" : field;
   }
 }

@@ -12,19 +12,23 @@ import org.jspecify.annotations.Nullable;
 public record DataSource(String group, String kind, String namespace, String name) {
   /** Returns a PVC's {@code dataSourceRef}, or else its {@code dataSource}. */
   public static Optional<DataSource> of(PersistentVolumeClaim claim) {
-    String own = claim.getMetadata().getNamespace();
-    var wide = claim.getSpec().getDataSourceRef();
-    if (wide != null) {
+    String claimNamespace = claim.getMetadata().getNamespace();
+    var sourceRef = claim.getSpec().getDataSourceRef();
+    if (sourceRef != null) {
       return Optional.of(
           new DataSource(
-              or(wide.getApiGroup(), ""),
-              wide.getKind(),
-              or(wide.getNamespace(), own),
-              wide.getName()));
+              orDefault(sourceRef.getApiGroup(), ""),
+              sourceRef.getKind(),
+              orDefault(sourceRef.getNamespace(), claimNamespace),
+              sourceRef.getName()));
     }
     return Optional.ofNullable(claim.getSpec().getDataSource())
-        .map(near ->
-            new DataSource(or(near.getApiGroup(), ""), near.getKind(), own, near.getName()));
+        .map(source ->
+            new DataSource(
+                orDefault(source.getApiGroup(), ""),
+                source.getKind(),
+                claimNamespace,
+                source.getName()));
   }
 
   /**
@@ -37,7 +41,7 @@ public record DataSource(String group, String kind, String namespace, String nam
         && namespace.equals(claim.getMetadata().getNamespace());
   }
 
-  private static String or(@Nullable String text, String otherwise) {
+  private static String orDefault(@Nullable String text, String otherwise) {
     return text == null || text.isEmpty() ? otherwise : text;
   }
 }

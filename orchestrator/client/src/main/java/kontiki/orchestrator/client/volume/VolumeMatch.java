@@ -81,11 +81,11 @@ public final class VolumeMatch {
    * name.
    */
   public static boolean isFor(PersistentVolume volume, PersistentVolumeClaim claim) {
-    ObjectReference wanted = volume.getSpec().getClaimRef();
-    return wanted != null
-        && claim.getMetadata().getName().equals(wanted.getName())
-        && claim.getMetadata().getNamespace().equals(wanted.getNamespace())
-        && (isEmpty(wanted.getUid()) || wanted.getUid().equals(claim.getMetadata().getUid()));
+    ObjectReference claimRef = volume.getSpec().getClaimRef();
+    return claimRef != null
+        && claim.getMetadata().getName().equals(claimRef.getName())
+        && claim.getMetadata().getNamespace().equals(claimRef.getNamespace())
+        && (isEmpty(claimRef.getUid()) || claimRef.getUid().equals(claim.getMetadata().getUid()));
   }
 
   /** Returns whether a node satisfies a PV's node affinity. */
@@ -97,8 +97,8 @@ public final class VolumeMatch {
   }
 
   public static boolean sameMode(PersistentVolume volume, PersistentVolumeClaim claim) {
-    return Claims.mode(volume.getSpec().getVolumeMode())
-        .equals(Claims.mode(claim.getSpec().getVolumeMode()));
+    return Claims.volumeMode(volume.getSpec().getVolumeMode())
+        .equals(Claims.volumeMode(claim.getSpec().getVolumeMode()));
   }
 
   public static String storageClass(PersistentVolume volume) {

@@ -11,12 +11,12 @@ import tools.jackson.databind.ObjectReader;
  * The result of decoding a single object, so that one bad object does not fail a whole list or
  * watch.
  */
-sealed interface Decoded<T> {
-  record Readable<T>(T object) implements Decoded<T> {}
+sealed interface DecodeResult<T> {
+  record Readable<T>(T object) implements DecodeResult<T> {}
 
-  record Unreadable<T>(UnreadableObject object) implements Decoded<T> {}
+  record Unreadable<T>(UnreadableObject object) implements DecodeResult<T> {}
 
-  static <T> Decoded<T> of(JsonObject object, ResourceRef ref, ObjectReader reader) {
+  static <T> DecodeResult<T> of(JsonObject object, ResourceRef ref, ObjectReader reader) {
     try {
       return new Readable<>(reader.<T>readValue(kontiki.orchestrator.api.tree.Json.write(object)));
     } catch (JacksonException e) {

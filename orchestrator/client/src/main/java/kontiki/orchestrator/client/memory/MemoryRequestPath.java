@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A parsed API path: {@code /apis/GROUP/VERSION/namespaces/NS/PLURAL/NAME/SUB?query}. */
-record MemoryPath(
+record MemoryRequestPath(
     String group,
     String version,
     @Nullable String namespace,
@@ -18,9 +18,9 @@ record MemoryPath(
     @Nullable String subresource,
     Map<String, String> query) {
 
-  static MemoryPath parse(String path) {
-    int question = path.indexOf('?');
-    String plain = question < 0 ? path : path.substring(0, question);
+  static MemoryRequestPath parse(String path) {
+    int queryStart = path.indexOf('?');
+    String plain = queryStart < 0 ? path : path.substring(0, queryStart);
     List<String> parts = new ArrayList<>();
     for (String part : plain.substring(1).split("/", -1)) {
       parts.add(URLDecoder.decode(part, StandardCharsets.UTF_8));
@@ -40,14 +40,14 @@ record MemoryPath(
     String plural = parts.get(at++);
     String name = at < parts.size() ? parts.get(at++) : null;
     String subresource = at < parts.size() ? parts.get(at) : null;
-    return new MemoryPath(
-        group, version, namespace, plural, name, subresource, query(path, question));
+    return new MemoryRequestPath(
+        group, version, namespace, plural, name, subresource, query(path, queryStart));
   }
 
-  private static Map<String, String> query(String path, int question) {
+  private static Map<String, String> query(String path, int queryStart) {
     Map<String, String> out = new LinkedHashMap<>();
-    if (question >= 0) {
-      for (String pair : path.substring(question + 1).split("&")) {
+    if (queryStart >= 0) {
+      for (String pair : path.substring(queryStart + 1).split("&")) {
         int equals = pair.indexOf('=');
         out.put(
             pair.substring(0, equals),

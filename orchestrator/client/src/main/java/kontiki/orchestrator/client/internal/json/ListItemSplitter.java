@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.orchestrator.client.internal.json;
 
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -10,17 +10,17 @@ import java.util.function.Consumer;
  * Splits a streaming list response into its items, so that only one item's JSON is in memory at a
  * time. It tracks only brackets and strings; the parser validates the rest.
  */
-final class ListItems {
+public final class ListItemSplitter {
   private static final int BUFFER_BYTES = 16 << 10;
   private static final int MAX_ITEM_BYTES = 64 << 20;
 
   /** The nesting depth of an item: inside the list object and its only array. */
   private static final int ITEM_DEPTH = 3;
 
-  private ListItems() {}
+  private ListItemSplitter() {}
 
   /** Passes each item to the consumer, and returns the list object without its items. */
-  static byte[] split(InputStream body, Consumer<byte[]> items) throws IOException {
+  public static byte[] split(InputStream body, Consumer<byte[]> items) throws IOException {
     ByteArrayOutputStream list = new ByteArrayOutputStream();
     ByteArrayOutputStream item = new ByteArrayOutputStream();
     byte[] buffer = new byte[BUFFER_BYTES];

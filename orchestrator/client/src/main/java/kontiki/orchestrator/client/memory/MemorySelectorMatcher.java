@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
  * Evaluates label and field selectors in their string form, such as {@code a=b,c!=d,e in
  * (f,g),h,!i}.
  */
-final class MemorySelectors {
-  private MemorySelectors() {}
+final class MemorySelectorMatcher {
+  private MemorySelectorMatcher() {}
 
   static boolean labels(@Nullable String selector, Map<String, Object> object) {
     if (selector == null || selector.isEmpty()) {
       return true;
     }
-    Object labels = Trees.at(object, "metadata", "labels");
+    Object labels = UnstructuredMaps.at(object, "metadata", "labels");
     for (String rule : selector.split(",(?![^()]*\\))")) {
       if (!matches(rule.strip(), key -> labels instanceof Map<?, ?> m ? m.get(key) : null)) {
         return false;
@@ -33,7 +33,7 @@ final class MemorySelectors {
           matches(
               rule,
               key -> {
-                Object value = Trees.at(object, key.split("\\."));
+                Object value = UnstructuredMaps.at(object, key.split("\\."));
                 return value == null ? "" : value;
               });
       if (!match) {

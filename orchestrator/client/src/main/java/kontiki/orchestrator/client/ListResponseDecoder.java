@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import kontiki.orchestrator.client.internal.json.ListItemSplitter;
+import kontiki.orchestrator.client.internal.json.ManagedFieldsStripper;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -12,13 +14,13 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.ObjectReader;
 
 /** Decodes a list response item by item, without building a tree of the whole response. */
-final class ListReader {
-  private ListReader() {}
+final class ListResponseDecoder {
+  private ListResponseDecoder() {}
 
   /** Decodes a list. One undecodable item fails the whole list. */
-  static <T> ResourceList<T> read(byte[] json, Class<T> type, boolean outline) {
+  static <T> ResourceList<T> read(byte[] json, Class<T> type, boolean trimPods) {
     try {
-      return stream(json, WithoutOwners.cut(json), type, outline);
+      return stream(json, ManagedFieldsStripper.strip(json), type, trimPods);
     } catch (JacksonException e) {
       throw new ApiException(
           0,
@@ -34,32 +36,34 @@ final class ListReader {
    *
    * @param admit receives each item as it arrives, and returns the value to keep
    */
-  static <T> ResourceList<Decoded<T>> readEach(
+  static <T> ResourceList<DecodeResult<T>> readEach(
       InputStream body,
       ResourceRef ref,
       Class<T> type,
-      boolean outline,
-      UnaryOperator<Decoded<T>> admit)
+      boolean trimPods,
+      UnaryOperator<DecodeResult<T>> admit)
       throws IOException {
-    List<Decoded<T>> items = new ArrayList<>();
+    List<DecodeResult<T>> items = new ArrayList<>();
     byte[] rest =
-        ListItems.split(
-            body, item -> items.add(admit.apply(decode(item, ref, Json.next(type, outline)))));
-    ResourceList<T> list = read(rest, type, outline);
+        ListItemSplitter.split(
+            body,
+            item ->
+                items.add(admit.apply(decode(item, ref, Json.streamingReader(type, trimPods)))));
+    ResourceList<T> list = read(rest, type, trimPods);
     return new ResourceList<>(items, list.resourceVersion(), list.continueToken());
   }
 
-  private static <T> Decoded<T> decode(byte[] item, ResourceRef ref, ObjectReader reader) {
-    int length = WithoutOwners.cut(item);
+  private static <T> DecodeResult<T> decode(byte[] item, ResourceRef ref, ObjectReader reader) {
+    int length = ManagedFieldsStripper.strip(item);
     try {
-      return new Decoded.Readable<>(reader.<T>readValue(item, 0, length));
+      return new DecodeResult.Readable<>(reader.<T>readValue(item, 0, length));
     } catch (JacksonException e) {
-      return Decoded.of(Decoded.tree(item, length), ref, reader);
+      return DecodeResult.of(DecodeResult.tree(item, length), ref, reader);
     }
   }
 
   private static <T> ResourceList<T> stream(
-      byte[] json, int length, Class<T> type, boolean outline) {
+      byte[] json, int length, Class<T> type, boolean trimPods) {
     List<T> items = new ArrayList<>();
     String version = "";
     @Nullable String token = null;
@@ -69,7 +73,7 @@ final class ListReader {
         String field = in.currentName();
         in.nextToken();
         if (field.equals("items")) {
-          readItems(in, type, outline, items);
+          readItems(in, type, trimPods, items);
         } else if (field.equals("metadata")) {
           while (in.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = in.currentName();
@@ -90,7 +94,7 @@ final class ListReader {
     return new ResourceList<>(items, version, token == null || token.isEmpty() ? null : token);
   }
 
-  private static <T> void readItems(JsonParser in, Class<T> type, boolean outline, List<T> items) {
+  private static <T> void readItems(JsonParser in, Class<T> type, boolean trimPods, List<T> items) {
     if (in.currentToken() != JsonToken.START_ARRAY) {
       return;
     }
@@ -98,7 +102,7 @@ final class ListReader {
     ObjectReader reader = null;
     while (in.nextToken() != JsonToken.END_ARRAY) {
       if (reader == null) {
-        reader = Json.next(type, outline);
+        reader = Json.streamingReader(type, trimPods);
       }
       items.add(reader.<T>readValue(in));
     }

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.orchestrator.client.internal.flowcontrol;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -16,61 +16,61 @@ import org.jspecify.annotations.Nullable;
  * cause a thousand TLS handshakes. This gate lets one request go first, and the others wait for its
  * response. Thread-safe.
  */
-final class OneConnection {
+public final class SharedConnectionGate {
   /**
    * The time allowed for connecting. After it, other requests stop waiting for a slow first
    * response.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * Completes with the first response, or fails with the connection error. Null before the first
    * request.
    */
-  private @Nullable CompletableFuture<Void> opening;
+  private @Nullable CompletableFuture<Void> firstRequest;
 
   /** A request that blocks until the response headers arrive. */
   @FunctionalInterface
-  interface Call<T> {
+  public interface Call<T> {
     T send() throws IOException, InterruptedException;
   }
 
-  <T> T send(Call<T> call) throws IOException, InterruptedException {
+  public <T> T send(Call<T> call) throws IOException, InterruptedException {
     CompletableFuture<Void> own = new CompletableFuture<>();
-    CompletableFuture<Void> first = firstOr(own);
+    CompletableFuture<Void> first = joinOrLead(own);
     if (first != own) {
       await(first);
     }
-    boolean isAnswered = false;
+    boolean gotResponse = false;
     try {
-      T answer = call.send();
-      isAnswered = true;
-      return answer;
+      T response = call.send();
+      gotResponse = true;
+      return response;
     } catch (IOException failure) {
       if (isUnsent(failure)) {
         own.completeExceptionally(failure);
       }
       throw failure;
     } finally {
-      if (!isAnswered) {
-        forget(first);
+      if (!gotResponse) {
+        reset(first);
       }
       own.complete(null);
     }
   }
 
   /** The connection may have closed, so let the next request go first again. */
-  private synchronized void forget(CompletableFuture<Void> seen) {
-    if (opening == seen) {
-      opening = null;
+  private synchronized void reset(CompletableFuture<Void> seen) {
+    if (firstRequest == seen) {
+      firstRequest = null;
     }
   }
 
-  private synchronized CompletableFuture<Void> firstOr(CompletableFuture<Void> own) {
-    CompletableFuture<Void> first = opening;
+  private synchronized CompletableFuture<Void> joinOrLead(CompletableFuture<Void> own) {
+    CompletableFuture<Void> first = firstRequest;
     if (first == null) {
-      first = own.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-      opening = first;
+      first = own.completeOnTimeout(null, CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      firstRequest = first;
     }
     return first;
   }
@@ -85,7 +85,7 @@ final class OneConnection {
   }
 
   /** Returns whether the request cannot have reached a server because connecting failed. */
-  static boolean isUnsent(Throwable failure) {
+  public static boolean isUnsent(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException
           || cause instanceof HttpConnectTimeoutException

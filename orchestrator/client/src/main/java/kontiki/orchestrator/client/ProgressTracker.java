@@ -6,34 +6,34 @@ import org.jspecify.annotations.Nullable;
  * Tracks when a task last got a response from the API server, on its own thread or on one that it
  * started. This distinguishes slow work from hung work. May be read from any thread.
  */
-final class Headway implements AutoCloseable {
-  private static final InheritableThreadLocal<@Nullable Headway> CURRENT =
+final class ProgressTracker implements AutoCloseable {
+  private static final InheritableThreadLocal<@Nullable ProgressTracker> CURRENT =
       new InheritableThreadLocal<>();
 
-  private volatile long lastNanos = System.nanoTime();
+  private volatile long lastProgressNanos = System.nanoTime();
 
-  private Headway() {}
+  private ProgressTracker() {}
 
   /** Starts tracking the current thread until the tracker is closed. */
-  static Headway begin() {
-    Headway headway = new Headway();
-    CURRENT.set(headway);
-    return headway;
+  static ProgressTracker begin() {
+    ProgressTracker tracker = new ProgressTracker();
+    CURRENT.set(tracker);
+    return tracker;
   }
 
   /** Records that the current thread got a response. */
-  static void answered() {
-    Headway headway = CURRENT.get();
-    if (headway != null) {
-      headway.lastNanos = System.nanoTime();
+  static void recordResponse() {
+    ProgressTracker tracker = CURRENT.get();
+    if (tracker != null) {
+      tracker.lastProgressNanos = System.nanoTime();
     }
   }
 
   /**
    * Returns the {@link System#nanoTime} of the last response, or of the start if there was none.
    */
-  long lastNanos() {
-    return lastNanos;
+  long lastProgressNanos() {
+    return lastProgressNanos;
   }
 
   @Override

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.orchestrator.client.internal.flowcontrol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,24 +13,24 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class OneConnectionTest {
-  private final OneConnection shared = new OneConnection();
+class SharedConnectionGateTest {
+  private final SharedConnectionGate gate = new SharedConnectionGate();
 
   @Test
-  void whoWaitsForAConnectionHearsThatThereIsNone() throws Exception {
+  void waitingRequestsReceiveConnectionFailure() throws Exception {
     CountDownLatch isTried = new CountDownLatch(1);
     CountDownLatch isRefused = new CountDownLatch(1);
     AtomicInteger others = new AtomicInteger();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<String> first =
           threads.submit(() ->
-              shared.send(() -> {
+              gate.send(() -> {
                 isTried.countDown();
                 isRefused.await();
                 throw new ConnectException("refused");
               }));
       isTried.await();
-      FutureTask<Integer> other = new FutureTask<>(() -> shared.send(others::incrementAndGet));
+      FutureTask<Integer> other = new FutureTask<>(() -> gate.send(others::incrementAndGet));
       Thread second = Thread.ofVirtual().start(other);
       while (second.getState() != Thread.State.WAITING) {
         Thread.onSpinWait();
@@ -38,11 +38,11 @@ class OneConnectionTest {
       isRefused.countDown();
       assertThatThrownBy(other::get)
           .hasCauseInstanceOf(IOException.class)
-          .matches(OneConnection::isUnsent)
+          .matches(SharedConnectionGate::isUnsent)
           .hasRootCauseMessage("refused");
       assertThatThrownBy(first::get).hasRootCauseMessage("refused");
     }
     assertThat(others).hasValue(0);
-    assertThat(shared.send(() -> "answered")).isEqualTo("answered");
+    assertThat(gate.send(() -> "answered")).isEqualTo("answered");
   }
 }

@@ -9,36 +9,36 @@ import java.util.Deque;
  * The response body of an in-memory watch. The server appends lines, and a single reader consumes
  * them.
  */
-final class MemoryWatch extends InputStream {
+final class MemoryWatchStream extends InputStream {
   private final Deque<byte[]> lines = new ArrayDeque<>();
   private int position;
-  private boolean ended;
+  private boolean finished;
   private boolean broken;
 
   synchronized void put(byte[] line) {
-    if (!ended) {
+    if (!finished) {
       lines.add(line);
       notifyAll();
     }
   }
 
   /** Closes the stream normally. Buffered lines can still be read. */
-  synchronized void end() {
-    ended = true;
+  synchronized void finish() {
+    finished = true;
     notifyAll();
   }
 
   /** Simulates a broken connection. Buffered lines are lost. */
-  synchronized void tear() {
+  synchronized void abort() {
     lines.clear();
     position = 0;
-    ended = true;
+    finished = true;
     broken = true;
     notifyAll();
   }
 
-  synchronized boolean ended() {
-    return ended;
+  synchronized boolean isFinished() {
+    return finished;
   }
 
   @Override
@@ -49,7 +49,7 @@ final class MemoryWatch extends InputStream {
 
   @Override
   public synchronized int read(byte[] into, int offset, int length) throws IOException {
-    while (lines.isEmpty() && !ended) {
+    while (lines.isEmpty() && !finished) {
       try {
         wait();
       } catch (InterruptedException e) {
@@ -81,11 +81,11 @@ final class MemoryWatch extends InputStream {
     if (line != null) {
       return line.length - position;
     }
-    return ended ? 1 : 0;
+    return finished ? 1 : 0;
   }
 
   @Override
   public void close() {
-    end();
+    finish();
   }
 }

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.orchestrator.client.internal.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class WithoutOwnersTest {
+class ManagedFieldsStripperTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -22,9 +22,9 @@ class WithoutOwnersTest {
         "{\"managedFields\":{\"type\":\"array\"}} | {\"managedFields\":{\"type\":\"array\"}}",
         "{\"a\":1,\"managedFields\":[{\"b\" | {\"a\":1",
       })
-  void whoOwnsWhatIsLeftOut(String json, String left) {
+  void stripsManagedFields(String json, String left) {
     byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
-    int length = WithoutOwners.cut(bytes);
+    int length = ManagedFieldsStripper.strip(bytes);
     assertThat(new String(bytes, 0, length, StandardCharsets.UTF_8)).isEqualTo(left);
   }
 }

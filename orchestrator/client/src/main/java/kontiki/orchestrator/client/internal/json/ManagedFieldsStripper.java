@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.orchestrator.client.internal.json;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -8,23 +8,23 @@ import java.util.Arrays;
  * controller reads them, and their keys differ in every object, which bloats the parser's symbol
  * tables. No kind has another list with this name. Stateless.
  */
-final class WithoutOwners {
+public final class ManagedFieldsStripper {
   private static final byte[] KEY = "\"managedFields\":[".getBytes(StandardCharsets.US_ASCII);
 
-  private WithoutOwners() {}
+  private ManagedFieldsStripper() {}
 
   /**
    * Strips the fields in place, moving the remaining bytes to the front.
    *
    * @return the new length
    */
-  static int cut(byte[] json) {
+  public static int strip(byte[] json) {
     int kept = 0;
     int from = 0;
     for (int found = find(json, 0); found >= 0; found = find(json, from)) {
       System.arraycopy(json, from, json, kept, found - from);
       kept += found - from;
-      from = end(json, found + KEY.length);
+      from = endOfArray(json, found + KEY.length);
       if (from < json.length && json[from] == ',') {
         from++;
       } else if (kept > 0 && json[kept - 1] == ',') {
@@ -48,15 +48,15 @@ final class WithoutOwners {
   }
 
   /** Returns the offset after the array's closing bracket. */
-  private static int end(byte[] json, int inside) {
-    int open = 1;
+  private static int endOfArray(byte[] json, int inside) {
+    int depth = 1;
     int at = inside;
-    for (boolean text = false; at < json.length && open > 0; at++) {
+    for (boolean inString = false; at < json.length && depth > 0; at++) {
       switch (json[at]) {
-        case '"' -> text = !text;
+        case '"' -> inString = !inString;
         case '\\' -> at++;
-        case '[' -> open += text ? 0 : 1;
-        case ']' -> open -= text ? 0 : 1;
+        case '[' -> depth += inString ? 0 : 1;
+        case ']' -> depth -= inString ? 0 : 1;
         default -> {}
       }
     }

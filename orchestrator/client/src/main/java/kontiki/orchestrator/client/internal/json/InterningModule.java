@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.orchestrator.client.internal.json;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -28,35 +28,35 @@ import tools.jackson.databind.module.SimpleModule;
  * <p>A model also allocates a list or map for every collection field. A pod has about fifty, nearly
  * all empty, and these share one instance.
  */
-final class SharedParts {
-  private SharedParts() {}
+public final class InterningModule {
+  private InterningModule() {}
 
-  static JacksonModule module() {
-    Lately<Object> lately = new Lately<>();
+  public static JacksonModule module() {
+    Lately<Object> interner = new Lately<>();
     return new SimpleModule()
-        .addDeserializer(String.class, new Text(lately))
-        .setDeserializerModifier(new Modifier(lately));
+        .addDeserializer(String.class, new InterningStringDeserializer(interner))
+        .setDeserializerModifier(new InterningModifier(interner));
   }
 
-  private static final class Text extends StdScalarDeserializer<String> {
-    private final transient Lately<Object> lately;
+  private static final class InterningStringDeserializer extends StdScalarDeserializer<String> {
+    private final transient Lately<Object> interner;
 
-    Text(Lately<Object> lately) {
+    InterningStringDeserializer(Lately<Object> interner) {
       super(String.class);
-      this.lately = lately;
+      this.interner = interner;
     }
 
     @Override
     public String deserialize(JsonParser in, DeserializationContext context) {
-      return (String) lately.one(in.getString());
+      return (String) interner.one(in.getString());
     }
   }
 
-  private static final class Modifier extends ValueDeserializerModifier {
-    private final transient Lately<Object> lately;
+  private static final class InterningModifier extends ValueDeserializerModifier {
+    private final transient Lately<Object> interner;
 
-    Modifier(Lately<Object> lately) {
-      this.lately = lately;
+    InterningModifier(Lately<Object> interner) {
+      this.interner = interner;
     }
 
     @Override
@@ -64,20 +64,22 @@ final class SharedParts {
         DeserializationConfig config,
         BeanDescription.Supplier bean,
         ValueDeserializer<?> deserializer) {
-      return new Part(deserializer, lately, Property.of(bean.getBeanClass()));
+      return new InterningBeanDeserializer(
+          deserializer, interner, CollectionProperty.of(bean.getBeanClass()));
     }
   }
 
   /** A field that holds a list or a map. */
-  private record Property(Method get, Method set) {
-    static List<Property> of(Class<?> type) {
-      List<Property> out = new ArrayList<>();
+  private record CollectionProperty(Method get, Method set) {
+    static List<CollectionProperty> of(Class<?> type) {
+      List<CollectionProperty> out = new ArrayList<>();
       for (Method get : type.getMethods()) {
-        boolean several = get.getReturnType() == List.class || get.getReturnType() == Map.class;
-        if (several && get.getParameterCount() == 0 && get.getName().startsWith("get")) {
+        boolean isCollection =
+            get.getReturnType() == List.class || get.getReturnType() == Map.class;
+        if (isCollection && get.getParameterCount() == 0 && get.getName().startsWith("get")) {
           try {
             String name = "set" + get.getName().substring("get".length());
-            out.add(new Property(get, type.getMethod(name, get.getReturnType())));
+            out.add(new CollectionProperty(get, type.getMethod(name, get.getReturnType())));
           } catch (NoSuchMethodException e) {
             // A derived property without a setter.
             continue;
@@ -87,7 +89,7 @@ final class SharedParts {
       return List.copyOf(out);
     }
 
-    void share(Object owner, Lately<Object> lately) throws ReflectiveOperationException {
+    void intern(Object owner, Lately<Object> interner) throws ReflectiveOperationException {
       Object value = get.invoke(owner);
       Object shared =
           switch (value) {
@@ -96,9 +98,9 @@ final class SharedParts {
             case Map<?, ?> map when map.isEmpty() -> Collections.emptyMap();
             case ArrayList<?> list -> {
               list.trimToSize();
-              yield lately.one(list);
+              yield interner.one(list);
             }
-            default -> lately.one(value);
+            default -> interner.one(value);
           };
       if (shared != value) {
         set.invoke(owner, shared);
@@ -106,19 +108,22 @@ final class SharedParts {
     }
   }
 
-  private static final class Part extends DelegatingDeserializer {
-    private final transient Lately<Object> lately;
-    private final transient List<Property> properties;
+  private static final class InterningBeanDeserializer extends DelegatingDeserializer {
+    private final transient Lately<Object> interner;
+    private final transient List<CollectionProperty> properties;
 
-    Part(ValueDeserializer<?> deserializer, Lately<Object> lately, List<Property> properties) {
+    InterningBeanDeserializer(
+        ValueDeserializer<?> deserializer,
+        Lately<Object> interner,
+        List<CollectionProperty> properties) {
       super(deserializer);
-      this.lately = lately;
+      this.interner = interner;
       this.properties = properties;
     }
 
     @Override
     protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
-      return new Part(deserializer, lately, properties);
+      return new InterningBeanDeserializer(deserializer, interner, properties);
     }
 
     @Override
@@ -128,13 +133,13 @@ final class SharedParts {
         return null;
       }
       try {
-        for (Property property : properties) {
-          property.share(value, lately);
+        for (CollectionProperty property : properties) {
+          property.intern(value, interner);
         }
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot call a getter or setter of a model", e);
       }
-      return lately.one(value);
+      return interner.one(value);
     }
   }
 }

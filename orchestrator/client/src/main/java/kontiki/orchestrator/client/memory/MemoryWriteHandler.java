@@ -11,21 +11,21 @@ import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the write verbs of {@link MemoryApi}. Guarded by its lock. */
-final class MemoryWrites {
+final class MemoryWriteHandler {
   private static final String LETTERS = "bcdfghjklmnpqrstvwxz2456789";
-  private static final int SUFFIX = 5;
+  private static final int SUFFIX_LENGTH = 5;
 
   private final MemoryStore store;
   private final Supplier<String> now;
   private final RandomGenerator random;
 
-  MemoryWrites(MemoryStore store, Supplier<String> now, RandomGenerator random) {
+  MemoryWriteHandler(MemoryStore store, Supplier<String> now, RandomGenerator random) {
     this.store = store;
     this.now = now;
     this.random = random;
   }
 
-  Map<String, Object> require(MemoryPath path, String name) {
+  Map<String, Object> require(MemoryRequestPath path, String name) {
     Map<String, Object> found =
         store.get(path.collection(), MemoryStore.key(path.namespace(), name));
     if (found == null) {
@@ -34,45 +34,47 @@ final class MemoryWrites {
     return found;
   }
 
-  Map<String, Object> create(MemoryPath path, Map<String, Object> body) {
+  Map<String, Object> create(MemoryRequestPath path, Map<String, Object> body) {
     Map<String, Object> object = body;
-    String name = Trees.text(body, "metadata", "name");
+    String name = UnstructuredMaps.text(body, "metadata", "name");
     if (name.isEmpty()) {
-      name = Trees.text(body, "metadata", "generateName") + suffix();
-      object = Trees.withMeta(object, "name", name);
+      name = UnstructuredMaps.text(body, "metadata", "generateName") + suffix();
+      object = UnstructuredMaps.withMeta(object, "name", name);
     }
     if (path.namespace() != null) {
-      object = Trees.withMeta(object, "namespace", path.namespace());
-      refuseInEndingNamespace(path.namespace());
+      object = UnstructuredMaps.withMeta(object, "namespace", path.namespace());
+      rejectIfNamespaceTerminating(path.namespace());
     }
     if (store.get(path.collection(), MemoryStore.key(path.namespace(), name)) != null) {
       throw new ApiException(
           409, "AlreadyExists", path.collection() + " \"" + name + "\" already exists");
     }
-    object = Trees.withMeta(object, "uid", MemoryApi.uid(random));
-    object = Trees.withMeta(object, "creationTimestamp", now.get());
-    object = Trees.withMeta(object, "generation", 1);
+    object = UnstructuredMaps.withMeta(object, "uid", MemoryApi.uid(random));
+    object = UnstructuredMaps.withMeta(object, "creationTimestamp", now.get());
+    object = UnstructuredMaps.withMeta(object, "generation", 1);
     if (path.plural().equals("pods")) {
-      object = Trees.merge(object, Map.of("status", Map.of("phase", "Pending")));
+      object = UnstructuredMaps.merge(object, Map.of("status", Map.of("phase", "Pending")));
     }
     if (path.plural().equals("jobs")) {
       object = selectByUid(object);
     }
     if (path.plural().equals("namespaces")) {
-      object = Trees.merge(object, Map.of("spec", Map.of("finalizers", List.of("kubernetes"))));
-      object = Trees.merge(object, Map.of("status", Map.of("phase", "Active")));
+      object =
+          UnstructuredMaps.merge(
+              object, Map.of("spec", Map.of("finalizers", List.of("kubernetes"))));
+      object = UnstructuredMaps.merge(object, Map.of("status", Map.of("phase", "Active")));
     }
     return store.put(path.collection(), object);
   }
 
   /** Gives a Job without a selector one that matches its UID. */
   private static Map<String, Object> selectByUid(Map<String, Object> job) {
-    if (Trees.at(job, "spec", "selector") != null) {
+    if (UnstructuredMaps.at(job, "spec", "selector") != null) {
       return job;
     }
     Map<String, Object> labels =
-        Map.of("batch.kubernetes.io/controller-uid", Trees.text(job, "metadata", "uid"));
-    return Trees.merge(
+        Map.of("batch.kubernetes.io/controller-uid", UnstructuredMaps.text(job, "metadata", "uid"));
+    return UnstructuredMaps.merge(
         job,
         Map.of(
             "spec",
@@ -83,9 +85,9 @@ final class MemoryWrites {
                 Map.of("metadata", Map.of("labels", labels)))));
   }
 
-  private void refuseInEndingNamespace(String namespace) {
+  private void rejectIfNamespaceTerminating(String namespace) {
     Map<String, Object> found = store.get("namespaces", namespace);
-    if (found != null && Trees.at(found, "metadata", "deletionTimestamp") != null) {
+    if (found != null && UnstructuredMaps.at(found, "metadata", "deletionTimestamp") != null) {
       throw new ApiException(
           403, "Forbidden", "the namespace " + namespace + " is being terminated");
     }
@@ -93,37 +95,39 @@ final class MemoryWrites {
 
   private String suffix() {
     StringBuilder out = new StringBuilder();
-    for (int i = 0; i < SUFFIX; i++) {
+    for (int i = 0; i < SUFFIX_LENGTH; i++) {
       out.append(LETTERS.charAt(random.nextInt(LETTERS.length())));
     }
     return out.toString();
   }
 
-  Map<String, Object> replace(MemoryPath path, Map<String, Object> body) {
+  Map<String, Object> replace(MemoryRequestPath path, Map<String, Object> body) {
     String name = Objects.requireNonNull(path.name());
     Map<String, Object> old = require(path, name);
-    String version = Trees.text(body, "metadata", "resourceVersion");
+    String version = UnstructuredMaps.text(body, "metadata", "resourceVersion");
     checkVersion(old, version, path);
     return write(path, old, body);
   }
 
   Map<String, Object> patch(
-      MemoryPath path, Map<String, Object> patch, @Nullable String contentType) {
+      MemoryRequestPath path, Map<String, Object> patch, @Nullable String contentType) {
     if (contentType == null || !contentType.contains("merge-patch")) {
       throw new ApiException(
           415, "UnsupportedMediaType", "only merge patches are supported, not " + contentType);
     }
     Map<String, Object> old = require(path, Objects.requireNonNull(path.name()));
-    checkVersion(old, Trees.text(patch, "metadata", "resourceVersion"), path);
-    String uid = Trees.text(patch, "metadata", "uid");
-    if (!uid.isEmpty() && !uid.equals(Trees.text(old, "metadata", "uid"))) {
+    checkVersion(old, UnstructuredMaps.text(patch, "metadata", "resourceVersion"), path);
+    String uid = UnstructuredMaps.text(patch, "metadata", "uid");
+    if (!uid.isEmpty() && !uid.equals(UnstructuredMaps.text(old, "metadata", "uid"))) {
       throw new ApiException(409, "Conflict", "the UID does not match");
     }
-    return write(path, old, Trees.merge(old, patch));
+    return write(path, old, UnstructuredMaps.merge(old, patch));
   }
 
-  private static void checkVersion(Map<String, Object> old, String version, MemoryPath path) {
-    if (!version.isEmpty() && !version.equals(Trees.text(old, "metadata", "resourceVersion"))) {
+  private static void checkVersion(
+      Map<String, Object> old, String version, MemoryRequestPath path) {
+    if (!version.isEmpty()
+        && !version.equals(UnstructuredMaps.text(old, "metadata", "resourceVersion"))) {
       throw new ApiException(
           409,
           "Conflict",
@@ -137,10 +141,10 @@ final class MemoryWrites {
   }
 
   private Map<String, Object> write(
-      MemoryPath path, Map<String, Object> old, Map<String, Object> wanted) {
-    Map<String, Object> object = new LinkedHashMap<>(wanted);
-    Map<String, Object> oldMeta = Trees.object(old.get("metadata"));
-    for (String kept :
+      MemoryRequestPath path, Map<String, Object> old, Map<String, Object> desired) {
+    Map<String, Object> object = new LinkedHashMap<>(desired);
+    Map<String, Object> oldMeta = UnstructuredMaps.object(old.get("metadata"));
+    for (String preservedField :
         List.of(
             "uid",
             "creationTimestamp",
@@ -149,7 +153,7 @@ final class MemoryWrites {
             "namespace",
             "deletionTimestamp",
             "deletionGracePeriodSeconds")) {
-      object = Trees.withMeta(object, kept, oldMeta.get(kept));
+      object = UnstructuredMaps.withMeta(object, preservedField, oldMeta.get(preservedField));
     }
     if ("status".equals(path.subresource())) {
       Map<String, Object> changed = new LinkedHashMap<>(old);
@@ -159,14 +163,14 @@ final class MemoryWrites {
       object.put("status", old.get("status"));
     }
     if (!Objects.equals(object.get("spec"), old.get("spec"))) {
-      long generation = Long.parseLong(Trees.text(old, "metadata", "generation"));
-      object = Trees.withMeta(object, "generation", generation + 1);
+      long generation = Long.parseLong(UnstructuredMaps.text(old, "metadata", "generation"));
+      object = UnstructuredMaps.withMeta(object, "generation", generation + 1);
     }
-    object = Trees.withMeta(object, "resourceVersion", oldMeta.get("resourceVersion"));
+    object = UnstructuredMaps.withMeta(object, "resourceVersion", oldMeta.get("resourceVersion"));
     if (object.equals(old)) {
       return old;
     }
-    return isReadyToGo(path, object)
+    return canBeRemoved(path, object)
         ? store.remove(path.collection(), object)
         : store.put(path.collection(), object);
   }
@@ -174,62 +178,65 @@ final class MemoryWrites {
   /**
    * Returns whether an object is being deleted and no finalizer or grace period blocks its removal.
    */
-  private static boolean isReadyToGo(MemoryPath path, Map<String, Object> object) {
-    if (Trees.at(object, "metadata", "deletionTimestamp") == null) {
+  private static boolean canBeRemoved(MemoryRequestPath path, Map<String, Object> object) {
+    if (UnstructuredMaps.at(object, "metadata", "deletionTimestamp") == null) {
       return false;
     }
     boolean inGrace =
         path.plural().equals("pods")
-            && !Trees.text(object, "metadata", "deletionGracePeriodSeconds").equals("0");
-    boolean held = !Trees.strings(Trees.at(object, "metadata", "finalizers")).isEmpty();
-    boolean content =
+            && !UnstructuredMaps.text(object, "metadata", "deletionGracePeriodSeconds").equals("0");
+    boolean hasFinalizers =
+        !UnstructuredMaps.strings(UnstructuredMaps.at(object, "metadata", "finalizers")).isEmpty();
+    boolean hasNamespaceFinalizers =
         path.plural().equals("namespaces")
-            && !Trees.strings(Trees.at(object, "spec", "finalizers")).isEmpty();
-    return !inGrace && !held && !content;
+            && !UnstructuredMaps.strings(UnstructuredMaps.at(object, "spec", "finalizers"))
+                .isEmpty();
+    return !inGrace && !hasFinalizers && !hasNamespaceFinalizers;
   }
 
-  Map<String, Object> postSubresource(MemoryPath path, Map<String, Object> body) {
+  Map<String, Object> postSubresource(MemoryRequestPath path, Map<String, Object> body) {
     String name = Objects.requireNonNull(path.name());
     if (!"binding".equals(path.subresource())) {
       throw new ApiException(404, "NotFound", "unknown subresource " + path.subresource());
     }
     Map<String, Object> pod = require(path, name);
-    String uid = Trees.text(body, "metadata", "uid");
-    if (!uid.isEmpty() && !uid.equals(Trees.text(pod, "metadata", "uid"))) {
+    String uid = UnstructuredMaps.text(body, "metadata", "uid");
+    if (!uid.isEmpty() && !uid.equals(UnstructuredMaps.text(pod, "metadata", "uid"))) {
       throw new ApiException(409, "Conflict", "the pod's UID does not match");
     }
-    if (!Trees.text(pod, "spec", "nodeName").isEmpty()) {
+    if (!UnstructuredMaps.text(pod, "spec", "nodeName").isEmpty()) {
       throw new ApiException(409, "Conflict", "pod " + name + " is already assigned to a node");
     }
-    String node = Trees.text(body, "target", "name");
-    store.put(path.collection(), Trees.merge(pod, Map.of("spec", Map.of("nodeName", node))));
+    String node = UnstructuredMaps.text(body, "target", "name");
+    store.put(
+        path.collection(), UnstructuredMaps.merge(pod, Map.of("spec", Map.of("nodeName", node))));
     return Map.of("kind", "Status", "status", "Success");
   }
 
-  Map<String, Object> delete(MemoryPath path, String name, Map<String, Object> options) {
+  Map<String, Object> delete(MemoryRequestPath path, String name, Map<String, Object> options) {
     Map<String, Object> object = require(path, name);
-    String uid = Trees.text(options, "preconditions", "uid");
-    if (!uid.isEmpty() && !uid.equals(Trees.text(object, "metadata", "uid"))) {
+    String uid = UnstructuredMaps.text(options, "preconditions", "uid");
+    if (!uid.isEmpty() && !uid.equals(UnstructuredMaps.text(object, "metadata", "uid"))) {
       throw new ApiException(409, "Conflict", "the UID does not match");
     }
-    checkVersion(object, Trees.text(options, "preconditions", "resourceVersion"), path);
-    object = propagate(object, Trees.text(options, "propagationPolicy"));
-    boolean first = Trees.at(object, "metadata", "deletionTimestamp") == null;
-    String grace = Trees.text(options, "gracePeriodSeconds");
+    checkVersion(object, UnstructuredMaps.text(options, "preconditions", "resourceVersion"), path);
+    object = propagate(object, UnstructuredMaps.text(options, "propagationPolicy"));
+    boolean first = UnstructuredMaps.at(object, "metadata", "deletionTimestamp") == null;
+    String grace = UnstructuredMaps.text(options, "gracePeriodSeconds");
     if (first || grace.equals("0")) {
-      boolean waits =
+      boolean graceful =
           path.plural().equals("pods")
-              && !Trees.text(object, "spec", "nodeName").isEmpty()
+              && !UnstructuredMaps.text(object, "spec", "nodeName").isEmpty()
               && !grace.equals("0");
-      object = Trees.withMeta(object, "deletionGracePeriodSeconds", waits ? 30 : 0);
+      object = UnstructuredMaps.withMeta(object, "deletionGracePeriodSeconds", graceful ? 30 : 0);
       if (first) {
-        object = Trees.withMeta(object, "deletionTimestamp", now.get());
+        object = UnstructuredMaps.withMeta(object, "deletionTimestamp", now.get());
       }
     }
     if (path.plural().equals("namespaces")) {
-      object = Trees.merge(object, Map.of("status", Map.of("phase", "Terminating")));
+      object = UnstructuredMaps.merge(object, Map.of("status", Map.of("phase", "Terminating")));
     }
-    return isReadyToGo(path, object)
+    return canBeRemoved(path, object)
         ? store.remove(path.collection(), object)
         : store.put(path.collection(), object);
   }
@@ -242,11 +249,12 @@ final class MemoryWrites {
           default -> "";
         };
     List<String> finalizers =
-        new ArrayList<>(Trees.strings(Trees.at(object, "metadata", "finalizers")));
+        new ArrayList<>(
+            UnstructuredMaps.strings(UnstructuredMaps.at(object, "metadata", "finalizers")));
     if (finalizer.isEmpty() || finalizers.contains(finalizer)) {
       return object;
     }
     finalizers.add(finalizer);
-    return Trees.withMeta(object, "finalizers", finalizers);
+    return UnstructuredMaps.withMeta(object, "finalizers", finalizers);
   }
 }

@@ -7,17 +7,18 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import java.util.List;
+import kontiki.orchestrator.client.internal.json.InterningModule;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.util.StdConverter;
 
 /**
  * Trims pods for controller caches: it drops the spec fields that only the kubelet needs, and
- * deduplicates equal parts ({@link SharedParts}). Updating such a pod as a whole would lose the
+ * deduplicates equal parts ({@link InterningModule}). Updating such a pod as a whole would lose the
  * dropped fields, so controllers must patch it or update only its status.
  */
-final class Outline {
-  private Outline() {}
+final class InformerTransform {
+  private InformerTransform() {}
 
   @JsonIgnoreProperties({
     "args",
@@ -36,10 +37,10 @@ final class Outline {
     "volumeMounts",
     "workingDir"
   })
-  private interface OfContainer {}
+  private interface ContainerMixIn {}
 
   @JsonIncludeProperties({"name", "persistentVolumeClaim", "ephemeral"})
-  private interface OfVolume {}
+  private interface VolumeMixIn {}
 
   @JsonIgnoreProperties({
     "dnsConfig",
@@ -51,8 +52,8 @@ final class Outline {
     "securityContext",
     "serviceAccount"
   })
-  interface OfSpec {
-    @JsonDeserialize(contentConverter = ClaimOrNothing.class)
+  interface PodSpecMixIn {
+    @JsonDeserialize(contentConverter = NonPvcVolumeStripper.class)
     List<Volume> getVolumes();
   }
 
@@ -60,13 +61,13 @@ final class Outline {
    * Replaces non-PVC volumes with a placeholder. The token volume has a unique name in each pod,
    * which only the kubelet needs.
    */
-  static final class ClaimOrNothing extends StdConverter<Volume, Volume> {
-    private static final Volume NOTHING = new VolumeBuilder().withName("").build();
+  static final class NonPvcVolumeStripper extends StdConverter<Volume, Volume> {
+    private static final Volume PLACEHOLDER = new VolumeBuilder().withName("").build();
 
     @Override
     public Volume convert(Volume volume) {
-      boolean claims = volume.getPersistentVolumeClaim() != null || volume.getEphemeral() != null;
-      return claims ? volume : NOTHING;
+      boolean usesPvc = volume.getPersistentVolumeClaim() != null || volume.getEphemeral() != null;
+      return usesPvc ? volume : PLACEHOLDER;
     }
   }
 
@@ -78,10 +79,10 @@ final class Outline {
     static final JsonMapper MAPPER =
         Json.mapper()
             .rebuild()
-            .addMixIn(Container.class, OfContainer.class)
-            .addMixIn(Volume.class, OfVolume.class)
-            .addMixIn(PodSpec.class, OfSpec.class)
-            .addModule(SharedParts.module())
+            .addMixIn(Container.class, ContainerMixIn.class)
+            .addMixIn(Volume.class, VolumeMixIn.class)
+            .addMixIn(PodSpec.class, PodSpecMixIn.class)
+            .addModule(InterningModule.module())
             .build();
   }
 }

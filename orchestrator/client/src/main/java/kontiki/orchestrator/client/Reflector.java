@@ -20,15 +20,15 @@ import org.slf4j.LoggerFactory;
  * also runs the handlers. The store always reflects some version of the collection and never goes
  * back in time, and handlers see each change once and in order.
  */
-final class InformerCore<T extends HasMetadata> {
+final class Reflector<T extends HasMetadata> {
   /** The number of items per list page. */
-  static final int CHUNK = 500;
+  static final int PAGE_SIZE = 500;
 
   /** A watch that closes sooner than this without an event is treated as a failure. */
-  static final Duration SHORTEST_WATCH = Duration.ofSeconds(1);
+  static final Duration MIN_WATCH_DURATION = Duration.ofSeconds(1);
 
-  private static final int WATCH_SECONDS = 300;
-  private static final Logger LOG = LoggerFactory.getLogger(InformerCore.class);
+  private static final int MIN_WATCH_TIMEOUT_SECONDS = 300;
+  private static final Logger LOG = LoggerFactory.getLogger(Reflector.class);
 
   /** The next action for the driving thread. */
   sealed interface Step {
@@ -48,25 +48,25 @@ final class InformerCore<T extends HasMetadata> {
   }
 
   private final String name;
-  private final ListOptions base;
+  private final ListOptions selectors;
   private final Store<T> store;
   private final List<ResourceHandler<? super T>> handlers = new ArrayList<>();
   private final RandomGenerator random;
   private final Backoff backoff;
-  private final List<Decoded<T>> chunks = new ArrayList<>();
+  private final List<DecodeResult<T>> chunks = new ArrayList<>();
   private Consumer<Set<String>> onListed = _ -> {};
   private State state = State.LISTING;
   private @Nullable String continueToken;
-  private boolean whole;
-  private String version = "";
+  private boolean listUnpaginated;
+  private String resourceVersion = "";
   private @Nullable Instant notBefore;
   private Instant watchOpened = Instant.EPOCH;
   private boolean eventSeen;
   private volatile boolean synced;
 
-  InformerCore(String name, ListOptions base, Store<T> store, RandomGenerator random) {
+  Reflector(String name, ListOptions selectors, Store<T> store, RandomGenerator random) {
     this.name = name;
-    this.base = base;
+    this.selectors = selectors;
     this.store = store;
     this.random = random;
     this.backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), random);
@@ -91,15 +91,18 @@ final class InformerCore<T extends HasMetadata> {
     }
     notBefore = null;
     return switch (state) {
-      case LISTING -> new Step.ListChunk(base.page(whole ? 0 : CHUNK, continueToken));
+      case LISTING ->
+          new Step.ListChunk(selectors.page(listUnpaginated ? 0 : PAGE_SIZE, continueToken));
       case OPENING ->
           new Step.OpenWatch(
-              base.watchFrom(version, WATCH_SECONDS + random.nextInt(WATCH_SECONDS)));
+              selectors.watchFrom(
+                  resourceVersion,
+                  MIN_WATCH_TIMEOUT_SECONDS + random.nextInt(MIN_WATCH_TIMEOUT_SECONDS)));
       case WATCHING -> new Step.ReadWatch();
     };
   }
 
-  void listed(ResourceList<Decoded<T>> chunk) {
+  void listed(ResourceList<DecodeResult<T>> chunk) {
     chunks.addAll(chunk.items());
     continueToken = chunk.continueToken();
     if (continueToken != null) {
@@ -107,8 +110,8 @@ final class InformerCore<T extends HasMetadata> {
     }
     replace(chunks);
     chunks.clear();
-    whole = false;
-    version = chunk.resourceVersion();
+    listUnpaginated = false;
+    resourceVersion = chunk.resourceVersion();
     state = State.OPENING;
     backoff.reset();
     synced = true;
@@ -117,7 +120,7 @@ final class InformerCore<T extends HasMetadata> {
   void listFailed(ApiException failure, Instant now) {
     // If the continue token expired, the collection changes too fast to paginate: list it in one
     // request.
-    whole = failure.isGone();
+    listUnpaginated = failure.isGone();
     chunks.clear();
     continueToken = null;
     fail(failure, now);
@@ -129,7 +132,7 @@ final class InformerCore<T extends HasMetadata> {
     eventSeen = false;
   }
 
-  void watchEvent(WatchEvent<Decoded<T>> event) {
+  void watchEvent(WatchEvent<DecodeResult<T>> event) {
     eventSeen = true;
     backoff.reset();
     HasMetadata object = metadata(event.object());
@@ -139,11 +142,11 @@ final class InformerCore<T extends HasMetadata> {
       case DELETED ->
           remove(
               Store.key(object),
-              event.object() instanceof Decoded.Readable<T>(T last) ? last : null);
+              event.object() instanceof DecodeResult.Readable<T>(T last) ? last : null);
       case BOOKMARK -> {}
     }
     if (seen != null) {
-      version = seen;
+      resourceVersion = seen;
     }
   }
 
@@ -151,13 +154,13 @@ final class InformerCore<T extends HasMetadata> {
   void watchEnded(@Nullable ApiException failure, Instant now) {
     state = State.OPENING;
     if (failure == null) {
-      if (!eventSeen && now.isBefore(watchOpened.plus(SHORTEST_WATCH))) {
+      if (!eventSeen && now.isBefore(watchOpened.plus(MIN_WATCH_DURATION))) {
         notBefore = now.plus(backoff.next());
       }
       return;
     }
     if (failure.isGone()) {
-      LOG.info("informer={} event=relist version={} reason=expired", name, version);
+      LOG.info("informer={} event=relist version={} reason=expired", name, resourceVersion);
       state = State.LISTING;
       notBefore = now.plus(backoff.next());
       return;
@@ -179,17 +182,17 @@ final class InformerCore<T extends HasMetadata> {
     }
   }
 
-  static <T extends HasMetadata> HasMetadata metadata(Decoded<T> item) {
+  static <T extends HasMetadata> HasMetadata metadata(DecodeResult<T> item) {
     return switch (item) {
-      case Decoded.Readable<T>(T object) -> object;
-      case Decoded.Unreadable<T>(UnreadableObject object) -> object.metadata();
+      case DecodeResult.Readable<T>(T object) -> object;
+      case DecodeResult.Unreadable<T>(UnreadableObject object) -> object.metadata();
     };
   }
 
-  private void put(Decoded<T> item) {
+  private void put(DecodeResult<T> item) {
     switch (item) {
-      case Decoded.Readable<T>(T object) -> putReadable(object);
-      case Decoded.Unreadable<T>(UnreadableObject object) -> putUnreadable(object);
+      case DecodeResult.Readable<T>(T object) -> putReadable(object);
+      case DecodeResult.Unreadable<T>(UnreadableObject object) -> putUnreadable(object);
     }
   }
 
@@ -231,7 +234,7 @@ final class InformerCore<T extends HasMetadata> {
     }
   }
 
-  private void replace(List<Decoded<T>> items) {
+  private void replace(List<DecodeResult<T>> items) {
     Set<String> keys = new LinkedHashSet<>();
     items.forEach(item -> keys.add(Store.key(metadata(item))));
     store.keysWithout(keys).forEach(gone -> remove(gone, null));
@@ -250,8 +253,9 @@ final class InformerCore<T extends HasMetadata> {
   }
 
   private boolean sameVersion(T old, T object) {
-    String version = old.getMetadata().getResourceVersion();
-    return version != null && version.equals(object.getMetadata().getResourceVersion());
+    String resourceVersion = old.getMetadata().getResourceVersion();
+    return resourceVersion != null
+        && resourceVersion.equals(object.getMetadata().getResourceVersion());
   }
 
   private boolean sameObject(T old, HasMetadata object) {

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and updates objects represented as nested maps and lists. */
-final class Trees {
-  private Trees() {}
+final class UnstructuredMaps {
+  private UnstructuredMaps() {}
 
   static @Nullable Object at(Map<String, Object> tree, String... path) {
     Object here = tree;

@@ -15,7 +15,7 @@ import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
 
-class OutlineTest {
+class InformerTransformTest {
   private static final String POD =
       """
       {"kind": "Pod", "apiVersion": "v1",
@@ -37,7 +37,7 @@ class OutlineTest {
   }
 
   @Test
-  void aLoopKeepsOfPodsWhatItLooksAt() {
+  void keepsPodFieldsThatControllersUse() {
     pods.create(Json.read(POD.formatted("a").getBytes(StandardCharsets.UTF_8), Pod.class));
     pods.create(Json.read(POD.formatted("b").getBytes(StandardCharsets.UTF_8), Pod.class));
     var kept = pods.inOutline().list(ListOptions.ALL).items();
@@ -62,7 +62,7 @@ class OutlineTest {
   }
 
   @Test
-  void whatIsDifferentStaysSo() {
+  void doesNotMergeDifferentValues() {
     Pod first = Json.read(POD.formatted("a").getBytes(StandardCharsets.UTF_8), Pod.class);
     Pod second = Json.read(POD.formatted("b").getBytes(StandardCharsets.UTF_8), Pod.class);
     container(second).setImage("another-image");
@@ -79,7 +79,7 @@ class OutlineTest {
   }
 
   @Test
-  void anOutlineEqualsWhatWasBuilt() {
+  void trimmedPodEqualsBuiltPod() {
     Toleration built = new TolerationBuilder().withKey("k").withOperator("Exists").build();
     Pod pod = Json.read(POD.formatted("a").getBytes(StandardCharsets.UTF_8), Pod.class);
     pod.getSpec().setTolerations(List.of(built));
@@ -90,7 +90,7 @@ class OutlineTest {
   }
 
   @Test
-  void whoAsksForAPodGetsAllOfIt() {
+  void getReturnsCompletePod() {
     pods.create(Json.read(POD.formatted("a").getBytes(StandardCharsets.UTF_8), Pod.class));
     assertThat(container(pods.get("a")).getArgs()).containsExactly("one");
     assertThat(container(pods.list(ListOptions.ALL).items().getFirst()).getArgs()).hasSize(1);

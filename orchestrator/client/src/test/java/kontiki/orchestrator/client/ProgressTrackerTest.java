@@ -16,21 +16,21 @@ import org.junit.jupiter.api.Test;
  * Tests that a worker with a long-running key is reported as stuck only if it gets no API
  * responses.
  */
-class HeadwayTest {
+class ProgressTrackerTest {
   private final ApiClient client =
       new ApiClient(new MemoryApi(InstantSource.system(), new Random(1)));
 
-  private void ask() {
+  private void sendRequest() {
     assertThat(client.resource(Node.class).find("gone")).isEmpty();
   }
 
   /** Returns the time at which all progress so far has become too old. */
-  private static long tooLate() {
-    return System.nanoTime() + WorkLoop.HANGS_AFTER.toNanos();
+  private static long stuckDeadline() {
+    return System.nanoTime() + WorkLoop.STUCK_THRESHOLD.toNanos();
   }
 
   @Test
-  void eachAnswerCountsAlsoOneToAThreadThatHelps() throws InterruptedException {
+  void responsesOnChildThreadsCountAsProgress() throws InterruptedException {
     List<Optional<String>> seen = new ArrayList<>();
     AtomicReference<WorkLoop<String>> loop = new AtomicReference<>();
     WorkQueue<String> queue = new WorkQueue<>(InstantSource.system());
@@ -39,12 +39,12 @@ class HeadwayTest {
             "sweep",
             queue,
             _ -> {
-              long later = tooLate();
+              long later = stuckDeadline();
               seen.add(loop.get().stuckAt(later));
-              ask();
+              sendRequest();
               seen.add(loop.get().stuckAt(later));
-              later = tooLate();
-              Thread.ofVirtual().start(this::ask).join();
+              later = stuckDeadline();
+              Thread.ofVirtual().start(this::sendRequest).join();
               seen.add(loop.get().stuckAt(later));
               return null;
             }));

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.orchestrator.client.internal.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,11 +17,11 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 
-class ListItemsTest {
+class ListItemSplitterTest {
   private final Random random = new Random(1);
 
   @Test
-  void anyListIsSplitIntoItsItemsHoweverItArrives() throws IOException {
+  void splitsAnyListRegardlessOfChunking() throws IOException {
     for (int i = 0; i < 500; i++) {
       JsonArray items = new JsonArray();
       random.ints(random.nextInt(5)).forEach(_ -> items.add(JsonObject.of(text(), value(0))));
@@ -33,8 +33,8 @@ class ListItemsTest {
 
       List<Object> found = new ArrayList<>();
       byte[] rest =
-          ListItems.split(
-              inPieces(i % 3 == 0 ? Json.writeIndented(list) : Json.write(list)),
+          ListItemSplitter.split(
+              inChunks(i % 3 == 0 ? Json.writeIndented(list) : Json.write(list)),
               item -> found.add(Json.parse(item)));
 
       assertThat(found).as(list.toString()).containsExactlyElementsOf(items);
@@ -44,8 +44,9 @@ class ListItemsTest {
   }
 
   @Test
-  void aListThatIsCutOffIsAnError() {
-    assertThatThrownBy(() -> ListItems.split(inPieces("{\"items\":[{},{".getBytes(UTF_8)), _ -> {}))
+  void rejectsTruncatedList() {
+    assertThatThrownBy(
+            () -> ListItemSplitter.split(inChunks("{\"items\":[{},{".getBytes(UTF_8)), _ -> {}))
         .isInstanceOf(EOFException.class);
   }
 
@@ -64,7 +65,7 @@ class ListItemsTest {
     };
   }
 
-  private InputStream inPieces(byte[] bytes) {
+  private InputStream inChunks(byte[] bytes) {
     return new ByteArrayInputStream(bytes) {
       @Override
       public synchronized int read(byte[] into, int offset, int length) {

@@ -19,20 +19,20 @@ import org.slf4j.LoggerFactory;
  * extension, which other clients ignore. It is reloaded when the file changes; an unreadable file
  * leaves it unchanged. Thread-safe.
  */
-final class KnownServers implements Supplier<List<URI>> {
-  private static final Logger LOG = LoggerFactory.getLogger(KnownServers.class);
+final class KubeConfigServerList implements Supplier<List<URI>> {
+  private static final Logger LOG = LoggerFactory.getLogger(KubeConfigServerList.class);
   private static final String EXTENSIONS = "extensions";
-  private static final String NAME = "kontiki.io/servers";
+  private static final String EXTENSION_NAME = "kontiki.io/servers";
   private static final String SERVERS = "servers";
 
   private final @Nullable Path file;
   private List<URI> servers;
-  private @Nullable FileTime changed;
+  private @Nullable FileTime lastModified;
 
   /**
    * @param file the kubeconfig to reload the list from, or null for a fixed list
    */
-  KnownServers(List<URI> servers, @Nullable Path file) {
+  KubeConfigServerList(List<URI> servers, @Nullable Path file) {
     this.servers = List.copyOf(servers);
     this.file = file;
   }
@@ -48,9 +48,9 @@ final class KnownServers implements Supplier<List<URI>> {
     }
     try {
       FileTime time = Files.getLastModifiedTime(file);
-      if (!time.equals(changed)) {
+      if (!time.equals(lastModified)) {
         List<URI> read = KubeConfig.load(file).servers().servers;
-        changed = time;
+        lastModified = time;
         servers = read.isEmpty() ? servers : read;
       }
     } catch (IOException | IllegalArgumentException unreadable) {
@@ -63,9 +63,9 @@ final class KnownServers implements Supplier<List<URI>> {
   /** Reads the list from a kubeconfig cluster entry. */
   static List<URI> of(Map<String, Object> cluster) {
     if (cluster.get(EXTENSIONS) instanceof List<?> extensions) {
-      for (Object one : extensions) {
-        if (one instanceof Map<?, ?> named
-            && NAME.equals(named.get("name"))
+      for (Object item : extensions) {
+        if (item instanceof Map<?, ?> named
+            && EXTENSION_NAME.equals(named.get("name"))
             && named.get("extension") instanceof Map<?, ?> extension
             && extension.get(SERVERS) instanceof List<?> listed) {
           return listed.stream().map(server -> URI.create(String.valueOf(server))).toList();
@@ -77,12 +77,13 @@ final class KnownServers implements Supplier<List<URI>> {
 
   /** Returns a copy of the cluster entry with this list. */
   static Map<String, Object> with(Map<String, Object> cluster, List<String> servers) {
-    Map<String, Object> changed = new LinkedHashMap<>(cluster);
-    changed.put(
+    Map<String, Object> lastModified = new LinkedHashMap<>(cluster);
+    lastModified.put(
         EXTENSIONS,
         List.of(
             new TreeMap<>(
-                Map.of("name", NAME, "extension", Map.of(SERVERS, List.copyOf(servers))))));
-    return changed;
+                Map.of(
+                    "name", EXTENSION_NAME, "extension", Map.of(SERVERS, List.copyOf(servers))))));
+    return lastModified;
   }
 }
